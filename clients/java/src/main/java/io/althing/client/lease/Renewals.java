@@ -10,6 +10,7 @@ import io.etcd.jetcd.api.LeaseKeepAliveResponse;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,8 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Renews all leases of one client over one stream. If a renewal has no response in time, the
-/// stream is closed, and the next one is opened to another member.
+/// Renews all leases of one client over one stream. If a renewal waits and the stream stays silent,
+/// the stream is closed, and the next one is opened to another member. A stream with responses for
+/// other leases stays: on a new one, all renewals would wait again, and the last ones for ever.
 final class Renewals {
     private static final long PAUSE_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int DOUBLINGS_MAX = 5;
@@ -38,6 +40,7 @@ final class Renewals {
     private @Nullable OpenStream<LeaseKeepAliveRequest> stream;
     private boolean isOpening;
     private int failuresInRow;
+    private long lastAnswerNanos = System.nanoTime();
 
     Renewals(Rpc rpc) {
         this.rpc = rpc;
@@ -96,18 +99,28 @@ final class Renewals {
         }
         lock.lock();
         try {
-            boolean isDue = isFirst || now - kept.sentNanos >= kept.lease.ttlNanos() / PARTS;
-            if (kept.isUnderWay && now - kept.sentNanos >= kept.answerNanos()) {
-                endStream("a renewal had no response in time");
-            } else if (isDue && !kept.isUnderWay) {
-                send(kept, now);
-            }
-            long period = kept.isUnderWay ? kept.answerNanos() : kept.lease.ttlNanos() / PARTS;
-            long next = Math.min(kept.sentNanos + period, kept.lease.deadlineNanos()) - now;
-            kept.tick = rpc.after(Math.max(next, PAUSE_MIN_NANOS), () -> tick(kept, false));
+            long waitNanos = Math.min(renew(kept, isFirst, now), kept.lease.deadlineNanos() - now);
+            kept.tick = rpc.after(Math.max(waitNanos, PAUSE_MIN_NANOS), () -> tick(kept, false));
         } finally {
             lock.unlock();
         }
+    }
+
+    /// Returns the time until the next check. A new stream renews all leases, so none has to look for it.
+    private long renew(Kept kept, boolean isFirst, long now) {
+        long dueInNanos = kept.sentNanos + kept.lease.ttlNanos() / PARTS - now;
+        if (kept.isUnderWay) {
+            long silentNanos = Math.min(now - kept.sentNanos, now - lastAnswerNanos);
+            if (silentNanos < kept.answerNanos()) {
+                return kept.answerNanos() - silentNanos;
+            }
+            endStream("a renewal had no response in time");
+        } else if (isFirst || dueInNanos <= 0) {
+            send(kept, now);
+        } else {
+            return dueInNanos;
+        }
+        return kept.answerNanos();
     }
 
     private void send(Kept kept, long now) {
@@ -142,7 +155,9 @@ final class Renewals {
             stream = opened;
             opened.request(1);
             long now = System.nanoTime();
-            all.values().forEach(kept -> send(kept, now));
+            all.values().stream()
+                    .sorted(Comparator.comparingLong(kept -> kept.lease.deadlineNanos() - now))
+                    .forEach(kept -> send(kept, now));
         } finally {
             lock.unlock();
         }
@@ -169,6 +184,7 @@ final class Renewals {
             lock.lock();
             try {
                 failuresInRow = 0;
+                lastAnswerNanos = System.nanoTime();
                 open = stream;
                 kept = all.get(answer.getID());
                 sentNanos = kept == null ? 0 : kept.sentNanos;
