@@ -14,6 +14,7 @@ import io.althing.client.messaging.ConsumerOptions;
 import io.althing.client.messaging.GroupSettings;
 import io.althing.client.messaging.NewMessage;
 import io.althing.client.messaging.ReceivedMessage;
+import io.althing.client.messaging.SubscriptionState;
 import io.althing.client.messaging.Topic;
 import io.althing.client.messaging.TopicSettings;
 import io.althing.client.transaction.Message;
@@ -22,12 +23,14 @@ import io.althing.testkit.AlthingTest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -99,6 +102,28 @@ class MessagingTest {
             }
             isOver.countDown();
         }
+    }
+
+    @Test
+    void acknowledgementsShareRequestsAndNoneIsLostWhenTheConsumerCloses(TestInfo test) throws Exception {
+        Topic topic = topic(test);
+        int count = 900;
+        topic.publish(Collections.nCopies(count, NewMessage.of("a")).toArray(NewMessage[]::new))
+                .await();
+        CountDownLatch haveAllCome = new CountDownLatch(count);
+        long before = client.kv().put("before", "").await().revision();
+        try (var consumer = topic.subscribe(ConsumerOptions.of(GROUP).concurrency(count), message -> {
+            haveAllCome.countDown();
+            haveAllCome.await();
+        })) {
+            assertThat(haveAllCome.await(LONG.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(consumer.isConnected()).isTrue();
+        }
+        Supplier<SubscriptionState> state = () ->
+                client.messagingAdmin().topic(topic.name()).await().groups().getFirst();
+        Waiting.until(() -> state.get().delivered() == 0 && state.get().consumers() == 0);
+        assertThat(state.get().retries()).isZero();
+        assertThat(client.kv().put("after", "").await().revision() - before).isLessThan(count);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.althing.protocol.nativeapi.messaging;
 
 import io.althing.api.v1.ConsumeRequest;
 import io.althing.api.v1.ConsumeResponse;
+import io.althing.api.v1.Settlement;
 import io.althing.messaging.MessagingOperation;
 import io.althing.messaging.MessagingOperation.Take;
 import io.althing.messaging.model.Delivery;
@@ -12,6 +13,7 @@ import io.althing.store.auth.Caller;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -37,6 +39,8 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
     private final Consumer<ConsumerStream> ended;
     private final ConsumerLease lease;
     private @Nullable ConsumeRequest first;
+    private @Nullable SettlementBatch unsettled;
+    private int settlementsUnderWay;
     private long messages;
     private long bytes;
     private boolean isTaking;
@@ -67,44 +71,64 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
         if (isOver) {
             return;
         }
-        if (first == null) {
+        if (first == null || unsettled == null) {
             // Without a response: one would tell the client that it is served, before the cluster has decided.
             first = request;
+            unsettled = new SettlementBatch(request.getTopic(), request.getGroup());
         }
         messages += Math.max(0, request.getMoreMessages());
         bytes += Math.max(0, request.getMoreBytes());
         try {
-            settle(first, request);
+            settle(unsettled, request.getSettleList());
             take(first);
         } catch (IllegalArgumentException e) {
             fail(e);
         }
     }
 
-    private void settle(ConsumeRequest subscription, ConsumeRequest request) {
-        var operations = request.getSettleList().stream()
-                .map(each -> MessagingMessages.settle(subscription.getTopic(), subscription.getGroup(), each))
-                .toArray(MessagingOperation[]::new);
-        if (operations.length > 0) {
-            settle(operations);
+    /// Settlements that arrive while a request is under way wait for its end, and are sent together.
+    private void settle(SettlementBatch batch, List<Settlement> settlements) {
+        for (Settlement settlement : settlements) {
+            if (!batch.fits(settlement)) {
+                sendUnsettled();
+            }
+            batch.add(settlement);
+        }
+        if (settlementsUnderWay == 0) {
+            sendUnsettled();
+        }
+    }
+
+    private void sendUnsettled() {
+        if (unsettled != null && !unsettled.isEmpty()) {
+            settlementsUnderWay++;
+            send(unsettled.drain());
         }
     }
 
     /// If it was lost, the messages would be delivered again, and those behind them with the same order keys
     /// would wait until then. A repeated one has no effect.
-    private void settle(MessagingOperation... operations) {
-        access.send(caller, operations).whenComplete((_, failure) -> {
-            if (failure == null || isOver()) {
-                return;
-            }
-            var code = GrpcErrors.of(failure).getStatus().getCode();
-            if (code == Status.Code.UNAVAILABLE || code == Status.Code.RESOURCE_EXHAUSTED) {
-                CompletableFuture.delayedExecutor(SETTLE_AGAIN_MILLIS, TimeUnit.MILLISECONDS)
-                        .execute(() -> settle(operations));
-            } else {
+    private void send(MessagingOperation[] settlements) {
+        access.send(caller, settlements).whenComplete((_, failure) -> {
+            if (failure == null) {
+                settled();
+            } else if (!isTemporary(failure)) {
                 fail(failure);
+            } else if (!isOver()) {
+                CompletableFuture.delayedExecutor(SETTLE_AGAIN_MILLIS, TimeUnit.MILLISECONDS)
+                        .execute(() -> send(settlements));
             }
         });
+    }
+
+    private static boolean isTemporary(Throwable failure) {
+        var code = GrpcErrors.of(failure).getStatus().getCode();
+        return code == Status.Code.UNAVAILABLE || code == Status.Code.RESOURCE_EXHAUSTED;
+    }
+
+    private synchronized void settled() {
+        settlementsUnderWay--;
+        sendUnsettled();
     }
 
     private synchronized boolean isOver() {
@@ -205,6 +229,8 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
                 return false;
             }
             isOver = true;
+            // Before the end of the lease, which delivers all unsettled messages again.
+            sendUnsettled();
             waiting = abandoned;
         }
         lease.close();

@@ -135,9 +135,14 @@ final class MessagingMessages {
 
     static MessagingOperation.OfSubscription settle(String topic, String group, Settlement settlement) {
         var handles = settlement.getHandlesList().stream().map(Handle::parse).toList();
-        return switch (settlement.getOutcome()) {
+        return settle(topic, group, settlement.getOutcome(), settlement.getDelayMillis(), handles);
+    }
+
+    static MessagingOperation.OfSubscription settle(
+            String topic, String group, Settlement.Outcome outcome, long delayMillis, List<Handle> handles) {
+        return switch (outcome) {
             case ACKNOWLEDGED -> new MessagingOperation.Acknowledge(topic, group, handles);
-            case REJECTED -> new MessagingOperation.Reject(topic, group, handles, settlement.getDelayMillis());
+            case REJECTED -> new MessagingOperation.Reject(topic, group, handles, delayMillis);
             case GIVEN_UP -> new MessagingOperation.GiveUp(topic, group, handles);
             case UNRECOGNIZED -> throw new IllegalArgumentException("unknown outcome: upgrade the server");
         };
