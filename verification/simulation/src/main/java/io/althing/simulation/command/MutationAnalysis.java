@@ -14,18 +14,31 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Measures whether the simulator finds bugs: compiles one deliberate bug at a time into production
-/// code and counts the seeds until a run fails.
-public final class MutationAnalysis {
+/// code and counts the seeds until a run fails. A bug that a [RegressionScript] names runs with that
+/// script first.
+final class MutationAnalysis {
     /// @param seeds how many were run; the last one failed unless `failure` is null
+    /// @param script the name of the script that they ran with; null if each seed generated its own
     /// @param failure how the last run failed; null if all passed
-    record MutantResult(Patch mutant, long seeds, @Nullable String failure) {}
+    record MutantResult(
+            Patch mutant,
+            long seeds,
+            @Nullable String script,
+            @Nullable String failure) {
+        /// Names the run that failed.
+        String foundBy() {
+            return script == null ? "seed " + seeds : script;
+        }
+    }
 
     private final PatchCompiler patchCompiler;
+    private final List<RegressionScript> scripts;
     private final int threads;
     private final long seedsMax;
 
-    public MutationAnalysis(PatchCompiler patchCompiler, int threads, long seedsMax) {
+    MutationAnalysis(PatchCompiler patchCompiler, List<RegressionScript> scripts, int threads, long seedsMax) {
         this.patchCompiler = patchCompiler;
+        this.scripts = scripts;
         this.threads = threads;
         this.seedsMax = seedsMax;
     }
@@ -59,12 +72,21 @@ public final class MutationAnalysis {
 
     private MutantResult analyze(Patch mutant) {
         SimulationRunner simulationRunner = patchCompiler.runner(mutant);
+        for (RegressionScript script : scripts) {
+            List<String> variants = script.mutants().contains(mutant.name()) ? script.variants() : List.of();
+            for (int i = 0; i < variants.size(); i++) {
+                SimulationResult simulationResult = simulationRunner.run(variants.get(i), TraceListener.NONE);
+                if (!simulationResult.isGood()) {
+                    return new MutantResult(mutant, i + 1, script.name(), simulationResult.failure());
+                }
+            }
+        }
         for (long seed = 1; seed <= seedsMax; seed++) {
             SimulationResult simulationResult = simulationRunner.run(simulationRunner.script(seed), TraceListener.NONE);
             if (!simulationResult.isGood()) {
-                return new MutantResult(mutant, seed, simulationResult.failure());
+                return new MutantResult(mutant, seed, null, simulationResult.failure());
             }
         }
-        return new MutantResult(mutant, seedsMax, null);
+        return new MutantResult(mutant, seedsMax, null, null);
     }
 }

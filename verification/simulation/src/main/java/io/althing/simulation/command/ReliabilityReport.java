@@ -119,17 +119,18 @@ final class ReliabilityReport {
         say(
                 "## Deliberate bugs",
                 "",
-                "Each bug is compiled into production code by itself. Seeds from 1 on run until one fails: " + killed
-                        + " of " + mutantResults.size() + " were found. Letters and numbers are those of",
+                "Each bug is compiled into production code by itself. A script that names it runs first, then seeds",
+                "from 1 on until one fails: " + killed + " of " + mutantResults.size()
+                        + " were found. Letters and numbers are those of",
                 "[invariants.md](invariants.md).",
                 "",
-                "| bug | what it breaks | seeds | failure |",
-                "|---|---|---:|---|");
+                "| bug | what it breaks | found by | failure |",
+                "|---|---|---|---|");
         for (MutationAnalysis.MutantResult mutantResult : mutantResults) {
             String by = mutantResult.failure();
             say("| " + mutantResult.mutant().name() + " | "
-                    + mutantResult.mutant().description() + " | " + mutantResult.seeds() + " | "
-                    + (by == null ? "**not found**" : brief(by)) + " |");
+                    + mutantResult.mutant().description() + " | "
+                    + (by == null ? "**not found** | " : mutantResult.foundBy() + " | " + brief(by)) + " |");
         }
     }
 

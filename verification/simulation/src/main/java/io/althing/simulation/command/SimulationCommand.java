@@ -141,7 +141,10 @@ public final class SimulationCommand {
         boolean isWell = totals.failures().isEmpty();
         if (simulationOptions.mutants != null) {
             List<MutationAnalysis.MutantResult> mutantResults = new MutationAnalysis(
-                            patchCompiler, simulationOptions.threads, MUTANT_SEEDS_MAX)
+                            patchCompiler,
+                            RegressionScript.all(simulationOptions.sources),
+                            simulationOptions.threads,
+                            MUTANT_SEEDS_MAX)
                     .run(simulationOptions.mutants, this::print);
             isWell &= mutantResults.stream().allMatch(mutantResult -> mutantResult.failure() != null);
             if (simulationOptions.report != null) {
@@ -205,7 +208,7 @@ public final class SimulationCommand {
                 mutantResult.mutant().name(),
                 by == null
                         ? "NOT FOUND in " + mutantResult.seeds() + " seeds"
-                        : "seed " + mutantResult.seeds() + ": " + by.substring(0, Math.min(100, by.length())));
+                        : mutantResult.foundBy() + ": " + by.substring(0, Math.min(100, by.length())));
     }
 
     /// Runs some seeds again in another JVM; returns how many.

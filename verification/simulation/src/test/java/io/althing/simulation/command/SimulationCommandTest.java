@@ -67,9 +67,16 @@ class SimulationCommandTest {
 
     @Test
     void aMutantRunsWithATrace() {
-        Outcome outcome = run("--mutants", "vote-before-durable", "--threads", "1");
+        Outcome outcome = run("--mutants", "vote-before-durable", "--threads", "1", "--sources", "../..");
         assertThat(outcome.code).isZero();
         assertThat(outcome.text).startsWith("vote-before-durable").contains("seed ");
+    }
+
+    @Test
+    void aMutantRunsWithTheScriptThatNamesIt() {
+        Outcome outcome = run("--mutants", "directories-forgotten", "--sources", "../..");
+        assertThat(outcome.code).isZero();
+        assertThat(outcome.text).contains("directories-forgotten.script: ");
     }
 
     @Test

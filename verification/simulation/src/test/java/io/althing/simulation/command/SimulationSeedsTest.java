@@ -16,8 +16,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -30,7 +28,6 @@ class SimulationSeedsTest {
     private static final long FIRST_SEED = 607;
 
     private static final int SEEDS = 30 * Integer.getInteger("althing.effort", 1);
-    private static final int SEEDS_OF_MUTANT = 40;
     private static final Path CHECKOUT = Path.of("../..");
 
     private final PatchCompiler patchCompiler = SharedPatchCompiler.INSTANCE;
@@ -109,43 +106,20 @@ class SimulationSeedsTest {
     /// pass now, and fail with the mutant that restores the bug.
     @TestFactory
     Stream<DynamicTest> fixedBugsStayFixed() throws IOException {
-        try (Stream<Path> files = Files.list(Path.of("src/test/scripts"))) {
-            List<Path> scripts = files.sorted().toList();
-            assertThat(scripts).isNotEmpty();
-            return scripts.stream()
-                    .map(file -> DynamicTest.dynamicTest(file.getFileName().toString(), () -> {
-                        String script = Files.readString(file);
-                        assertThat(simulationRunner
-                                        .run(script, TraceListener.NONE)
-                                        .failure())
-                                .isNull();
-                        mutantsNamedIn(script)
-                                .forEach(mutant -> assertThat(isNoticed(mutant, script))
-                                        .as("the mutant %s fails with one of %d seeds", mutant, SEEDS_OF_MUTANT)
-                                        .isTrue());
-                    }));
+        List<RegressionScript> scripts = RegressionScript.all(CHECKOUT);
+        assertThat(scripts).isNotEmpty();
+        return scripts.stream().map(script -> DynamicTest.dynamicTest(script.name(), () -> check(script)));
+    }
+
+    private void check(RegressionScript script) {
+        assertThat(simulationRunner.run(script.text(), TraceListener.NONE).failure())
+                .isNull();
+        for (String name : script.mutants()) {
+            SimulationRunner buggy = patchCompiler.runner(mutant(name));
+            boolean isNoticed = script.variants().stream()
+                    .anyMatch(variant -> !buggy.run(variant, TraceListener.NONE).isGood());
+            assertThat(isNoticed).as("the script fails with the mutant %s", name).isTrue();
         }
-    }
-
-    /// A change of the program can shift the events of a script, so that a bug shows only with
-    /// another seed. Then the next ones are tried.
-    private boolean isNoticed(String mutant, String script) {
-        SimulationRunner buggy = patchCompiler.runner(mutant(mutant));
-        Matcher seed = Pattern.compile("(?m)^seed (\\d+)$").matcher(script);
-        assertThat(seed.find()).isTrue();
-        long first = Long.parseLong(seed.group(1));
-        return LongStream.range(first, first + SEEDS_OF_MUTANT)
-                .anyMatch(next -> buggy.run(seed.replaceFirst("seed " + next), TraceListener.NONE)
-                                .failure()
-                        != null);
-    }
-
-    private static List<String> mutantsNamedIn(String script) {
-        return Pattern.compile("With the mutant (\\S+) it fails")
-                .matcher(script)
-                .results()
-                .map(found -> found.group(1))
-                .toList();
     }
 
     private static Patch mutant(String name) {
@@ -167,8 +141,7 @@ class SimulationSeedsTest {
     @Test
     void aFailingScriptIsReduced() throws IOException {
         String small = Files.readString(Path.of("src/test/scripts/directories-forgotten.script"));
-        SimulationRunner buggy =
-                patchCompiler.runner(mutant(mutantsNamedIn(small).getFirst()));
+        SimulationRunner buggy = patchCompiler.runner(mutant("directories-forgotten"));
         StringBuilder large = new StringBuilder(small);
         for (int i = 1; i <= 5; i++) {
             large.append("at %d heal 1 0%n".formatted(i * 100_000_000L));

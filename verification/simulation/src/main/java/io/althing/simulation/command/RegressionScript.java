@@ -1,0 +1,52 @@
+package io.althing.simulation.command;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/// A script of the source tree that shows a fixed bug, or a deliberate bug that few seeds show.
+///
+/// @param name of its file
+record RegressionScript(String name, String text) {
+    private static final String FOLDER = "verification/simulation/src/test/scripts";
+    private static final int VARIANTS = 40;
+    private static final Pattern SEED = Pattern.compile("(?m)^seed (\\d+)$");
+    private static final Pattern MUTANT = Pattern.compile("With the mutant (\\S+) it fails");
+
+    /// Returns all of them, by name.
+    ///
+    /// @param sources the root of the source tree
+    static List<RegressionScript> all(Path sources) throws IOException {
+        List<RegressionScript> scripts = new ArrayList<>();
+        try (Stream<Path> files = Files.list(sources.resolve(FOLDER))) {
+            for (Path file : files.sorted().toList()) {
+                scripts.add(new RegressionScript(file.getFileName().toString(), Files.readString(file)));
+            }
+        }
+        return scripts;
+    }
+
+    /// The names of the mutants with which its comment says that it fails.
+    List<String> mutants() {
+        return MUTANT.matcher(text).results().map(found -> found.group(1)).toList();
+    }
+
+    /// The script with its own seed, and with the next ones: a change of the program can shift the events of a
+    /// script, so that a bug shows only with another seed.
+    List<String> variants() {
+        Matcher seed = SEED.matcher(text);
+        if (!seed.find()) {
+            throw new IllegalArgumentException(name + " has no line 'seed NUMBER'");
+        }
+        long first = Long.parseLong(seed.group(1));
+        return LongStream.range(first, first + VARIANTS)
+                .mapToObj(next -> seed.replaceFirst("seed " + next))
+                .toList();
+    }
+}
