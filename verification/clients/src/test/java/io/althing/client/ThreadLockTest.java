@@ -68,6 +68,24 @@ class ThreadLockTest {
     }
 
     @Test
+    void anInterruptedThreadCanTryTheLockAndStaysInterrupted() {
+        Lock lock = mine.locks().lock("d").asLock();
+        Thread.currentThread().interrupt();
+        assertThat(lock.tryLock()).isTrue();
+        assertThat(Thread.interrupted()).isTrue();
+        lock.unlock();
+    }
+
+    @Test
+    void anInterruptedThreadStaysInterruptedWhenItsLockFails() {
+        Lock lock = mine.locks().lock("e").asLock();
+        mine.close();
+        Thread.currentThread().interrupt();
+        assertThatThrownBy(lock::lock).isInstanceOf(RuntimeException.class);
+        assertThat(Thread.interrupted()).isTrue();
+    }
+
+    @Test
     void theTimeoutAlsoWorksWhenTheClusterIsPaused(TestCluster cluster, Althing other) throws Exception {
         Lock lock = mine.locks().lock("c").asLock();
         lock.lock();

@@ -25,17 +25,20 @@ public abstract class ThreadOwnedLock implements Lock {
     @Override
     public void lock() {
         boolean isInterrupted = false;
-        while (!reenter()) {
-            try {
-                lockInterruptibly();
-                break;
-            } catch (InterruptedException e) {
-                // Like the JDK's locks: continue to wait, and set the flag again afterwards.
-                isInterrupted = true;
+        try {
+            while (!reenter()) {
+                try {
+                    lockInterruptibly();
+                    break;
+                } catch (InterruptedException e) {
+                    // Like the JDK's locks: continue to wait, and set the flag again afterwards.
+                    isInterrupted = true;
+                }
             }
-        }
-        if (isInterrupted) {
-            Thread.currentThread().interrupt();
+        } finally {
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 
@@ -53,7 +56,7 @@ public abstract class ThreadOwnedLock implements Lock {
 
     @Override
     public boolean tryLock() {
-        return reenter() || holdIfPresent(lock.tryAcquire().await());
+        return reenter() || holdIfPresent(lock.tryAcquire().awaitUninterruptibly());
     }
 
     @Override

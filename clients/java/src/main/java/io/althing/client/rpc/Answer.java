@@ -85,7 +85,7 @@ public final class Answer<T> {
     }
 
     /// Waits for the result as [#await()] does, also if this thread is interrupted: the interrupt
-    /// flag is set again at the end. Meant for releases.
+    /// flag is set again at the end. Meant for calls that do not wait for other clients.
     public T awaitUninterruptibly() {
         boolean isInterrupted = false;
         try {

@@ -109,6 +109,27 @@ class AlthingLockRegistryTest {
     }
 
     @Test
+    void aThreadThatLostItsSessionDoesNotReenterTheLock(TestCluster cluster) {
+        DistributedLock lock = registry.obtain("lost");
+        lock.lock();
+        CompletableFuture<Void> lost = new CompletableFuture<>();
+        here.locks().held().get(0).onLoss(() -> lost.complete(null));
+        cluster.expire(here.sessions().own().await().id());
+        lost.join();
+        assertThatThrownBy(lock::tryLock).isInstanceOf(ConcurrentModificationException.class);
+    }
+
+    @Test
+    void anInterruptedThreadCanTryAndUnlockAndStaysInterrupted() {
+        DistributedLock lock = registry.obtain("interrupted");
+        Thread.currentThread().interrupt();
+        assertThat(lock.tryLock()).isTrue();
+        lock.unlock();
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(others.obtain("interrupted").tryLock()).isTrue();
+    }
+
+    @Test
     void aHoldEndsAfterItsTimeToLive() throws Exception {
         DistributedLock lock = registry.obtain("e");
         lock.lock(Duration.ofMillis(300));

@@ -82,6 +82,15 @@ class AlthingLockProviderTest {
     }
 
     @Test
+    void anInterruptedThreadCanUnlockAndStaysInterrupted() {
+        SimpleLock lock = provider.lock(lock("interrupted")).orElseThrow();
+        Thread.currentThread().interrupt();
+        lock.unlock();
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(isFree("interrupted")).isTrue();
+    }
+
+    @Test
     void theKeyContainsTheHolder() {
         provider.lock(lock("b")).orElseThrow();
         assertThat(there.kv().get("shedlock/b").await().orElseThrow().value().utf8())
