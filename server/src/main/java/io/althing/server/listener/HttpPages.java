@@ -19,6 +19,7 @@ import java.util.function.Consumer;
 /// The pages for monitoring: version, health, metrics, variables. Responses may come later, from
 /// another thread.
 final class HttpPages {
+    private static final String LIVE = "/livez";
     private static final String JSON = "application/json";
     private static final String TEXT = "text/plain; charset=utf-8";
 
@@ -60,8 +61,8 @@ final class HttpPages {
             reply.accept(new Page(HttpResponseStatus.OK, JSON, DebugVars.of(member.status())));
         } else if (path.equals("/health")) {
             health(request, reply);
-        } else if (path.equals("/livez") || path.startsWith("/livez/")) {
-            probe(request, "/livez", List.of("serializable_read"), reply);
+        } else if (path.equals(LIVE) || path.startsWith(LIVE + "/")) {
+            probe(request, LIVE, List.of("serializable_read"), reply);
         } else if (path.equals("/readyz") || path.startsWith("/readyz/")) {
             probe(
                     request,
@@ -134,15 +135,15 @@ final class HttpPages {
         names.removeAll(request.parameters().getOrDefault("exclude", List.of()));
         boolean isVerbose = request.parameters().containsKey("verbose");
         if (names.contains("linearizable_read")) {
-            linearizableRead(failure -> reply.accept(probePage(names, failure, isVerbose)));
+            linearizableRead(failure -> reply.accept(probePage(root, names, failure, isVerbose)));
         } else {
-            reply.accept(probePage(names, "", isVerbose));
+            reply.accept(probePage(root, names, "", isVerbose));
         }
     }
 
-    private Page probePage(List<String> names, String readFailure, boolean isVerbose) {
+    private Page probePage(String root, List<String> names, String readFailure, boolean isVerbose) {
         List<Check> checks =
-                names.stream().map(name -> check(name, readFailure)).toList();
+                names.stream().map(name -> check(root, name, readFailure)).toList();
         boolean isOk = checks.stream().allMatch(Check::isOk);
         StringBuilder body = new StringBuilder();
         if (isVerbose || !isOk) {
@@ -155,11 +156,14 @@ final class HttpPages {
         return new Page(isOk ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE, TEXT, body.toString());
     }
 
-    private Check check(String name, String readFailure) {
+    private Check check(String root, String name, String readFailure) {
         return new Check(
                 name,
                 switch (name) {
                     case "linearizable_read" -> readFailure;
+                    // A restart does not help a member that waits for a quorum.
+                    case "serializable_read" ->
+                        root.equals(LIVE) || member.isCaughtUp() ? "" : "this member has not caught up since its start";
                     case "data_corruption" ->
                         member.store().alarms().stream()
                                 .filter(memberAlarm -> memberAlarm.kind() == MemberAlarm.Kind.CORRUPT)

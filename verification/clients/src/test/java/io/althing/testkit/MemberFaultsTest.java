@@ -13,6 +13,11 @@ import io.althing.client.guard.Fence;
 import io.althing.client.guard.KvGuard;
 import io.althing.client.kv.Get;
 import io.althing.client.kv.Put;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -52,6 +57,27 @@ class MemberFaultsTest {
                 .first()
                 .map(pair -> pair.value().utf8())
                 .orElse("");
+    }
+
+    private static int status(HttpClient http, URI page) throws IOException, InterruptedException {
+        return http.send(HttpRequest.newBuilder(page).build(), BodyHandlers.discarding())
+                .statusCode();
+    }
+
+    @Test
+    void aMemberThatHasNotCaughtUpIsLiveAndNotReady(TestCluster cluster) throws Exception {
+        for (int member = 0; member < cluster.size(); member++) {
+            cluster.stop(member);
+        }
+        cluster.restart(0);
+        URI endpoint = cluster.endpoint(0);
+        try (HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            assertThat(status(http, endpoint.resolve("/livez"))).isEqualTo(200);
+            assertThat(status(http, endpoint.resolve("/health"))).isEqualTo(503);
+            assertThat(status(http, endpoint.resolve("/readyz/serializable_read")))
+                    .isEqualTo(503);
+        }
     }
 
     @Test
