@@ -165,6 +165,8 @@ class EtcdFlagCompatibilityTest {
             """);
         of(Map.of("ETCD_ENABLE_V2", "true"), "--config-file", file.toString());
         of(Map.of(), "--pre-vote=false", "--enable-v2");
+        assertThat(Settings.read(List.of(), Map.of("ETCD_ENABLE_V2", "true")).ignoredFlags())
+                .containsOnlyKeys("enable-v2");
     }
 
     @ParameterizedTest

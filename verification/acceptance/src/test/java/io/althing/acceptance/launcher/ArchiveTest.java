@@ -89,6 +89,7 @@ class ArchiveTest {
         assertThat(output(home, "bin/althing", "--version")).matches("althing \\d+\\.\\d+\\.\\d+.*\n");
         assertThat(output(home, "bin/althing", "test")).contains("'test' needs a checkout of the source code");
         assertThat(home.resolve("NOTICES")).content().contains("netty-common", "MIT", "preact");
+        assertThat(home.resolve("systemd/althing.service")).content().contains("/opt/althing/");
         assertThat(output(home, "bash", "-c", ". completion/althing.sh && complete -p althing"))
                 .contains("_complete_althing");
         assertThat(output(home, "bin/althing", "ctl", "completion", "zsh"))

@@ -1,6 +1,7 @@
 package io.althing.acceptance.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import io.althing.acceptance.ProcessCluster;
 import java.io.IOException;
@@ -131,6 +132,9 @@ class LauncherTest {
                     "etcd's usual port serves",
                     () -> ProcessCluster.page("http://127.0.0.1:2379", "/health")
                             .contains("\"true\""));
+            ProcessCluster.await(
+                    "the log has etcd's text",
+                    () -> contentOf(log.toFile()).contains("ready to serve client requests"));
             assertThat(root.resolve("default.etcd")).isDirectory();
             assertThat(LauncherPorts.isFree(2380)).isFalse();
         } catch (AssertionError e) {
