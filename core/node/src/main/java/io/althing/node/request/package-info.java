@@ -1,5 +1,5 @@
 /// How a member handles client requests: batches of writes, forwarding to the leader, linearizable
-/// reads, leases.
+/// reads.
 @NullMarked
 package io.althing.node.request;
 

@@ -2,10 +2,10 @@ package io.althing.node.runtime;
 
 import io.althing.node.CorruptDataException;
 import io.althing.node.environment.Environment;
+import io.althing.node.lease.LeaseManager;
 import io.althing.node.maintenance.StateHashCheck;
 import io.althing.node.membership.ClusterMembership;
 import io.althing.node.request.ClusterClock;
-import io.althing.node.request.LeaseManager;
 import io.althing.raft.RaftInput;
 import io.althing.raft.membership.Configuration;
 import io.althing.raft.membership.MemberId;

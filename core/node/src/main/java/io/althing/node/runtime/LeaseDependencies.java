@@ -5,7 +5,7 @@ import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.node.environment.PeerMessage;
 import io.althing.node.environment.PeerNetwork;
-import io.althing.node.request.LeaseManager;
+import io.althing.node.lease.LeaseManager;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.StoreView;
 import io.althing.store.command.Command;

@@ -1,8 +1,8 @@
 package io.althing.node.runtime;
 
 import io.althing.node.environment.Environment;
+import io.althing.node.lease.LeaseManager;
 import io.althing.node.membership.ClusterMembership;
-import io.althing.node.request.LeaseManager;
 import io.althing.raft.log.SnapshotMetadata;
 import io.althing.raft.membership.Configuration;
 import io.althing.store.Store;

@@ -1,4 +1,5 @@
-/// Users, roles and permissions: values of the state machine.
+/// Users, roles and permissions: values of the state machine. The check whether a caller may
+/// execute a command is `Authorizer`, in the package `io.althing.store.command`.
 @NullMarked
 package io.althing.store.auth;
 

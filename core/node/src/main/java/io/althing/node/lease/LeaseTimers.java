@@ -1,4 +1,4 @@
-package io.althing.node.request;
+package io.althing.node.lease;
 
 import io.althing.store.Store.Lease;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.althing.node.request;
+package io.althing.node.lease;
 
 import io.althing.node.LeaderInfo;
 import io.althing.node.Member.LeaseLife;

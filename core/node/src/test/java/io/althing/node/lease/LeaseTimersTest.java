@@ -1,4 +1,4 @@
-package io.althing.node.request;
+package io.althing.node.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
