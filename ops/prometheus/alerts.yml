@@ -22,13 +22,13 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} knows no leader"
+          summary: "{{ $labels.instance }} has no leader"
           runbook: "Its log shows the requested votes, the refusals and their reasons. If only this member has no leader, it is isolated: see althing_peer_connected."
       - alert: AlthingManyLeaderChanges
         expr: increase(etcd_server_leader_changes_seen_total{job=~"althing.*"}[15m]) > 3
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has seen {{ $value | humanize }} changes of leader in 15 minutes"
+          summary: "{{ $labels.instance }} has seen {{ $value | humanize }} leader changes in 15 minutes"
           runbook: "Look for slow syncs, long tasks of the core thread, pauses of the machine and packet loss, or raise --election-timeout."
       - alert: AlthingPeerLinkDown
         expr: althing_peer_connected{job=~"althing.*"} == 0
@@ -42,7 +42,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "member {{ $labels.To }} lacks {{ $value | humanize }} log entries"
+          summary: "member {{ $labels.To }} is {{ $value | humanize }} log entries behind"
           runbook: "It is too slow: check its disk and its apply lag. Until it has caught up, it cannot replace a failed member."
   - name: althing-latency
     rules:
@@ -51,7 +51,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: one sync of the journal in a hundred takes {{ $value | humanizeDuration }}"
+          summary: "{{ $labels.instance }}: the p99 latency of journal syncs is {{ $value | humanizeDuration }}"
           runbook: "The disk is slow or shared. Put the journal on its own disk (--wal-dir)."
       - alert: AlthingApplyLag
         expr: althing_apply_lag_entries{job=~"althing.*"} > 1000
@@ -65,7 +65,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: one batch of writes in a hundred takes {{ $value | humanizeDuration }} to be committed"
+          summary: "{{ $labels.instance }}: the p99 commit latency of writes is {{ $value | humanizeDuration }}"
           runbook: "Compare the stage `journal`: if it is fast, the network or the disks of other members are slow."
       - alert: AlthingWritesPileUp
         expr: althing_queue_length{job=~"althing.*",queue="writes"} > 20000
@@ -73,7 +73,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }}: {{ $value | humanize }} writes are queued"
-          runbook: "At 100000 queued writes further ones are refused. Look at the stages of writes, and find the clients that write most."
+          runbook: "At 100000 queued writes further ones are refused. Look at the write latency by stage, and find the clients that write most."
   - name: althing-space
     rules:
       - alert: AlthingQuotaNear
@@ -94,7 +94,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }}: the disk of a member is nearly full and writes are refused"
-          runbook: "Compact (`ctl compact REVISION`), or free space on its disk. The alarm ends by itself."
+          runbook: "Compact (`ctl compact REVISION`), or free space on its disk. The alarm clears automatically."
       - alert: AlthingCorrupt
         expr: althing_alarms{job=~"althing.*",alarm="CORRUPT"} > 0
         labels: {severity: critical}
@@ -127,7 +127,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.job }}: the consumer group {{ $labels.group }} has {{ $value }} messages of {{ $labels.topic }} left, and their number grows"
+          summary: "{{ $labels.job }}: the consumer group {{ $labels.group }} lags {{ $value }} messages behind in {{ $labels.topic }}, and the lag grows"
           runbook: "`ctl group list` shows whether it has consumers. Start more of them, or let each process more messages at a time."
       - alert: AlthingDeadLetters
         expr: max by (job, group) (althing_group_dead_letters{job=~"althing.*"}) > 0
