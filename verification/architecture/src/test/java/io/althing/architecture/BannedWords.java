@@ -19,8 +19,12 @@ import java.util.stream.Collectors;
 /// @param beginnings the first word of each phrase, because most lines contain none of them
 record BannedWords(Map<String, String> replacements, Map<String, List<String>> allowed, Set<String> beginnings) {
     private static final Path LIST = Path.of("src/test/resources/banned-words.txt");
-    private static final Pattern CHECKED =
-            Pattern.compile("(^|.*/)(althing|pom\\.xml|[^/]*\\.(java|kt|ts|tsx|sh|yaml|yml|md))");
+    private static final Pattern CHECKED = Pattern.compile(
+            "(^|.*/)(althing|pom\\.xml|[^/]*\\.(java|kt|ts|tsx|sh|yaml|yml|md|json|proto|txt|script|html))");
+
+    /// The list itself, generated lock files, and the inputs of fuzz tests.
+    private static final Pattern EXEMPT =
+            Pattern.compile(".*/(banned-words\\.txt|package-lock\\.json|corpus/[^/]*)");
 
     static BannedWords read() throws IOException {
         return parse(Files.readAllLines(LIST));
@@ -48,7 +52,7 @@ record BannedWords(Map<String, String> replacements, Map<String, List<String>> a
 
     /// @param path of a file, relative to the checkout
     static boolean isChecked(String path) {
-        return CHECKED.matcher(path).matches();
+        return CHECKED.matcher(path).matches() && !EXEMPT.matcher(path).matches();
     }
 
     /// Returns the words of a line in lower case, also those within identifiers.
