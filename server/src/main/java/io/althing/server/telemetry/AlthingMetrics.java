@@ -1,7 +1,5 @@
 package io.althing.server.telemetry;
 
-import io.althing.coordination.CoordinationModule;
-import io.althing.coordination.CoordinationQueries;
 import io.althing.node.Member;
 import io.althing.node.maintenance.DiskSpaceMonitor;
 import io.althing.node.metrics.ElectionMetrics;
@@ -63,7 +61,6 @@ public final class AlthingMetrics implements MetricsSource {
         links(out, nodeMetrics);
         copies(out, nodeMetrics.snapshotTransfers);
         watches(out, member.watches());
-        coordination(out, new CoordinationQueries(member.store().keys(CoordinationModule.NUMBER)).totals());
         process(out);
     }
 
@@ -176,16 +173,6 @@ public final class AlthingMetrics implements MetricsSource {
         out.gauge("althing_watch_ring_revisions", "Latest revisions in memory, for watches that lag slightly.")
                 .sample(hub.ringRevisions());
         out.gauge("althing_watch_ring_bytes", "Memory of these revisions.").sample(hub.ringBytes());
-    }
-
-    private static void coordination(PrometheusText out, CoordinationQueries.Totals totals) {
-        out.gauge("althing_sessions", "Current sessions.").sample(totals.sessions());
-        out.gauge("althing_claimants", "Claimants, counted once for each resource that they hold or wait for.")
-                .sample(totals.holds(), "state", "holding")
-                .sample(totals.waiting(), "state", "waiting");
-        out.gauge("althing_counters", "Current counters.").sample(totals.counters());
-        out.gauge("althing_worker_numbers", "Worker numbers that were ever taken.")
-                .sample(totals.workers());
     }
 
     private void process(PrometheusText out) {

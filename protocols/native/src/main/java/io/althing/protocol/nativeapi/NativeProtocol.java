@@ -1,5 +1,7 @@
 package io.althing.protocol.nativeapi;
 
+import io.althing.coordination.CoordinationModule;
+import io.althing.coordination.CoordinationQueries;
 import io.althing.healthcheck.MemberChecks;
 import io.althing.node.Member;
 import io.althing.protocol.common.Protocol;
@@ -120,6 +122,7 @@ public final class NativeProtocol implements Protocol, ActivitySource {
 
     @Override
     public void writeMetrics(PrometheusText out) {
+        writeCoordinationMetrics(out);
         var totals = new RegistryView(context.member().store().keys(RegistryModule.NUMBER)).totals();
         out.gauge("althing_registry_entries", "Entries of the service registry, by kind.")
                 .sample(totals.services(), "kind", "service")
@@ -135,6 +138,17 @@ public final class NativeProtocol implements Protocol, ActivitySource {
         configTasks.writeMetrics(out);
         transactions.writeMetrics(out);
         messaging.writeMetrics(out);
+    }
+
+    private void writeCoordinationMetrics(PrometheusText out) {
+        var totals = new CoordinationQueries(context.member().store().keys(CoordinationModule.NUMBER)).totals();
+        out.gauge("althing_sessions", "Current sessions.").sample(totals.sessions());
+        out.gauge("althing_claimants", "Claimants, counted once for each resource that they hold or wait for.")
+                .sample(totals.holds(), "state", "holding")
+                .sample(totals.waiting(), "state", "waiting");
+        out.gauge("althing_counters", "Current counters.").sample(totals.counters());
+        out.gauge("althing_worker_numbers", "Worker numbers that were ever taken.")
+                .sample(totals.workers());
     }
 
     private void writeMetrics(PrometheusText out, List<Datacenter> datacenters) {
