@@ -128,10 +128,10 @@ public final class ClusterOverview implements AutoCloseable {
 
     private JsonObject collect() {
         List<Member.MemberView> views = member.members();
-        Map<Long, JsonObject> drawn = new ConcurrentHashMap<>();
+        Map<Long, JsonObject> collected = new ConcurrentHashMap<>();
         Map<Long, Thread> asking = new HashMap<>();
         for (Member.MemberView view : views) {
-            asking.put(view.id(), Thread.ofVirtual().name("picture").start(() -> drawn.put(view.id(), collect(view))));
+            asking.put(view.id(), Thread.ofVirtual().name("cluster-overview").start(() -> collected.put(view.id(), collect(view))));
         }
         JsonArray members = new JsonArray();
         for (Member.MemberView view : views) {
@@ -140,7 +140,7 @@ public final class ClusterOverview implements AutoCloseable {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
-            JsonObject each = drawn.get(view.id());
+            JsonObject each = collected.get(view.id());
             members.add(each == null ? memberInfo(view) : each);
         }
         lastContacts.keySet().removeIf(id -> views.stream().noneMatch(view -> view.id() == id));

@@ -61,7 +61,7 @@ final class DueWork {
                 }
             }
             case DELETE_ALL -> {
-                return new Leftovers(keys).delete(task);
+                return new IncrementalDeleter(keys).delete(task);
             }
             case FORGET_PRODUCER -> new TopicWriter(keys).forgetProducer(task.name(), nowMillis);
             case FORGET_PREPARED -> new PreparedWriter(keys, nowMillis).forget(task.name());

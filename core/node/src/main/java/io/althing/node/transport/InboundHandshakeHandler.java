@@ -115,7 +115,7 @@ final class InboundHandshakeHandler extends ByteToMessageDecoder {
             return;
         }
         Thread.ofVirtual()
-                .name("inquiry")
+                .name("member-info")
                 .start(() -> context.writeAndFlush(
                                 Unpooled.wrappedBuffer(ClusterInfo.withHead(network.memberInfo(request.topic()))))
                         .addListener(ChannelFutureListener.CLOSE));

@@ -26,16 +26,16 @@ public final class CommandCodec {
     private static final int REVOKE_LEASE = 6;
     private static final int EXPIRE_LEASES = 7;
     private static final int RANGE = 9;
-    private static final int AS = 10;
+    private static final int AUTHENTICATED = 10;
     private static final int RAISE_ALARM = 11;
     private static final int CLEAR_ALARM = 12;
     private static final int CHECK_STATE = 13;
-    private static final int RAISE_LEVEL = 14;
-    private static final int CALL = 15;
-    private static final int NOTED = 16;
-    private static final int REMARK = 17;
+    private static final int RAISE_FEATURE_LEVEL = 14;
+    private static final int COORDINATION_REQUEST = 15;
+    private static final int AUDITED = 16;
+    private static final int RECORD_AUDIT = 17;
     private static final int MOVE_LEADER = 18;
-    private static final int CALL_MODULE = 50;
+    private static final int MODULE_REQUEST = 50;
     private static final int GRANT_LEASE_MILLIS = 51;
     private static final int BATCH = 52;
 
@@ -65,20 +65,20 @@ public final class CommandCodec {
             }
             case Command.CheckState() -> out.writeByte(CHECK_STATE);
             case Command.RaiseFeatureLevel(var level) ->
-                out.writeByte(RAISE_LEVEL).writeByte(level);
+                out.writeByte(RAISE_FEATURE_LEVEL).writeByte(level);
             case Command.RaiseAlarm(var memberAlarm) -> CommandFields.write(out.writeByte(RAISE_ALARM), memberAlarm);
             case Command.ClearAlarm(var memberAlarm) -> CommandFields.write(out.writeByte(CLEAR_ALARM), memberAlarm);
-            case Command.ModuleRequest moduleRequest -> writeCall(out, moduleRequest);
+            case Command.ModuleRequest moduleRequest -> writeModuleRequest(out, moduleRequest);
             case Command.Batch(var commands) -> {
                 out.writeByte(BATCH).writeVarint(commands.size());
                 commands.forEach(each -> write(out, each));
             }
             case Command.MoveLeader(var target) -> out.writeByte(MOVE_LEADER).writeVarint(target);
-            case Command.RecordAudit(var auditAction) -> AuditRecord.write(out.writeByte(REMARK), auditAction);
+            case Command.RecordAudit(var auditAction) -> AuditRecord.write(out.writeByte(RECORD_AUDIT), auditAction);
             case Command.Authenticated(var user, var plain) ->
-                write(out.writeByte(AS).writeText(user), plain);
+                write(out.writeByte(AUTHENTICATED).writeText(user), plain);
             case Command.Audited(var requestOrigin, var auditAction, var asked) -> {
-                AuditRecord.write(out.writeByte(NOTED), requestOrigin);
+                AuditRecord.write(out.writeByte(AUDITED), requestOrigin);
                 AuditRecord.write(out, auditAction);
                 write(out, asked);
             }
@@ -116,7 +116,7 @@ public final class CommandCodec {
 
     private static Command readCommand(ByteReader in) {
         int kind = in.readByte();
-        if (kind == NOTED) {
+        if (kind == AUDITED) {
             return new Command.Audited(
                     AuditRecord.readOrigin(in), AuditRecord.readAction(in), readAsked(in.readByte(), in));
         }
@@ -124,7 +124,7 @@ public final class CommandCodec {
     }
 
     private static Command readAsked(int kind, ByteReader in) {
-        return kind == AS
+        return kind == AUTHENTICATED
                 ? new Command.Authenticated(in.readText(), readPlain(in.readByte(), in))
                 : readPlain(kind, in);
     }
@@ -140,12 +140,12 @@ public final class CommandCodec {
             case REVOKE_LEASE -> new Command.RevokeLease(in.readVarint());
             case EXPIRE_LEASES -> readExpire(in);
             case CHECK_STATE -> new Command.CheckState();
-            case RAISE_LEVEL -> new Command.RaiseFeatureLevel(in.readByte());
-            case CALL -> readCall(COORDINATION, in);
-            case CALL_MODULE -> readCall(in.readByte(), in);
+            case RAISE_FEATURE_LEVEL -> new Command.RaiseFeatureLevel(in.readByte());
+            case COORDINATION_REQUEST -> readModuleRequest(COORDINATION, in);
+            case MODULE_REQUEST -> readModuleRequest(in.readByte(), in);
             case BATCH -> readBatch(in);
             case MOVE_LEADER -> new Command.MoveLeader(in.readVarint());
-            case REMARK -> new Command.RecordAudit(AuditRecord.readAction(in));
+            case RECORD_AUDIT -> new Command.RecordAudit(AuditRecord.readAction(in));
             case RAISE_ALARM -> new Command.RaiseAlarm(CommandFields.readAlarm(in));
             case CLEAR_ALARM -> new Command.ClearAlarm(CommandFields.readAlarm(in));
             default ->
@@ -189,11 +189,11 @@ public final class CommandCodec {
         return new Command.ExpireLeases(leaderTerm, asOfIndex, ids);
     }
 
-    private static void writeCall(ByteWriter out, Command.ModuleRequest moduleRequest) {
+    private static void writeModuleRequest(ByteWriter out, Command.ModuleRequest moduleRequest) {
         if (moduleRequest.module() == COORDINATION) {
-            out.writeByte(CALL);
+            out.writeByte(COORDINATION_REQUEST);
         } else {
-            out.writeByte(CALL_MODULE).writeByte(moduleRequest.module());
+            out.writeByte(MODULE_REQUEST).writeByte(moduleRequest.module());
         }
         out.writeByte(Flags.of(moduleRequest.takesSpace()))
                 .writeVarint(moduleRequest.names().size());
@@ -201,7 +201,7 @@ public final class CommandCodec {
         out.writeBytes(moduleRequest.request());
     }
 
-    private static Command.ModuleRequest readCall(int module, ByteReader in) {
+    private static Command.ModuleRequest readModuleRequest(int module, ByteReader in) {
         int flags = Flags.read(in, 1);
         int count = in.readCount();
         var names = new ArrayList<Bytes>(count);

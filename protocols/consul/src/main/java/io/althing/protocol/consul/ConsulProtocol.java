@@ -13,7 +13,7 @@ import io.althing.protocol.consul.http.ApiEnvironment;
 import io.althing.protocol.consul.http.ApiMetrics;
 import io.althing.protocol.consul.http.ApiRoute;
 import io.althing.protocol.consul.http.ApiRouter;
-import io.althing.protocol.consul.http.Callers;
+import io.althing.protocol.consul.http.ConsulAuthenticator;
 import io.althing.protocol.consul.http.OtherDatacenters;
 import io.althing.protocol.consul.http.QueryRunner;
 import io.althing.protocol.consul.http.ResponseMemory;
@@ -42,10 +42,10 @@ final class ConsulProtocol implements Protocol {
     ConsulProtocol(ProtocolContext context, Supplier<CompletableFuture<Void>> ready) throws IOException {
         this.requestBytesMax = context.options().requestBytesMax();
         this.queries = new QueryRunner(context);
-        var callers = new Callers(context);
+        var authenticator = new ConsulAuthenticator(context);
         var memory = new ResponseMemory(context.responseBudget());
         this.otherDatacenters = new OtherDatacenters(context, memory);
-        var environment = new ApiEnvironment(context, callers, queries, memory, otherDatacenters, metrics, ready);
+        var environment = new ApiEnvironment(context, authenticator, queries, memory, otherDatacenters, metrics, ready);
         this.router = new ApiRouter(environment, routes());
     }
 

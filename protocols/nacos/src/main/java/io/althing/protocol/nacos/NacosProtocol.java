@@ -9,9 +9,9 @@ import io.althing.protocol.config.ConfigAccess;
 import io.althing.protocol.config.SentReleases;
 import io.althing.protocol.nacos.config.ConfigRequests;
 import io.althing.protocol.nacos.config.Configs;
-import io.althing.protocol.nacos.connection.Callers;
 import io.althing.protocol.nacos.connection.Connections;
 import io.althing.protocol.nacos.connection.GrpcServices;
+import io.althing.protocol.nacos.connection.NacosAuthenticator;
 import io.althing.protocol.nacos.connection.RequestHandler;
 import io.althing.protocol.nacos.http.HttpApi;
 import io.althing.protocol.nacos.naming.NamingRequests;
@@ -35,14 +35,14 @@ final class NacosProtocol implements Protocol {
         this.requestBytesMax = context.options().requestBytesMax();
         this.access = new ConfigAccess(context, clock, "nacos");
         var configs = new Configs(access, new SentReleases(context, access, clock), organisation);
-        var callers = new Callers(context);
+        var authenticator = new NacosAuthenticator(context);
         this.configRequests = new ConfigRequests(configs, context.watchExecutor());
         this.namingRequests = new NamingRequests(context, clock);
         this.connections = new Connections(context.member().status().name(), context.timers());
         List<RequestHandler<?, ?>> handlers = new ArrayList<>(configRequests.handlers());
         handlers.addAll(namingRequests.handlers());
-        this.services = new GrpcServices(context, callers, connections, handlers);
-        this.http = new HttpApi(context, callers, configs, namingRequests);
+        this.services = new GrpcServices(context, authenticator, connections, handlers);
+        this.http = new HttpApi(context, authenticator, configs, namingRequests);
     }
 
     @Override

@@ -37,9 +37,9 @@ import apache.rocketmq.v2.TelemetryCommand;
 import apache.rocketmq.v2.UpdateOffsetRequest;
 import apache.rocketmq.v2.UpdateOffsetResponse;
 import com.google.protobuf.Message;
-import io.althing.protocol.rocketmq.client.Callers;
 import io.althing.protocol.rocketmq.client.ClientCall;
 import io.althing.protocol.rocketmq.client.ClientSessions;
+import io.althing.protocol.rocketmq.client.RocketMqAuthenticator;
 import io.althing.protocol.rocketmq.message.DeliveryRequests;
 import io.althing.protocol.rocketmq.message.OffsetRequests;
 import io.althing.protocol.rocketmq.message.PullRequests;
@@ -56,7 +56,7 @@ import java.util.function.BiFunction;
 
 /// The calls of RocketMQ's clients. Results are in the responses: gRPC's own status is always OK.
 final class MessagingService extends MessagingServiceGrpc.MessagingServiceImplBase {
-    private final Callers callers;
+    private final RocketMqAuthenticator authenticator;
     private final ClientSessions sessions;
     private final TopicRoutes routes;
     private final SendRequests sending;
@@ -67,7 +67,7 @@ final class MessagingService extends MessagingServiceGrpc.MessagingServiceImplBa
     private final LongAdder requests = new LongAdder();
 
     MessagingService(
-            Callers callers,
+            RocketMqAuthenticator authenticator,
             ClientSessions sessions,
             TopicRoutes routes,
             SendRequests sending,
@@ -75,7 +75,7 @@ final class MessagingService extends MessagingServiceGrpc.MessagingServiceImplBa
             DeliveryRequests deliveries,
             PullRequests pulling,
             OffsetRequests offsets) {
-        this.callers = callers;
+        this.authenticator = authenticator;
         this.sessions = sessions;
         this.routes = routes;
         this.sending = sending;
@@ -97,7 +97,7 @@ final class MessagingService extends MessagingServiceGrpc.MessagingServiceImplBa
         ((ServerCallStreamObserver<R>) call).setOnCancelHandler(() -> {});
         CompletableFuture<R> result;
         try {
-            result = response.apply(callers.current(), request);
+            result = response.apply(authenticator.current(), request);
         } catch (RuntimeException e) {
             result = CompletableFuture.failedFuture(e);
         }
@@ -219,7 +219,7 @@ final class MessagingService extends MessagingServiceGrpc.MessagingServiceImplBa
     public void receiveMessage(ReceiveMessageRequest request, StreamObserver<ReceiveMessageResponse> call) {
         requests.increment();
         try {
-            receiving.receive(callers.current(), request, (ServerCallStreamObserver<ReceiveMessageResponse>) call);
+            receiving.receive(authenticator.current(), request, (ServerCallStreamObserver<ReceiveMessageResponse>) call);
         } catch (RuntimeException e) {
             call.onNext(ReceiveMessageResponse.newBuilder()
                     .setStatus(Statuses.of(e))
@@ -232,7 +232,7 @@ final class MessagingService extends MessagingServiceGrpc.MessagingServiceImplBa
     public void pullMessage(PullMessageRequest request, StreamObserver<PullMessageResponse> call) {
         requests.increment();
         try {
-            pulling.pull(callers.current(), request, (ServerCallStreamObserver<PullMessageResponse>) call);
+            pulling.pull(authenticator.current(), request, (ServerCallStreamObserver<PullMessageResponse>) call);
         } catch (RuntimeException e) {
             call.onNext(
                     PullMessageResponse.newBuilder().setStatus(Statuses.of(e)).build());
@@ -244,7 +244,7 @@ final class MessagingService extends MessagingServiceGrpc.MessagingServiceImplBa
     public StreamObserver<TelemetryCommand> telemetry(StreamObserver<TelemetryCommand> call) {
         requests.increment();
         try {
-            return sessions.open(callers.current(), call);
+            return sessions.open(authenticator.current(), call);
         } catch (StatusException e) {
             call.onNext(TelemetryCommand.newBuilder().setStatus(Statuses.of(e)).build());
             call.onCompleted();

@@ -9,9 +9,9 @@ import io.althing.protocol.common.grpc.GrpcMethodPolicy;
 import io.althing.protocol.common.metrics.PrometheusText;
 import io.althing.protocol.messaging.MessagingAccess;
 import io.althing.protocol.rocketmq.client.AccessKeyPage;
-import io.althing.protocol.rocketmq.client.Callers;
 import io.althing.protocol.rocketmq.client.ClientSessions;
 import io.althing.protocol.rocketmq.client.ClientSettings;
+import io.althing.protocol.rocketmq.client.RocketMqAuthenticator;
 import io.althing.protocol.rocketmq.client.TransactionChecks;
 import io.althing.protocol.rocketmq.message.DeliveryRequests;
 import io.althing.protocol.rocketmq.message.OffsetRequests;
@@ -43,7 +43,7 @@ final class RocketMqProtocol implements Protocol {
         var settings = new ClientSettings(access);
         this.sessions = new ClientSessions(access, settings);
         this.service = new MessagingService(
-                new Callers(context.member(), InstantSource.system()),
+                new RocketMqAuthenticator(context.member(), InstantSource.system()),
                 sessions,
                 new TopicRoutes(access, createsTopics),
                 new SendRequests(access, sessions, clock),
@@ -53,7 +53,7 @@ final class RocketMqProtocol implements Protocol {
                 new OffsetRequests(access, settings));
         this.definition = ServerInterceptors.intercept(
                 service,
-                Callers.interceptor(),
+                RocketMqAuthenticator.interceptor(),
                 new CatchUpInterceptor(new GrpcMethodPolicy() {}, context.member(), context.modulesReady()));
         this.accessKeys = new AccessKeyPage(context);
         var transactions = new TransactionChecks(access, sessions, clock);

@@ -11,8 +11,8 @@ import io.althing.protocol.consul.http.JsonFields;
 import io.althing.protocol.consul.json.CheckJson;
 import io.althing.protocol.consul.json.HealthText;
 import io.althing.protocol.consul.registry.RegistryChanges;
+import io.althing.protocol.consul.registry.RegistryProposer;
 import io.althing.protocol.consul.registry.RegistryReader;
-import io.althing.protocol.consul.registry.RegistryWriter;
 import io.althing.protocol.consul.registry.Scope;
 import io.althing.registry.RegistryModule;
 import io.althing.registry.RegistryOperation;
@@ -71,7 +71,7 @@ final class AgentChecks {
     private static void deregister(ApiCall call) {
         AgentNodes.findCheck(call, call.part(0), (_, check) -> {
             var operation = new RegistryOperation.DeleteCheck(check, RegistryOperation.ANY);
-            RegistryWriter.write(call, List.of(operation), call::respondOk);
+            RegistryProposer.write(call, List.of(operation), call::respondOk);
         });
     }
 
@@ -103,7 +103,7 @@ final class AgentChecks {
             if (isHeartbeat) {
                 renew(call, view.ttlLease(id), operation);
             } else {
-                RegistryWriter.write(call, List.of(operation), call::respondOk);
+                RegistryProposer.write(call, List.of(operation), call::respondOk);
             }
         });
     }
@@ -118,7 +118,7 @@ final class AgentChecks {
     }
 
     private static void renew(ApiCall call, long lease, RegistryOperation.ReportHealth operation) {
-        RegistryWriter.checkPermission(call, RegistryRequest.of(operation));
+        RegistryProposer.checkPermission(call, RegistryRequest.of(operation));
         call.environment()
                 .member()
                 .keepAlive(
@@ -128,7 +128,7 @@ final class AgentChecks {
                                 call.respondOk();
                             } else {
                                 // It has just expired.
-                                RegistryWriter.write(call, List.of(operation), call::respondOk);
+                                RegistryProposer.write(call, List.of(operation), call::respondOk);
                             }
                         }));
     }

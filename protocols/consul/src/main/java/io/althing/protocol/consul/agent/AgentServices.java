@@ -13,8 +13,8 @@ import io.althing.protocol.consul.http.JsonFields;
 import io.althing.protocol.consul.json.CheckJson;
 import io.althing.protocol.consul.json.ServiceJson;
 import io.althing.protocol.consul.registry.RegistryChanges;
+import io.althing.protocol.consul.registry.RegistryProposer;
 import io.althing.protocol.consul.registry.RegistryReader;
-import io.althing.protocol.consul.registry.RegistryWriter;
 import io.althing.protocol.consul.registry.Scope;
 import io.althing.registry.Registered;
 import io.althing.registry.RegistryModule;
@@ -152,7 +152,7 @@ final class AgentServices {
     private static void deregister(ApiCall call) {
         AgentNodes.findInstance(call, call.part(0), (_, instance) -> {
             var operation = new RegistryOperation.DeleteInstance(instance, RegistryOperation.ANY);
-            RegistryWriter.write(call, List.of(operation), call::respondOk);
+            RegistryProposer.write(call, List.of(operation), call::respondOk);
         });
     }
 

@@ -2,7 +2,7 @@ package io.althing.protocol.consul.agent;
 
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
-import io.althing.protocol.consul.registry.RegistryWriter;
+import io.althing.protocol.consul.registry.RegistryProposer;
 import io.althing.registry.RegistryOperation;
 import io.althing.registry.RegistryResponse.Reason;
 import io.althing.registry.model.Check;
@@ -38,13 +38,13 @@ final class Maintenance {
                     reason.isEmpty() ? "Maintenance mode was turned on without a reason." : reason,
                     CheckDefinition.REPORTED);
             var operation = new RegistryOperation.PutCheck(critical, RegistryOperation.ANY);
-            RegistryWriter.write(call, List.of(operation), call::respondOk);
+            RegistryProposer.write(call, List.of(operation), call::respondOk);
             return;
         }
         var operation = new RegistryOperation.DeleteCheck(id, RegistryOperation.ANY);
-        RegistryWriter.write(call, List.of(operation), call::respondOk, refusal -> {
+        RegistryProposer.write(call, List.of(operation), call::respondOk, refusal -> {
             if (refusal.reason() != Reason.NO_SUCH_CHECK) {
-                throw RegistryWriter.error(refusal);
+                throw RegistryProposer.error(refusal);
             }
             call.respondOk();
         });

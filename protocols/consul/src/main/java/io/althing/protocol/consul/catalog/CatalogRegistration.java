@@ -8,7 +8,7 @@ import io.althing.protocol.consul.json.CheckJson;
 import io.althing.protocol.consul.json.NodeJson;
 import io.althing.protocol.consul.json.ServiceJson;
 import io.althing.protocol.consul.registry.RegistryChanges;
-import io.althing.protocol.consul.registry.RegistryWriter;
+import io.althing.protocol.consul.registry.RegistryProposer;
 import io.althing.registry.RegistryOperation;
 import io.althing.registry.RegistryView;
 import io.althing.registry.model.CheckId;
@@ -84,6 +84,6 @@ final class CatalogRegistration {
             operation = new RegistryOperation.DeleteNode(node, RegistryOperation.ANY);
         }
         Runnable done = () -> call.respond(new JsonPrimitive(true));
-        RegistryWriter.write(call, List.of(operation), done, _ -> done.run());
+        RegistryProposer.write(call, List.of(operation), done, _ -> done.run());
     }
 }

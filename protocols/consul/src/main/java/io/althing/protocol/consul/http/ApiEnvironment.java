@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 /// @param ready registers the node of this member; completes when that is done
 public record ApiEnvironment(
         ProtocolContext context,
-        Callers callers,
+        ConsulAuthenticator authenticator,
         QueryRunner queries,
         ResponseMemory memory,
         OtherDatacenters otherDatacenters,

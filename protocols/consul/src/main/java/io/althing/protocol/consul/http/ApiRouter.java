@@ -89,7 +89,7 @@ public final class ApiRouter {
             RegistryLocation registry,
             Disconnection disconnection) {
         environment
-                .callers()
+                .authenticator()
                 .find(
                         request.token(),
                         exchange.client(),

@@ -103,9 +103,9 @@ public final class RegistryChanges {
     /// @throws ApiException if the caller may not register what is registered already
     public void write(Runnable done) {
         if (!unchanged.isEmpty()) {
-            RegistryWriter.checkPermission(call, new RegistryRequest(unchanged));
+            RegistryProposer.checkPermission(call, new RegistryRequest(unchanged));
         }
-        RegistryWriter.write(call, operations, () -> {
+        RegistryProposer.write(call, operations, () -> {
             if (!renewed.isEmpty()) {
                 call.environment().member().keepAlive(renewed, _ -> {});
             }

@@ -47,19 +47,19 @@ public final class GrpcServices {
     private final Member member;
     private final CompletableFuture<Void> modulesReady;
     private final ResponseBudget budget;
-    private final Callers callers;
+    private final NacosAuthenticator authenticator;
     private final Connections connections;
     private final Map<String, RequestHandler<?, ?>> handlers = new TreeMap<>();
 
     public GrpcServices(
             ProtocolContext context,
-            Callers callers,
+            NacosAuthenticator authenticator,
             Connections connections,
             List<? extends RequestHandler<?, ?>> handlers) {
         this.member = context.member();
         this.modulesReady = context.modulesReady();
         this.budget = context.responseBudget();
-        this.callers = callers;
+        this.authenticator = authenticator;
         this.connections = connections;
         // Loads the classes for JSON, which would otherwise stop the event loop when the first client comes.
         Messages.requestId(Messages.payload(new ServerCheckResponse()));
@@ -119,7 +119,7 @@ public final class GrpcServices {
         try {
             Q request = Messages.read(payload, handler.type());
             request.putAllHeader(payload.headers());
-            var caller = callers.find(payload.headers().get(Callers.TOKEN), connection.certificateUser());
+            var caller = authenticator.find(payload.headers().get(NacosAuthenticator.TOKEN), connection.certificateUser());
             result = handler.respond().apply(new RequestHandler.Call<>(connection, caller, request));
         } catch (RuntimeException e) {
             result = CompletableFuture.failedFuture(e);

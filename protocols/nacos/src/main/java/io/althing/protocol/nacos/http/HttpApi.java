@@ -11,7 +11,7 @@ import io.althing.protocol.nacos.config.ConfigFile;
 import io.althing.protocol.nacos.config.ConfigRequests;
 import io.althing.protocol.nacos.config.Configs;
 import io.althing.protocol.nacos.config.Publication;
-import io.althing.protocol.nacos.connection.Callers;
+import io.althing.protocol.nacos.connection.NacosAuthenticator;
 import io.althing.protocol.nacos.naming.NamingRequests;
 import io.althing.protocol.nacos.wire.NacosError;
 import io.althing.store.auth.Caller;
@@ -27,15 +27,15 @@ public final class HttpApi {
     private interface Route extends Function<HttpCall, CompletableFuture<HttpAnswer>> {}
 
     private final Member member;
-    private final Callers callers;
+    private final NacosAuthenticator authenticator;
     private final Configs configs;
     private final NamingRequests naming;
     private final ResponseBodies bodies;
     private final Map<String, Route> routes = new TreeMap<>();
 
-    public HttpApi(ProtocolContext context, Callers callers, Configs configs, NamingRequests naming) {
+    public HttpApi(ProtocolContext context, NacosAuthenticator authenticator, Configs configs, NamingRequests naming) {
         this.member = context.member();
-        this.callers = callers;
+        this.authenticator = authenticator;
         this.configs = configs;
         this.naming = naming;
         this.bodies = new ResponseBodies(context.responseBudget());
@@ -90,7 +90,7 @@ public final class HttpApi {
     }
 
     private Caller caller(HttpCall call) {
-        return callers.find(call.token(), call.client().certificateUser());
+        return authenticator.find(call.token(), call.client().certificateUser());
     }
 
     private NamespaceId namespace(HttpCall call) {

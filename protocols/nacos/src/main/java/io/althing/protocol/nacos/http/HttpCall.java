@@ -1,7 +1,7 @@
 package io.althing.protocol.nacos.http;
 
 import io.althing.protocol.common.endpoint.ClientConnection;
-import io.althing.protocol.nacos.connection.Callers;
+import io.althing.protocol.nacos.connection.NacosAuthenticator;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -59,7 +59,7 @@ record HttpCall(String route, Map<String, List<String>> parameters, HttpHeaders 
         if (authorization.startsWith(BEARER)) {
             return authorization.substring(BEARER.length());
         }
-        String token = parameter(Callers.TOKEN);
-        return token.isEmpty() ? header(Callers.TOKEN) : token;
+        String token = parameter(NacosAuthenticator.TOKEN);
+        return token.isEmpty() ? header(NacosAuthenticator.TOKEN) : token;
     }
 }

@@ -4,7 +4,7 @@ import io.althing.node.Outcome;
 import io.althing.protocol.common.ProtocolContext;
 import io.althing.protocol.common.authentication.PasswordHasher.PasswordCheck;
 import io.althing.protocol.common.grpc.GrpcErrors;
-import io.althing.protocol.nacos.connection.Callers;
+import io.althing.protocol.nacos.connection.NacosAuthenticator;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.User;
 import java.util.Map;
@@ -62,7 +62,7 @@ final class Login {
 
     private HttpAnswer answer(String token, String name) {
         return HttpAnswer.json(Map.of(
-                Callers.TOKEN,
+                NacosAuthenticator.TOKEN,
                 token,
                 "tokenTtl",
                 context.options().tokenLife().toSeconds(),

@@ -85,7 +85,7 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
         boolean isResource = registration instanceof RegisterRMRequest;
         AbstractIdentifyResponse response = isResource ? new RegisterRMResponse() : new RegisterTMResponse();
         response.setVersion(registration.getVersion());
-        response.setIdentified(environment.callers().mayRegister(client));
+        response.setIdentified(environment.authenticator().mayRegister(client));
         if (response.isIdentified()) {
             application = registration.getApplicationId();
             if (registration instanceof RegisterRMRequest request && request.getResourceIds() != null) {
@@ -118,7 +118,7 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
             return CompletableFuture.failedFuture(
                     new IllegalStateException("the client has sent a request before its registration"));
         }
-        Caller caller = environment.callers().of(client);
+        Caller caller = environment.authenticator().of(client);
         return environment.transactions().respond(new Client(name, client.address(), memberAddress, caller), request);
     }
 

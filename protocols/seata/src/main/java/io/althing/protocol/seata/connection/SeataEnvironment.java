@@ -7,10 +7,10 @@ import java.util.concurrent.atomic.LongAdder;
 /// What all connections of a member share. Any thread.
 ///
 /// @param requests counts what clients have sent
-public record SeataEnvironment(Callers callers, Requests transactions, Participants participants, LongAdder requests) {
-    /// @param user see [Callers]
+public record SeataEnvironment(SeataAuthenticator authenticator, Requests transactions, Participants participants, LongAdder requests) {
+    /// @param user see [SeataAuthenticator]
     public static SeataEnvironment start(ProtocolContext context, String user) {
         return new SeataEnvironment(
-                new Callers(context, user), new Requests(context), new Participants(), new LongAdder());
+                new SeataAuthenticator(context, user), new Requests(context), new Participants(), new LongAdder());
     }
 }

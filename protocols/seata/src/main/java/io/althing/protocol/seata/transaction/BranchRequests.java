@@ -29,9 +29,9 @@ final class BranchRequests {
             "Seata's saga state machines are not supported: use a saga of Althing's SDK";
 
     private final Member member;
-    private final TransactionLog log;
+    private final ClientTransactions log;
 
-    BranchRequests(Member member, TransactionLog log) {
+    BranchRequests(Member member, ClientTransactions log) {
         this.member = member;
         this.log = log;
     }

@@ -31,10 +31,10 @@ final class GlobalRequests {
     private static final long RETRY_MILLIS = 250;
 
     private final ProtocolContext context;
-    private final TransactionLog log;
+    private final ClientTransactions log;
     private final SecondPhase secondPhase;
 
-    GlobalRequests(ProtocolContext context, TransactionLog log) {
+    GlobalRequests(ProtocolContext context, ClientTransactions log) {
         this.context = context;
         this.log = log;
         this.secondPhase = new SecondPhase(context, log.access());

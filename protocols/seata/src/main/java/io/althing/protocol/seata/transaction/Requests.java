@@ -24,7 +24,7 @@ public final class Requests {
     private final BranchRequests branches;
 
     public Requests(ProtocolContext context) {
-        var log = new TransactionLog(new TransactionAccess(context, InstantSource.system()));
+        var log = new ClientTransactions(new TransactionAccess(context, InstantSource.system()));
         this.global = new GlobalRequests(context, log);
         this.branches = new BranchRequests(context.member(), log);
     }

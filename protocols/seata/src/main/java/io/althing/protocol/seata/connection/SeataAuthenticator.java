@@ -7,12 +7,12 @@ import io.althing.store.auth.Caller;
 /// On whose behalf clients act while authentication is on. Half of their connections, those for
 /// resources, carry no credentials, so there are only two ways: the certificate of a TLS proxy
 /// beside the application, or one user for all clients.
-final class Callers {
+final class SeataAuthenticator {
     private final ProtocolContext context;
     private final String user;
 
     /// @param user of clients without a certificate; empty to refuse them
-    Callers(ProtocolContext context, String user) {
+    SeataAuthenticator(ProtocolContext context, String user) {
         this.context = context;
         this.user = user;
     }

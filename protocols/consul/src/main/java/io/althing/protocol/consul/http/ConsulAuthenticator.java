@@ -8,10 +8,10 @@ import io.grpc.Status;
 import java.util.function.Consumer;
 
 /// Finds the user of a request by its token: that of a login, or `user:password`.
-public final class Callers {
+public final class ConsulAuthenticator {
     private final TokenCallers callers;
 
-    public Callers(ProtocolContext context) {
+    public ConsulAuthenticator(ProtocolContext context) {
         this.callers = new TokenCallers(context.member(), context.authentication());
     }
 

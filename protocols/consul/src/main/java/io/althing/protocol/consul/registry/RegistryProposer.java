@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /// Changes the registry on behalf of a client.
-public final class RegistryWriter {
-    private RegistryWriter() {}
+public final class RegistryProposer {
+    private RegistryProposer() {}
 
     /// Executes all operations or none. Without operations nothing is written.
     ///

@@ -8,7 +8,7 @@ import io.althing.store.data.KeyValue;
 import io.althing.store.module.Workspace;
 
 /// Deletes in steps what a deleted topic had, or what a group has forgotten.
-final class Leftovers {
+final class IncrementalDeleter {
     private static final int DELETED_MAX = 500;
 
     private static final char[] OF_GENERATION = {MessagingKeys.RETRY, MessagingKeys.ORDER, MessagingKeys.BLOCKED};
@@ -26,7 +26,7 @@ final class Leftovers {
 
     private final Workspace keys;
 
-    Leftovers(Workspace keys) {
+    IncrementalDeleter(Workspace keys) {
         this.keys = keys;
     }
 

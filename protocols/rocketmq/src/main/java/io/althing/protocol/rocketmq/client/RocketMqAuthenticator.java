@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Finds out on whose behalf a client acts: by its signature, or by the certificate of its connection.
-public final class Callers {
+public final class RocketMqAuthenticator {
     private static final Pattern AUTHORIZATION =
             Pattern.compile("MQv2-HMAC-SHA1 Credential=([^,/]+)[^,]*, *SignedHeaders=[^,]*, *Signature=(\\p{XDigit}+)");
 
@@ -27,7 +27,7 @@ public final class Callers {
     private final Member member;
     private final InstantSource clock;
 
-    public Callers(Member member, InstantSource clock) {
+    public RocketMqAuthenticator(Member member, InstantSource clock) {
         this.member = member;
         this.clock = clock;
     }

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 /// Reads and changes the transaction log for clients. Any thread.
 ///
 /// @param access checks what the caller may do
-record TransactionLog(TransactionAccess access) {
+record ClientTransactions(TransactionAccess access) {
     /// Fails with the reason if the cluster refuses the operation, or if it is not valid.
     ///
     /// @param operation may throw an [IllegalArgumentException]

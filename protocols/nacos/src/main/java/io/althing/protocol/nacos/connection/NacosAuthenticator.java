@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds out on whose behalf a client acts: by the token that it got when it logged in, or by its
 /// certificate.
-public final class Callers {
+public final class NacosAuthenticator {
     /// The name of the token in requests.
     public static final String TOKEN = "accessToken";
 
     private final Member member;
     private final ClientAuthentication authentication;
 
-    public Callers(ProtocolContext context) {
+    public NacosAuthenticator(ProtocolContext context) {
         this.member = context.member();
         this.authentication = context.authentication();
     }
