@@ -25,7 +25,7 @@ public final class EtcdOnlyFlags {
 
     static {
         ignored("max-snapshots", "max-wals", "backend-batch-interval", "backend-batch-limit");
-        ignored("backend-bbolt-freelist-type", "compaction-batch-limit", "compaction-sleep-interval", "max-learners");
+        ignored("backend-bbolt-freelist-type", "compaction-batch-limit", "compaction-sleep-interval");
         ignored("raft-read-timeout", "raft-write-timeout");
         ignored("compact-hash-check-time", "bootstrap-defrag-threshold-megabytes", "downgrade-check-time");
         ignored("feature-gates", "logger", "log-output");
