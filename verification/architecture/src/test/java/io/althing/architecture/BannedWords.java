@@ -22,9 +22,9 @@ record BannedWords(Map<String, String> replacements, Map<String, List<String>> a
     private static final Pattern CHECKED = Pattern.compile(
             "(^|.*/)(althing|pom\\.xml|[^/]*\\.(java|kt|ts|tsx|sh|yaml|yml|md|json|proto|txt|script|html))");
 
-    /// The list itself, generated lock files, and the inputs of fuzz tests.
+    /// The list itself, generated files, and the inputs of fuzz tests.
     private static final Pattern EXEMPT =
-            Pattern.compile(".*/(banned-words\\.txt|package-lock\\.json|corpus/[^/]*)");
+            Pattern.compile("chaos\\.html|.*/(banned-words\\.txt|package-lock\\.json|corpus/[^/]*)");
 
     static BannedWords read() throws IOException {
         return parse(Files.readAllLines(LIST));
