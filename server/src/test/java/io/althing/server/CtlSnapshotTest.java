@@ -124,7 +124,7 @@ class CtlSnapshotTest {
 
     @Test
     void optionsThatRepeatRevisionsAreRefused() {
-        String both = "--bump-revision and --mark-compacted belong together";
+        String both = "--bump-revision and --mark-compacted must be used together";
         assertRefusedMisuse(both, "--bump-revision=5", "--mark-compacted=false");
         assertRefusedMisuse(both, "--mark-compacted=false");
         assertRefusedMisuse(both, "--bump-revision=0", "--mark-compacted");
@@ -174,7 +174,7 @@ class CtlSnapshotTest {
     void anExistingDirectoryIsNotOverwritten() throws IOException {
         restore("m0");
         assertThatThrownBy(() -> restore("m0"))
-                .hasMessageContaining("m0 is there already and holds something: nothing is restored over it");
+                .hasMessageContaining("m0 exists and is not empty");
         assertThat(root.resolve("m0/identity")).exists();
         Files.createDirectory(root.resolve("m1"));
         assertThat(restore("m1")).as("an empty directory is none").contains("restored");

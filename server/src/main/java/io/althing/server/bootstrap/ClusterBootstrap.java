@@ -39,7 +39,7 @@ public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo boot
             return joining(config);
         }
         if (config.discovery() != null) {
-            return founding(config, ClusterDiscovery.founders(config, config.discovery()));
+            return founding(config, ClusterDiscovery.initialMembers(config, config.discovery()));
         }
         ClusterBootstrap founder = founding(config);
         if (resident.isPresent()) {

@@ -25,8 +25,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// Founding members find each other in another cluster, with the keys that etcd uses: one for their
-/// number, and one for each member. The first that register, up to this number, found the new
+/// Initial members find each other in another cluster, with the keys that etcd uses: one for their
+/// number, and one for each member. The first that register, up to this number, form the new
 /// cluster.
 final class ClusterDiscovery {
     private static final System.Logger LOG = System.getLogger(ClusterDiscovery.class.getName());
@@ -45,10 +45,10 @@ final class ClusterDiscovery {
         this.members = place + "/members/";
     }
 
-    /// Registers a member and waits until all founding members have registered.
+    /// Registers a member and waits until all initial members have registered.
     ///
     /// @return peer URLs by member name
-    static Map<String, List<String>> founders(ServerConfig config, ClusterDiscoveryOptions options)
+    static Map<String, List<String>> initialMembers(ServerConfig config, ClusterDiscoveryOptions options)
             throws MemberStartException {
         try (Althing althing = Althing.connect(options.endpoints(), options.client())) {
             return new ClusterDiscovery(options, althing.kv()).join(config);
@@ -73,17 +73,17 @@ final class ClusterDiscovery {
         for (int before = 0; present.size() < size; present = present()) {
             if (present.size() != before) {
                 before = present.size();
-                LOG.log(System.Logger.Level.INFO, "event=discovery founders={0} of={1}", before, size);
+                LOG.log(System.Logger.Level.INFO, "event=discovery registered={0} of={1}", before, size);
             }
             LockSupport.parkNanos(AGAIN_NANOS);
         }
-        List<KeyValue> founders = present.subList(0, size);
-        if (!isAmong(own, founders)) {
+        List<KeyValue> initialMembers = present.subList(0, size);
+        if (!isAmong(own, initialMembers)) {
             throw new MemberStartException(
-                    "all " + size + " founders of the cluster with --discovery-token " + options.token()
-                            + " are there already: add this member to it (`ctl member add`), or take another token");
+                    "all " + size + " initial members of the cluster with --discovery-token " + options.token()
+                            + " have registered: add this member with `ctl member add`, or use another token");
         }
-        return urls(founders);
+        return urls(initialMembers);
     }
 
     private int size() throws MemberStartException {
@@ -92,8 +92,8 @@ final class ClusterDiscovery {
                 .orElse("");
         if (!size.matches("[1-7]")) {
             throw new MemberStartException(
-                    "the cluster at --discovery-endpoints does not say how many members, 1 to 7, found "
-                            + "that of this --discovery-token: etcdctl put " + sizeKey + " 3");
+                    "the cluster at --discovery-endpoints has no valid cluster size (1 to 7) for this "
+                            + "--discovery-token; set it there: etcdctl put " + sizeKey + " 3");
         }
         return Integer.parseInt(size);
     }
@@ -109,10 +109,10 @@ final class ClusterDiscovery {
     }
 
     /// Each value has the format of `--initial-cluster` for one member.
-    private static Map<String, List<String>> urls(List<KeyValue> founders) throws MemberStartException {
+    private static Map<String, List<String>> urls(List<KeyValue> initialMembers) throws MemberStartException {
         Map<String, List<String>> urls = new TreeMap<>();
-        for (KeyValue founder : founders) {
-            for (String part : founder.value().utf8().strip().split(",")) {
+        for (KeyValue member : initialMembers) {
+            for (String part : member.value().utf8().strip().split(",")) {
                 int equals = part.indexOf('=');
                 try {
                     String url = part.substring(equals + 1);
@@ -120,13 +120,13 @@ final class ClusterDiscovery {
                     urls.computeIfAbsent(part.substring(0, Math.max(equals, 0)), any -> new ArrayList<>())
                             .add(url);
                 } catch (IllegalArgumentException e) {
-                    throw new MemberStartException(founder.key() + " holds " + founder.value() + ", not name=url", e);
+                    throw new MemberStartException(member.key() + " has the value " + member.value() + ", not name=url", e);
                 }
             }
         }
-        if (urls.size() != founders.size()) {
-            throw new MemberStartException("two founding members have the same name: "
-                    + founders.stream().map(KeyValue::value).toList());
+        if (urls.size() != initialMembers.size()) {
+            throw new MemberStartException("two initial members have the same name: "
+                    + initialMembers.stream().map(KeyValue::value).toList());
         }
         return urls;
     }

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Another etcd cluster, where the founding members of a new cluster find each other.
+/// Another etcd cluster, where the initial members of a new cluster find each other.
 ///
 /// @param token names the new cluster
 /// @param client how to connect
@@ -25,7 +25,7 @@ public record ClusterDiscoveryOptions(List<String> endpoints, String token, Alth
             return null;
         }
         if (!settings.value(Setting.INITIAL_CLUSTER).isEmpty()) {
-            throw new UsageException("--initial-cluster and --discovery-endpoints both name the founding members: give"
+            throw new UsageException("--initial-cluster and --discovery-endpoints both name the initial members: give"
                     + " one of them");
         }
         return new ClusterDiscoveryOptions(endpoints, token, client(settings));

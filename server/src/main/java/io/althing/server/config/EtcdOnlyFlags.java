@@ -44,7 +44,7 @@ public final class EtcdOnlyFlags {
         ignored("enable-v2v3");
         switches("stop-grpc-service-on-defrag", "discovery-insecure-transport");
         String named =
-                "name the founders with --initial-cluster, or let them find each other with --discovery-endpoints";
+                "list the initial members in --initial-cluster, or use --discovery-endpoints";
         refused("discovery", false, named);
         refused("discovery-srv", false, named);
         refused("discovery-insecure-skip-tls-verify", true, "trust that cluster with --discovery-cacert");

@@ -16,16 +16,16 @@ public enum Setting {
             "advertise-client-urls", "", "URLs that clients get to connect to (default: the listened URLs)"),
     LISTEN_PEER_URLS("listen-peer-urls", "http://localhost:2380", "where other members connect"),
     INITIAL_ADVERTISE_PEER_URLS("initial-advertise-peer-urls", "", "where other members reach this one"),
-    INITIAL_CLUSTER("initial-cluster", "", "all founding members, as name=url,name=url"),
-    INITIAL_CLUSTER_STATE("initial-cluster-state", "new", "new to found a cluster, existing to join one or restart"),
+    INITIAL_CLUSTER("initial-cluster", "", "all initial members, as name=url,name=url"),
+    INITIAL_CLUSTER_STATE("initial-cluster-state", "new", "new to create a cluster, existing to join one or restart"),
     FORCE_NEW_CLUSTER(
             "force-new-cluster", "false", "continue alone with the data on this disk; all other members are lost"),
     AUTO_REPAIR("auto-repair", "true", "replace a member that has damaged files by a new one"),
     STRICT_RECONFIG_CHECK(
             "strict-reconfig-check", "true", "add and remove members only while a majority has been connected for 5 s"),
     INITIAL_CLUSTER_TOKEN("initial-cluster-token", "etcd-cluster", "distinguishes clusters with equal URLs"),
-    DISCOVERY_ENDPOINTS("discovery-endpoints", "", "another cluster, where founders find each other"),
-    DISCOVERY_TOKEN("discovery-token", "", "names the new cluster there"),
+    DISCOVERY_ENDPOINTS("discovery-endpoints", "", "another cluster, where the initial members register"),
+    DISCOVERY_TOKEN("discovery-token", "", "name of the new cluster at --discovery-endpoints"),
     DISCOVERY_USER("discovery-user", "", "user for that cluster, as NAME or NAME:PASSWORD"),
     DISCOVERY_PASSWORD("discovery-password", "", "password of that user"),
     DISCOVERY_CACERT("discovery-cacert", "", "authorities whose certificates that cluster must have, PEM"),
@@ -35,32 +35,32 @@ public enum Setting {
     ELECTION_TIMEOUT(
             "election-timeout", "1000", "milliseconds without a heartbeat after which a new leader is elected"),
     SNAPSHOT_COUNT("snapshot-count", "10000", "log entries after which the store is flushed and the journal cut"),
-    SNAPSHOT_CATCHUP_ENTRIES("snapshot-catchup-entries", "5000", "log entries kept for members a little behind"),
+    SNAPSHOT_CATCHUP_ENTRIES("snapshot-catchup-entries", "5000", "log entries kept for lagging followers"),
     SNAPSHOT_SEND_RATE(
             "snapshot-send-rate",
             "67108864",
             "most bytes per second of snapshots sent to other members; 0 for no limit"),
     QUOTA_BACKEND_BYTES(
-            "quota-backend-bytes", "0", "most bytes of current keys and values; 0 for 2 GiB, less for no quota"),
+            "quota-backend-bytes", "0", "most bytes of current keys and values; 0 for 2 GiB, negative for no quota"),
     QUOTA_AUTO_CLEAR("quota-auto-clear", "false", "accept writes again once a tenth of the quota is free"),
     MAX_REQUEST_BYTES("max-request-bytes", "1572864", "most bytes of a request"),
     MAX_RANGE_BYTES("max-range-bytes", "0", "most memory for one response; 0 for half of --max-ranges-bytes"),
     MAX_RANGES_BYTES("max-ranges-bytes", "0", "most memory for all responses in flight; 0 for a quarter of the heap"),
-    AUTO_COMPACTION_MODE("auto-compaction-mode", "periodic", "periodic or revision: what the retention counts"),
+    AUTO_COMPACTION_MODE("auto-compaction-mode", "periodic", "periodic (retention is a time) or revision (a count)"),
     AUTO_COMPACTION_RETENTION(
             "auto-compaction-retention",
             "0",
-            "history kept: as 1h or 30m, hours if without a unit; or revisions; 0: all"),
+            "history to keep: a time such as 30m (hours without a unit), or a number of revisions; 0 keeps all"),
     WAL_DIR("wal-dir", "", "directory of the journal, for a separate disk"),
-    LISTEN_CLIENT_HTTP_URLS("listen-client-http-urls", "", "more places where clients are served"),
-    LISTEN_METRICS_URLS("listen-metrics-urls", "", "more places for /metrics, /health, /livez and /readyz only"),
+    LISTEN_CLIENT_HTTP_URLS("listen-client-http-urls", "", "additional URLs for clients"),
+    LISTEN_METRICS_URLS("listen-metrics-urls", "", "additional URLs for /metrics, /health, /livez and /readyz only"),
     PROTOCOLS("protocols", "", "protocols that are served besides etcd's API, comma-separated, or all, or all,-NAME"),
     DATACENTER("datacenter", "dc1", "name of this cluster's data centre, the same for all members"),
     FOLLOW_DATACENTERS(
             "follow-datacenters",
             "",
             "other clusters whose services are copied, as name=url,name=url, or a YAML file with users and TLS"),
-    METRICS("metrics", "basic", "basic or extensive; extensive adds how long calls take"),
+    METRICS("metrics", "basic", "basic or extensive; extensive adds latency histograms of gRPC calls"),
     ENABLE_GRPC_GATEWAY("enable-grpc-gateway", "true", "serve the API as JSON under /v3"),
     CORS("cors", "", "origins whose pages may call the JSON API from a browser, or *"),
     HOST_WHITELIST("host-whitelist", "*", "host names that HTTP requests may be for, or *"),
@@ -74,7 +74,7 @@ public enum Setting {
             "feature-level-max",
             Integer.toString(FeatureLevel.NEWEST),
             "newest feature level that the cluster may use; keep it low while a downgrade must be possible"),
-    WARNING_APPLY_DURATION("warning-apply-duration", "100ms", "applying that takes longer is counted as slow"),
+    WARNING_APPLY_DURATION("warning-apply-duration", "100ms", "an apply that takes longer is counted as slow"),
     WARNING_UNARY_REQUEST_DURATION(
             "warning-unary-request-duration", "300ms", "a request that takes longer is listed as slow"),
     CERT_FILE("cert-file", "", "certificate shown to clients, PEM"),
@@ -96,19 +96,19 @@ public enum Setting {
     PEER_SKIP_CLIENT_SAN_VERIFICATION(
             "peer-skip-client-san-verification", "false", "accept a member's certificate from any address"),
     PEER_AUTO_TLS("peer-auto-tls", "false", "as --auto-tls, between members: any process that can connect is accepted"),
-    SELF_SIGNED_CERT_VALIDITY("self-signed-cert-validity", "1", "years"),
+    SELF_SIGNED_CERT_VALIDITY("self-signed-cert-validity", "1", "years that a self-signed certificate is valid"),
     CIPHER_SUITES("cipher-suites", "", "for TLS 1.2, comma-separated, under their IANA names"),
     TLS_MIN_VERSION("tls-min-version", "TLS1.2", "TLS1.2 or TLS1.3"),
     TLS_MAX_VERSION("tls-max-version", "", "TLS1.2 or TLS1.3 (default: the newest)"),
     AUTH_TOKEN("auth-token", "simple", "simple, or jwt,sign-method=RS256,priv-key=FILE,ttl=5m"),
     AUTH_TOKEN_TTL("auth-token-ttl", "300", "seconds that a simple token is valid"),
-    BCRYPT_COST("bcrypt-cost", "10", "binary logarithm of the work that a password hash takes, 4 to 31"),
+    BCRYPT_COST("bcrypt-cost", "10", "bcrypt cost factor of password hashes, 4 to 31"),
     SECRET_KEYS(
             "secret-keys", "", "master keys for secrets in the configuration: file:PATH or pkcs12:STORE,PASSWORD-FILE"),
     BACKUP_TO("backup-to", "", "where backups are kept: a directory, or s3://bucket/prefix"),
     BACKUP_INTERVAL("backup-interval", "10s", "time between uploads of the log"),
     BACKUP_FULL_INTERVAL("backup-full-interval", "24h", "time between full backups"),
-    BACKUP_RETENTION("backup-retention", "7d", "how far back every point can be restored; 0 for no end"),
+    BACKUP_RETENTION("backup-retention", "7d", "time for which backups are kept; 0 for no limit"),
     BACKUP_S3_ENDPOINT("backup-s3-endpoint", "", "https://host:port of S3-compatible storage other than AWS"),
     BACKUP_S3_REGION("backup-s3-region", "", "region of the bucket (default: that of the AWS SDK)"),
     LOG_LEVEL("log-level", "info", "debug, info, warn or error"),
@@ -123,12 +123,12 @@ public enum Setting {
     DISTRIBUTED_TRACING_SAMPLING_RATE(
             "distributed-tracing-sampling-rate",
             "0",
-            "calls in a million that are traced although their client does not trace them"),
+            "requests per million that are traced when the client sends no trace context"),
     CONFIG_FILE("config-file", "", "YAML file with these settings; flags and environment are ignored then"),
     ALLOW_PLAINTEXT(
             "allow-plaintext",
             "false",
-            "let --backup-s3-endpoint be http on a trusted network, and passwords for --follow-datacenters go there");
+            "allow http for --backup-s3-endpoint and for --follow-datacenters with passwords; trusted networks only");
 
     private static final int DISTANCE_MAX = 4;
 

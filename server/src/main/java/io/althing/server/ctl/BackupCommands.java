@@ -25,14 +25,14 @@ final class BackupCommands {
                 FlagCommand.of(
                         terminal,
                         "list",
-                        "Show what there is to restore.",
+                        "List the full backups and log ranges that can be restored.",
                         "",
                         BackupSource.FLAGS,
                         BackupCommands::list),
                 FlagCommand.of(
                         terminal,
                         "verify",
-                        "Read all of it, and check every hash.",
+                        "Read all backups and verify their hashes.",
                         "",
                         BackupSource.FLAGS,
                         BackupCommands::verify));
@@ -88,9 +88,9 @@ final class BackupCommands {
             }
             if (!faults.isEmpty()) {
                 throw CommandFailure.failed(
-                        faults.size() + " of what was read cannot be relied on:\n" + String.join("\n", lines));
+                        faults.size() + " fault(s) in the backups:\n" + String.join("\n", lines));
             }
-            return String.join("\n", lines) + "\nAll hashes are right.";
+            return String.join("\n", lines) + "\nAll hashes match.";
         }
     }
 }

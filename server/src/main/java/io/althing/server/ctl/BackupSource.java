@@ -14,10 +14,10 @@ final class BackupSource {
     static final String PLAINTEXT = "allow-plaintext";
 
     static final List<FlagCommand.Flag> FLAGS = List.of(
-            FlagCommand.Flag.of("from", "DIR|s3://BUCKET/PREFIX", "the place of the backups"),
-            FlagCommand.Flag.of("cluster", "ID", "which cluster, if there are several in that place"),
-            FlagCommand.Flag.of("s3-endpoint", "URL", "a store that speaks S3; AWS unless given"),
-            FlagCommand.Flag.of("s3-region", "NAME", "of the bucket"),
+            FlagCommand.Flag.of("from", "DIR|s3://BUCKET/PREFIX", "location of the backups"),
+            FlagCommand.Flag.of("cluster", "ID", "the cluster, if the location has backups of several"),
+            FlagCommand.Flag.of("s3-endpoint", "URL", "URL of S3-compatible storage; AWS by default"),
+            FlagCommand.Flag.of("s3-region", "NAME", "region of the bucket"),
             FlagCommand.Flag.toggle(PLAINTEXT, "allow --s3-endpoint to be http on a trusted network"));
 
     private BackupSource() {}
@@ -55,7 +55,7 @@ final class BackupSource {
         List<Backup> found = Backup.in(backupStorage);
         if (found.isEmpty()) {
             throw CommandFailure.failed(
-                    "there is no backup in " + backupStorage + ": is it what --backup-to of serve names?");
+                    "there is no backup in " + backupStorage + ": --from must match `serve --backup-to`");
         }
         String wanted = flagValues.value("cluster", "").toLowerCase(Locale.ROOT).replaceFirst("^0+", "");
         if (wanted.isEmpty()) {

@@ -27,7 +27,7 @@ public final class FileCommands {
                                 new SnapshotSaveCommand(terminal),
                                 SnapshotRestoreCommand.of(serveFlagParser.get(), terminal),
                                 new SnapshotStatusCommand(terminal)),
-                        "Database files of etcd: save, restore, status."),
+                        "Snapshots in etcd's format: save, restore, status."),
                 Subcommand.of(
                         "backup",
                         () -> BackupCommands.of(terminal),

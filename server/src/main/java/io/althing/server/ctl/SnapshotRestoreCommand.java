@@ -36,17 +36,17 @@ public final class SnapshotRestoreCommand {
             List.of("name", "initial-cluster", "initial-cluster-token", "initial-advertise-peer-urls");
 
     private static final List<FlagCommand.Flag> FLAGS = List.of(
-            FlagCommand.Flag.of("name", "NAME", "as `serve` will be given it, like the next four"),
-            FlagCommand.Flag.of("data-dir", "DIR", "where the member's data will be"),
+            FlagCommand.Flag.of("name", "NAME", "name of the member; give `serve` the same value"),
+            FlagCommand.Flag.of("data-dir", "DIR", "data directory to create"),
             FlagCommand.Flag.of("initial-cluster", "NAME=URL,...", "the members of the restored cluster"),
-            FlagCommand.Flag.of("initial-cluster-token", "TOKEN", "another one than the old cluster had"),
-            FlagCommand.Flag.of("initial-advertise-peer-urls", "URL,...", "where the others will reach it"),
-            FlagCommand.Flag.of("bump-revision", "N", "revisions go on so much further; a billion unless given"),
-            FlagCommand.Flag.of("at", "TIME|latest", "of a backup: as it was then"),
-            FlagCommand.Flag.of("revision", "N", "of a backup: when the store came to this revision"),
-            FlagCommand.Flag.of("index", "N", "of a backup: when this entry of the log was applied"),
-            FlagCommand.Flag.toggle("skip-hash-check", "take a copy of a database, which has no hash"),
-            FlagCommand.Flag.toggle("mark-compacted", "as etcd has it: belongs to --bump-revision"));
+            FlagCommand.Flag.of("initial-cluster-token", "TOKEN", "a token that differs from the old cluster's"),
+            FlagCommand.Flag.of("initial-advertise-peer-urls", "URL,...", "peer URLs of the member"),
+            FlagCommand.Flag.of("bump-revision", "N", "add N to the revision; a billion by default"),
+            FlagCommand.Flag.of("at", "TIME|latest", "with --from: restore the state at this time"),
+            FlagCommand.Flag.of("revision", "N", "with --from: restore up to this revision"),
+            FlagCommand.Flag.of("index", "N", "with --from: restore up to this log index"),
+            FlagCommand.Flag.toggle("skip-hash-check", "accept a copied database file, which has no hash"),
+            FlagCommand.Flag.toggle("mark-compacted", "mark earlier revisions as compacted; on with --bump-revision"));
 
     /// About a hundred years at a million writes per second.
     private static final long REVISION_BUMP_MAX = 1L << 52;
@@ -69,7 +69,7 @@ public final class SnapshotRestoreCommand {
         return FlagCommand.of(
                 terminal,
                 "restore",
-                "Make the data directory of one member of a new cluster, of a snapshot or of a backup (--from). Run it"
+                "Create the data directory of a member of a new cluster from a snapshot or a backup (--from). Run it"
                         + " once for each member.",
                 "[FILE]",
                 flags,
@@ -118,8 +118,8 @@ public final class SnapshotRestoreCommand {
                 flagValues.flags().containsKey("mark-compacted") ? flagValues.is("mark-compacted") : bump > 0;
         if (bump > 0 != isCompacted) {
             throw CommandFailure.misused(
-                    "--bump-revision and --mark-compacted belong together: revisions that were handed "
-                            + "out after the snapshot must neither come again nor be asked for");
+                    "--bump-revision and --mark-compacted must be used together: otherwise clients could see a "
+                            + "revision twice, or miss changes in their caches");
         }
         return new SnapshotReader.RestoreOptions(bump, isCompacted);
     }
@@ -127,8 +127,8 @@ public final class SnapshotRestoreCommand {
     private static Path file(FlagValues flagValues) {
         for (String flag : PointInTimeSnapshot.FLAGS) {
             if (flagValues.flags().containsKey(flag)) {
-                throw CommandFailure.misused("--" + flag + " names a point of a backup, and a file is one point: give"
-                        + " --from with the place of the backup instead of a file");
+                throw CommandFailure.misused("--" + flag + " applies to backups, not to a snapshot file: give"
+                        + " --from with the location of the backup instead of a file");
             }
         }
         return Path.of(flagValues.only("file"));
@@ -137,7 +137,7 @@ public final class SnapshotRestoreCommand {
     private PointInTimeSnapshot replay(FlagValues flagValues, Path replaying) throws IOException {
         if (!flagValues.plain().isEmpty()) {
             throw CommandFailure.misused("--from and the file "
-                    + flagValues.plain().getFirst() + " cannot be given together: one of them is to be restored");
+                    + flagValues.plain().getFirst() + " cannot be given together: choose one source");
         }
         if (flagValues.is("skip-hash-check")) {
             throw CommandFailure.misused("--skip-hash-check is for a file: the hashes of a backup are always checked");
@@ -156,9 +156,9 @@ public final class SnapshotRestoreCommand {
                 "restored member %s into %s: revision %d, state %x at %d/%d%n",
                 options.name(), target, applied.revision(), applied.stateHash(), applied.term(), applied.index());
         return source.description().isEmpty()
-                ? restored + "Restore every member from this file, then start them all with these flags of theirs."
+                ? restored + "Restore every member from this file, then start each with the flags of its restore."
                 : restored + source.description() + "\nRestore every member with " + source.repeatFlags()
-                        + ", then start them all with these flags of theirs.";
+                        + ", then start each with the flags of its restore.";
     }
 
     /// The target directory, which must not exist.
@@ -178,7 +178,7 @@ public final class SnapshotRestoreCommand {
             try (Stream<Path> content = Files.isDirectory(target) ? Files.list(target) : Stream.of(target)) {
                 if (content.findAny().isPresent()) {
                     throw CommandFailure.failed("data directory " + target
-                            + " is there already and holds something: nothing is restored over it; give another"
+                            + " exists and is not empty: give another"
                             + " --data-dir, or move it away");
                 }
             }
@@ -217,7 +217,7 @@ public final class SnapshotRestoreCommand {
 
     private static void createDirectory(Path making) throws IOException {
         if (Files.exists(making)) {
-            throw CommandFailure.failed(making + " is there: another restore is under way, or one was interrupted;"
+            throw CommandFailure.failed(making + " exists: another restore is running, or one was interrupted;"
                     + " delete it if none is, and try again");
         }
         Path parent = making.getParent();

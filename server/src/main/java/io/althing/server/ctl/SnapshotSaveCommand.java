@@ -35,7 +35,7 @@ final class SnapshotSaveCommand implements Callable<Integer>, HasArguments {
 
     @Override
     public void declare(Arguments arguments) {
-        arguments.name("save", "Save what one member has, as a database file of etcd.");
+        arguments.name("save", "Save a snapshot of one member, in etcd's file format.");
         commonOptions.declare(arguments);
         arguments.parameter("FILE", "", Path.class, value -> file = value);
     }

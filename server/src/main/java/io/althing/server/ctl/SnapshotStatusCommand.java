@@ -30,12 +30,12 @@ final class SnapshotStatusCommand implements Callable<Integer>, HasArguments {
 
     @Override
     public void declare(Arguments arguments) {
-        arguments.name("status", "Check a snapshot of ours or etcd's, and show what it holds.");
+        arguments.name("status", "Verify a snapshot of Althing or etcd, and show its revision and size.");
         arguments.parameter("FILE", "", Path.class, value -> file = value);
         arguments.option(
                 "-w,--write-out,-o,--output",
                 "simple|table|json|yaml",
-                "simple unless given; human is simple, too",
+                "output format; simple by default, human is an alias of it",
                 value -> form = value);
         arguments.help();
     }

@@ -132,7 +132,7 @@ final class CertificateTrustManager extends X509ExtendedTrustManager {
 
     private static String name(X509Certificate certificate) {
         String subject = certificate.getSubjectX500Principal().getName();
-        return subject.isEmpty() ? "a nameless subject" : subject;
+        return subject.isEmpty() ? "an empty subject" : subject;
     }
 
     @Override
@@ -144,23 +144,23 @@ final class CertificateTrustManager extends X509ExtendedTrustManager {
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        throw new CertificateException("certificates are judged with their connection only");
+        throw new CertificateException("a certificate cannot be verified without its SSLEngine");
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        throw new CertificateException("certificates are judged with their connection only");
+        throw new CertificateException("a certificate cannot be verified without its SSLEngine");
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
-        throw new CertificateException("certificates are judged with their connection only");
+        throw new CertificateException("a certificate cannot be verified without its SSLEngine");
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
-        throw new CertificateException("certificates are judged with their connection only");
+        throw new CertificateException("a certificate cannot be verified without its SSLEngine");
     }
 }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Founders that find each other in another cluster.
+/// Initial members that find each other in another cluster.
 @Timeout(60)
 class ClusterDiscoveryTest {
     @TempDir
@@ -73,7 +73,7 @@ class ClusterDiscoveryTest {
                 assertThat(peers(a)).hasSize(2).isEqualTo(peers(b));
                 assertThatThrownBy(() -> start("late", flags))
                         .isInstanceOf(MemberStartException.class)
-                        .hasMessageContaining("all 2 founders");
+                        .hasMessageContaining("all 2 initial members");
             }
         }
         // A member with data does not use discovery.

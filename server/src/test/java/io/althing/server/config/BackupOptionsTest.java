@@ -76,11 +76,11 @@ class BackupOptionsTest {
             value = {
                 "backup list | --from is \"\" where a directory or s3://bucket/prefix is expected",
                 "backup list here | Unmatched argument at index 2: 'here'",
-                "backup list --from {} | there is no backup in {}: is it what --backup-to of serve names?",
+                "backup list --from {} | there is no backup in {}: --from must match `serve --backup-to`",
                 "backup verify --from {} --cluster 12 | there is no backup in {}",
                 "backup verify --from s3://b0c --s3-endpoint http://minio:9000 | --s3-endpoint is not https",
                 "snapshot restore --from {} --data-dir {}/m file.db | --from and the file file.db cannot be",
-                "snapshot restore file.db --data-dir {}/m --at latest | --at names a point of a backup",
+                "snapshot restore file.db --data-dir {}/m --at latest | --at applies to backups",
                 "snapshot restore --from {} --data-dir {}/m --at yesterday | --at is a time with its zone",
                 "snapshot restore --from {} --data-dir {}/m --at 2026-11-21T13:00:00 | --at is a time with its zone",
                 "snapshot restore --from {} --data-dir {}/m --revision 0 | --revision 0 is before anything",

@@ -173,7 +173,7 @@ class EtcdFlagCompatibilityTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "--discovery-srv=example.org | --discovery-srv is not supported: name the founders with",
+                "--discovery-srv=example.org | --discovery-srv is not supported: list the initial members in",
                 "--discovery-token=abc | --discovery-endpoints and --discovery-token belong together",
                 "--discovery=https://discovery.etcd.io/abc | --discovery is not supported",
                 "--proxy=on | --proxy is not supported: there is no proxy",

@@ -68,7 +68,7 @@ final class PublishCommand extends NamespaceCommand {
                 .list(
                         "--canary-zone",
                         "ZONE,...",
-                        "the share is one of the clients in these zones",
+                        "limit the percentage to clients in these zones",
                         String.class,
                         value -> zones = value)
                 .splitRegex(",");

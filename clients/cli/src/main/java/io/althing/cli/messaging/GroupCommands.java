@@ -68,7 +68,7 @@ public final class GroupCommands {
             super.declare(arguments);
             arguments.name(
                     "create",
-                    "Create a consumer group with other settings than one gets that its first consumer creates.");
+                    "Create a consumer group. Without this, its first consumer creates it with default settings.");
             arguments.parameter("NAME", value -> name = value);
             arguments.flag(
                     "--fifo",
@@ -77,13 +77,13 @@ public final class GroupCommands {
             arguments.option(
                     "--max-retries",
                     "N",
-                    "after which a message becomes a dead letter; 15 by default",
+                    "number after which a message becomes a dead letter; 15 by default",
                     Integer.class,
                     value -> maxRetries = value);
             arguments.option(
                     "--first-delay-seconds",
                     "N",
-                    "until the first retry of a rejected message; 1 by default, and twice as long each time",
+                    "delay before the first retry of a rejected message; 1 by default, and twice as long each time",
                     Long.class,
                     value -> firstDelaySeconds = value);
         }
@@ -107,7 +107,7 @@ public final class GroupCommands {
         @Override
         public void declare(Arguments arguments) {
             super.declare(arguments);
-            arguments.name("list", "Show the consumer groups, and what they have left of their topics.");
+            arguments.name("list", "Show the consumer groups, and their lag in each topic.");
         }
 
         @Override
@@ -200,7 +200,7 @@ public final class GroupCommands {
         public void declare(Arguments arguments) {
             super.declare(arguments);
             arguments.name(
-                    "seek", "Let a consumer group continue at another time: repeat messages, or leave some out.");
+                    "seek", "Move the position of a consumer group, to repeat or skip messages.");
             arguments.parameter("GROUP", value -> group = value);
             arguments.parameter("TOPIC", value -> topic = value);
             arguments
@@ -252,7 +252,7 @@ public final class GroupCommands {
             super.declare(arguments);
             arguments.name("replay", "Deliver dead letters of a consumer group to it again.");
             arguments.parameter("GROUP", value -> group = value);
-            arguments.parameter("TOPIC", "that they were sent to", value -> topic = value);
+            arguments.parameter("TOPIC", "the original topic of the messages", value -> topic = value);
         }
 
         @Override

@@ -33,7 +33,7 @@ final class PublishCommand extends ClusterCommand {
         arguments.parameter("NAME", value -> name = value);
         arguments.parameter("TEXT", "the body; - for standard input", value -> text = value);
         arguments.option(
-                "--order-key", "KEY", "messages with the same one keep their order", value -> orderKey = value);
+                "--order-key", "KEY", "messages with the same key keep their order", value -> orderKey = value);
         arguments.option("--tag", "TAG", "for the filters of consumers", value -> tag = value);
         arguments.map("--property", "NAME=VALUE", "can be repeated", value -> properties = value);
         arguments.option("--delay-seconds", "N", "deliver it later", Long.class, value -> delaySeconds = value);

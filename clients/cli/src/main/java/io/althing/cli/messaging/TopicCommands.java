@@ -84,13 +84,13 @@ public final class TopicCommands {
             arguments.option(
                     "--retention-hours",
                     "N",
-                    "after which messages are deleted, consumed or not; 72 by default",
+                    "time after which messages are deleted, consumed or not; 72 by default",
                     Long.class,
                     value -> retentionHours = value);
             arguments.option(
                     "--retention-mib",
                     "N",
-                    "above which the oldest messages are deleted; 1024 by default",
+                    "size above which the oldest messages are deleted; 1024 by default",
                     Long.class,
                     value -> retentionMib = value);
         }
@@ -120,7 +120,7 @@ public final class TopicCommands {
         @Override
         public void declare(Arguments arguments) {
             super.declare(arguments);
-            arguments.name("list", "Show the topics, and what consumer groups have left of them.");
+            arguments.name("list", "Show the topics, and the lag of their consumer groups.");
         }
 
         @Override
@@ -220,7 +220,7 @@ public final class TopicCommands {
         @Override
         public void declare(Arguments arguments) {
             super.declare(arguments);
-            arguments.name("read", "Show messages of a topic. Consumer groups get them all the same.");
+            arguments.name("read", "Show messages of a topic without consuming them.");
             arguments.parameter("NAME", value -> name = value);
             arguments.option("--queue", "N", "0 by default", Integer.class, value -> queue = value);
             arguments.option(

@@ -109,7 +109,7 @@ final class InstanceCommands {
             arguments.name(
                     "drain",
                     "Take an instance out of use, and wait until all subscribers know it. Then it can stop"
-                            + " without a failed call. `set-state SERVICE INSTANCE up` takes it back.");
+                            + " without a failed call. `set-state SERVICE INSTANCE up` reverts this.");
             arguments.option(
                     "--wait",
                     "SECONDS",

@@ -34,7 +34,7 @@ final class RegisterCommand extends ClusterCommand {
         arguments.name(
                 "register",
                 "Register an instance of a program that does not do so itself. It stays until `deregister`;"
-                        + " with a health check, clients leave it while it does not respond.");
+                        + " with a health check, clients skip it while the check fails.");
         arguments.parameter(ServiceCommands.SERVICE, value -> service = value);
         arguments.parameter("HOST:PORT", "where clients reach it", value -> address = value);
         arguments.option("--id", "ID", "HOST:PORT by default", value -> id = value);

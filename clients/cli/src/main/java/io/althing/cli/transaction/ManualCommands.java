@@ -49,7 +49,7 @@ final class ManualCommands {
             super.declare(arguments);
             arguments.name(
                     "resolve",
-                    "Take a branch as finished after you have done its work by hand: its participant is not"
+                    "Mark a branch as finished after you have done its work by hand: its participant is not"
                             + " called any more.");
             arguments.parameter("ID", value -> id = value);
             arguments.parameter("BRANCH", value -> branch = value);

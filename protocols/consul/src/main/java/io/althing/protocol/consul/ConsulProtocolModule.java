@@ -19,7 +19,7 @@ public final class ConsulProtocolModule implements ProtocolModule {
     static final ProtocolSetting<String> NODE_ID = new ProtocolSetting<>(
             "node-id",
             "",
-            "UUID of this member's node; empty for one that does not change",
+            "UUID of this member's node; empty to derive it from the member's id",
             ConsulProtocolModule::parseId);
     static final ProtocolSetting<SortedMap<String, String>> NODE_META = new ProtocolSetting<>(
             "node-meta",

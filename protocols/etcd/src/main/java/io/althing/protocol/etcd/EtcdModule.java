@@ -14,7 +14,7 @@ public final class EtcdModule implements ProtocolModule {
     public static final ProtocolSetting<Integer> MAX_TXN_OPS =
             ProtocolSetting.number("max-txn-ops", 128, 1, 1_000_000, "most operations in a transaction");
     public static final ProtocolSetting<Integer> MAX_LEARNERS =
-            ProtocolSetting.number("max-learners", 1, 0, 100, "most members that are added to stay learners");
+            ProtocolSetting.number("max-learners", 1, 0, 100, "maximum number of members that are added as learners");
     public static final ProtocolSetting<Duration> WATCH_PROGRESS_NOTIFY_INTERVAL = ProtocolSetting.duration(
             "watch-progress-notify-interval",
             "10m",

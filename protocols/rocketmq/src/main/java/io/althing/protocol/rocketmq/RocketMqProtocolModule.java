@@ -13,7 +13,7 @@ public final class RocketMqProtocolModule implements ProtocolModule {
     static final ProtocolSetting<List<ListenUrl>> LISTEN_URLS =
             ProtocolSetting.tcp("listen-urls", 8081, "where clients of RocketMQ 5 connect, with and without TLS");
     static final ProtocolSetting<Boolean> CREATE_TOPICS = ProtocolSetting.flag(
-            "create-topics", false, "whether a topic begins to exist when a client of RocketMQ names it");
+            "create-topics", false, "whether a missing topic is created when a RocketMQ client uses it");
 
     @Override
     public String name() {

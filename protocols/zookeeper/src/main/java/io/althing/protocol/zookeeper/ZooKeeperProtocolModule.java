@@ -37,9 +37,9 @@ public final class ZooKeeperProtocolModule implements ProtocolModule {
     static final ProtocolSetting<String> TEXT_COMMANDS = ProtocolSetting.text(
             "four-letter-words",
             "isro,mntr,ruok,srvr,stat",
-            "commands of four letters that have a response, separated by commas; * for all");
+            "enabled four-letter commands, comma-separated; * for all");
     static final ProtocolSetting<String> SUPER_DIGEST = ProtocolSetting.text(
-            "super-digest", "", "user:hash as in digest ACLs; who logs in with it may access all nodes");
+            "super-digest", "", "superuser as user:hash, as in digest ACLs; ACLs do not apply to it");
     static final ProtocolSetting<String> SASL_USERS =
             ProtocolSetting.text("sasl-users", "", "file with a line user=password for each user of SASL DIGEST-MD5");
 

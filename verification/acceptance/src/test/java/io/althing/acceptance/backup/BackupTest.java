@@ -174,7 +174,7 @@ class BackupTest {
             String list = CtlRunner.output("backup", "list", "--from", vault().toString());
             assertThat(list).contains("full copy  ").contains("log        ").doesNotContain("missing");
             assertThat(CtlRunner.output("backup", "verify", "--from", vault().toString()))
-                    .contains("All hashes are right.");
+                    .contains("All hashes match.");
 
             assertThat(restored("time", "--at", before.toString())).isEqualTo(history.get(revisionBefore));
             // A test of the archiver restores all revisions.
@@ -207,7 +207,7 @@ class BackupTest {
             assertThat(restore(cluster, 0, "--index", lastIndex(pieces)))
                     .startsWith("althing: " + piece + " is damaged: its content does not match the hash at its end");
             assertThat(CtlRunner.output("backup", "verify", "--from", vault().toString()))
-                    .contains("1 of what was read cannot be relied on:")
+                    .contains("1 fault(s) in the backups:")
                     .contains("fault: " + piece + " is damaged");
             Files.delete(piece);
             assertThat(restore(cluster, 0, "--index", lastIndex(pieces)))

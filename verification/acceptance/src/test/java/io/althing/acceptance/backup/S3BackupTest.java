@@ -110,7 +110,7 @@ class S3BackupTest {
                     () -> cluster.metric(0, "althing_backup_archived_index") >= applied);
             assertThat(Files.readString(cluster.log(0))).doesNotContain(SECRET);
         }
-        assertThat(run(command(List.of("ctl", "backup", "verify"), from()))).contains("All hashes are right.");
+        assertThat(run(command(List.of("ctl", "backup", "verify"), from()))).contains("All hashes match.");
         assertThat(restoredCount()).isEqualTo(WRITES);
     }
 
