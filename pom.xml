@@ -363,6 +363,16 @@
       </dependency>
       <dependency>
         <groupId>io.althing</groupId>
+        <artifactId>althing-kafka</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.althing</groupId>
+        <artifactId>althing-example-todo</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.althing</groupId>
         <artifactId>althing-example-transfer</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -31,6 +31,21 @@
       <artifactId>althing-examples</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-example-todo</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-example-transfer</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-kafka</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Only analyzed, not run: so without Spring itself, whose versions that module manages. -->
     <dependency>
       <groupId>io.althing</groupId>

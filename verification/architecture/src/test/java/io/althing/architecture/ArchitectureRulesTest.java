@@ -119,7 +119,10 @@ class ArchitectureRulesTest {
                 Map.entry("cli", "client"),
                 Map.entry("agent", "gossip registry healthcheck protocol.common protocol.consul protocol.dns"),
                 Map.entry("spring", "client"),
+                Map.entry("kafka", "client"),
                 Map.entry("examples", "client"),
+                Map.entry("example.todo", "protocol.common store node"),
+                Map.entry("example.transfer", "client testkit chaos"),
                 Map.entry("testkit", "client server node raft store coordination"),
                 Map.entry("bench", "api client messaging store testkit"),
                 Map.entry(
@@ -136,6 +139,9 @@ class ArchitectureRulesTest {
         Set<String> findings = new TreeSet<>();
         for (JavaClass each : CLASSES) {
             String module = modules.computeIfAbsent(each.getPackageName(), name -> moduleOf(name, uses.keySet()));
+            if (module.isEmpty()) {
+                findings.add(each.getPackageName() + " belongs to no module of this list");
+            }
             Set<String> allowed = Set.of(uses.getOrDefault(module, "").split(" "));
             for (Dependency dependency : each.getDirectDependenciesFromSelf()) {
                 String used = modules.computeIfAbsent(
