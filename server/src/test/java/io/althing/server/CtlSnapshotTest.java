@@ -173,8 +173,7 @@ class CtlSnapshotTest {
     @Test
     void anExistingDirectoryIsNotOverwritten() throws IOException {
         restore("m0");
-        assertThatThrownBy(() -> restore("m0"))
-                .hasMessageContaining("m0 exists and is not empty");
+        assertThatThrownBy(() -> restore("m0")).hasMessageContaining("m0 exists and is not empty");
         assertThat(root.resolve("m0/identity")).exists();
         Files.createDirectory(root.resolve("m1"));
         assertThat(restore("m1")).as("an empty directory is none").contains("restored");

@@ -120,7 +120,8 @@ final class ClusterDiscovery {
                     urls.computeIfAbsent(part.substring(0, Math.max(equals, 0)), any -> new ArrayList<>())
                             .add(url);
                 } catch (IllegalArgumentException e) {
-                    throw new MemberStartException(member.key() + " has the value " + member.value() + ", not name=url", e);
+                    throw new MemberStartException(
+                            member.key() + " has the value " + member.value() + ", not name=url", e);
                 }
             }
         }

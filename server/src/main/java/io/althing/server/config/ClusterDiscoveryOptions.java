@@ -25,8 +25,8 @@ public record ClusterDiscoveryOptions(List<String> endpoints, String token, Alth
             return null;
         }
         if (!settings.value(Setting.INITIAL_CLUSTER).isEmpty()) {
-            throw new UsageException("--initial-cluster and --discovery-endpoints both name the initial members: give"
-                    + " one of them");
+            throw new UsageException(
+                    "--initial-cluster and --discovery-endpoints both name the initial members: give" + " one of them");
         }
         return new ClusterDiscoveryOptions(endpoints, token, client(settings));
     }

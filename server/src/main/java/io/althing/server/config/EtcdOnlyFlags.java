@@ -43,8 +43,7 @@ public final class EtcdOnlyFlags {
         switches("enable-v2", "pre-vote");
         ignored("enable-v2v3");
         switches("stop-grpc-service-on-defrag", "discovery-insecure-transport");
-        String named =
-                "list the initial members in --initial-cluster, or use --discovery-endpoints";
+        String named = "list the initial members in --initial-cluster, or use --discovery-endpoints";
         refused("discovery", false, named);
         refused("discovery-srv", false, named);
         refused("discovery-insecure-skip-tls-verify", true, "trust that cluster with --discovery-cacert");

@@ -131,7 +131,9 @@ public final class ClusterOverview implements AutoCloseable {
         Map<Long, JsonObject> collected = new ConcurrentHashMap<>();
         Map<Long, Thread> asking = new HashMap<>();
         for (Member.MemberView view : views) {
-            asking.put(view.id(), Thread.ofVirtual().name("cluster-overview").start(() -> collected.put(view.id(), collect(view))));
+            asking.put(
+                    view.id(),
+                    Thread.ofVirtual().name("cluster-overview").start(() -> collected.put(view.id(), collect(view))));
         }
         JsonArray members = new JsonArray();
         for (Member.MemberView view : views) {

@@ -87,8 +87,7 @@ final class BackupCommands {
                 faults.addAll(findings.faults());
             }
             if (!faults.isEmpty()) {
-                throw CommandFailure.failed(
-                        faults.size() + " fault(s) in the backups:\n" + String.join("\n", lines));
+                throw CommandFailure.failed(faults.size() + " fault(s) in the backups:\n" + String.join("\n", lines));
             }
             return String.join("\n", lines) + "\nAll hashes match.";
         }

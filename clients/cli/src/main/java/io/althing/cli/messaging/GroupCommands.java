@@ -199,8 +199,7 @@ public final class GroupCommands {
         @Override
         public void declare(Arguments arguments) {
             super.declare(arguments);
-            arguments.name(
-                    "seek", "Move the position of a consumer group, to repeat or skip messages.");
+            arguments.name("seek", "Move the position of a consumer group, to repeat or skip messages.");
             arguments.parameter("GROUP", value -> group = value);
             arguments.parameter("TOPIC", value -> topic = value);
             arguments

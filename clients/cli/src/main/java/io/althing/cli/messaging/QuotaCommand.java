@@ -20,7 +20,8 @@ final class QuotaCommand extends ClusterCommand {
     public void declare(Arguments arguments) {
         super.declare(arguments);
         arguments.name(
-                "quota", "Set the quota of a topic: above it, messages are refused. Without options, remove the limit.");
+                "quota",
+                "Set the quota of a topic: above it, messages are refused. Without options, remove the limit.");
         arguments.parameter("NAME", value -> name = value);
         arguments.option(
                 "--messages", "N", "most messages; no limit by default", Long.class, value -> messages = value);

@@ -219,7 +219,8 @@ final class MessagingService extends MessagingServiceGrpc.MessagingServiceImplBa
     public void receiveMessage(ReceiveMessageRequest request, StreamObserver<ReceiveMessageResponse> call) {
         requests.increment();
         try {
-            receiving.receive(authenticator.current(), request, (ServerCallStreamObserver<ReceiveMessageResponse>) call);
+            receiving.receive(
+                    authenticator.current(), request, (ServerCallStreamObserver<ReceiveMessageResponse>) call);
         } catch (RuntimeException e) {
             call.onNext(ReceiveMessageResponse.newBuilder()
                     .setStatus(Statuses.of(e))

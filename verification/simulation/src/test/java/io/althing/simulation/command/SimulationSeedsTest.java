@@ -118,7 +118,9 @@ class SimulationSeedsTest {
             SimulationRunner buggy = patchCompiler.runner(mutant(name));
             boolean isNoticed = script.variants().stream()
                     .anyMatch(variant -> !buggy.run(variant, TraceListener.NONE).isGood());
-            assertThat(isNoticed).as("the script fails with the mutant %s", name).isTrue();
+            assertThat(isNoticed)
+                    .as("the script fails with the mutant %s", name)
+                    .isTrue();
         }
     }
 

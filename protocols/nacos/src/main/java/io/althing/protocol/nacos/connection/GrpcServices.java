@@ -119,7 +119,8 @@ public final class GrpcServices {
         try {
             Q request = Messages.read(payload, handler.type());
             request.putAllHeader(payload.headers());
-            var caller = authenticator.find(payload.headers().get(NacosAuthenticator.TOKEN), connection.certificateUser());
+            var caller =
+                    authenticator.find(payload.headers().get(NacosAuthenticator.TOKEN), connection.certificateUser());
             result = handler.respond().apply(new RequestHandler.Call<>(connection, caller, request));
         } catch (RuntimeException e) {
             result = CompletableFuture.failedFuture(e);

@@ -7,7 +7,8 @@ import java.util.concurrent.atomic.LongAdder;
 /// What all connections of a member share. Any thread.
 ///
 /// @param requests counts what clients have sent
-public record SeataEnvironment(SeataAuthenticator authenticator, Requests transactions, Participants participants, LongAdder requests) {
+public record SeataEnvironment(
+        SeataAuthenticator authenticator, Requests transactions, Participants participants, LongAdder requests) {
     /// @param user see [SeataAuthenticator]
     public static SeataEnvironment start(ProtocolContext context, String user) {
         return new SeataEnvironment(
