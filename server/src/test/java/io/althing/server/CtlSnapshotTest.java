@@ -178,7 +178,7 @@ class CtlSnapshotTest {
         Files.createDirectory(root.resolve("m1"));
         assertThat(restore("m1")).as("an empty directory is none").contains("restored");
         Files.createDirectory(root.resolve("m2.restoring"));
-        assertThatThrownBy(() -> restore("m2")).hasMessageContaining("another restore is under way, or one was");
+        assertThatThrownBy(() -> restore("m2")).hasMessageContaining("another restore is running, or one was");
         assertThat(root.resolve("m2.restoring")).exists();
     }
 
