@@ -437,7 +437,8 @@ class ArchitectureRulesTest {
     void onlyCommandsWriteToTheStandardStreams() {
         check(noClasses()
                 .that()
-                .resideOutsideOfPackages("io.althing.bench..", "io.althing.examples..", "io.althing.example.transfer..", "io.althing.suite..")
+                .resideOutsideOfPackages(
+"io.althing.bench..", "io.althing.examples..", "io.althing.example.transfer..", "io.althing.suite..")
                 .and()
                 .doNotHaveFullyQualifiedName("io.althing.server.StandardStreams")
                 .and()

@@ -184,8 +184,13 @@ public final class Rpc {
         headers.put(HAS_LEADER, "true");
         ClientCall<Q, A> call = memberChannel.channel().newCall(method, CallOptions.DEFAULT);
         OpenStream<Q> stream = new OpenStream<>(call, memberChannel, token);
-        call.start(listener, headers);
-        opened.accept(stream);
+        StreamListener<A> streamListener = new StreamListener<>(listener);
+        call.start(streamListener, headers);
+        try {
+            opened.accept(stream);
+        } finally {
+            streamListener.known();
+        }
     }
 
     /// Reports a stream that failed. The next one is opened to another member after `pauseNanos`.

@@ -94,6 +94,21 @@ class RenewalsTest {
                 .containsExactly(3L, 2L, 1L);
     }
 
+    /// After a refused connection, gRPC ends further calls while they start.
+    @Test
+    void renewalsAreTriedAgainWhileTheMemberRefusesConnections() throws InterruptedException {
+        try (Althing refused =
+                Althing.connect(List.of("127.0.0.1:1"), AlthingOptions.defaults().lazily())) {
+            refused.leases().held(1, TTL, System.nanoTime()).keepAlive();
+            while (refused.members().get(0).failuresInRow() < 6) {
+                if (Thread.interrupted()) {
+                    throw new InterruptedException("the attempts have ended: " + refused.members());
+                }
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+            }
+        }
+    }
+
     private final class LeaseService extends LeaseGrpc.LeaseImplBase {
         @Override
         public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> out) {
