@@ -2,6 +2,7 @@ package io.althing.protocol.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.EOFException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,28 +30,19 @@ class GreedyClientTest {
     private static final int FIRST_NUMBER = 1_000;
 
     private static long watchCount(ZooKeeperFixture server) throws Exception {
-        return figure(server, "zk_watch_count");
+        return server.figure("zk_watch_count");
     }
 
-    /// @param name as `mntr` prints it
-    private static long figure(ZooKeeperFixture server, String name) throws Exception {
-        try (var client = new RawClient(server.port())) {
-            client.sendBytes((byte) 'm', (byte) 'n', (byte) 't', (byte) 'r');
-            String count = client.rest()
-                    .lines()
-                    .filter(line -> line.startsWith(name + "\t"))
-                    .findFirst()
-                    .orElseThrow();
-            return Long.parseLong(count.split("\t")[1]);
-        }
-    }
-
+    /// `-Dalthing.effort=17` sets a million. Those that exceed the client's part of the heap end its
+    /// connection.
     @Test
     void manyWatchesAreSetAndRemoved() throws Exception {
-        int batches = 2;
+        int batches = 2 * Integer.getInteger("althing.effort", 1);
         int perBatch = 30_000;
+        long promisedCount = Runtime.getRuntime().maxMemory() / 8 / 200;
         try (var server = new ZooKeeperFixture()) {
             var writer = server.client();
+            int count = 0;
             try (var client = RawClient.connected(server.port())) {
                 for (int batch = 0; batch < batches; batch++) {
                     String prefix = "/" + batch + "-";
@@ -59,11 +51,16 @@ class GreedyClientTest {
                             .toList();
                     client.send(-8, ZooDefs.OpCode.setWatches, new SetWatches(0, List.of(), paths, List.of()));
                     assertThat(client.header().getErr()).isZero();
+                    count += perBatch;
                 }
-                assertThat(watchCount(server)).isEqualTo(batches * perBatch);
+                assertThat(watchCount(server)).isEqualTo(count);
                 writer.create("/1-3", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
                 assertThat(client.header().getXid()).isEqualTo(-1);
+            } catch (EOFException _) {
+                System.out.println("disconnected after " + count + " watches");
+                assertThat(count + perBatch).isGreaterThan(Math.toIntExact(promisedCount));
             }
+            assertThat(writer.exists("/", false)).isNotNull();
             long endNanos = System.nanoTime() + 60_000_000_000L;
             while (watchCount(server) > 0) {
                 assertThat(System.nanoTime()).isLessThan(endNanos);
@@ -137,7 +134,7 @@ class GreedyClientTest {
             }
             var blocked = server.member.block();
             int sent = 0;
-            while (figure(server, "zk_num_alive_connections") > clientCount) {
+            while (server.figure("zk_num_alive_connections") > clientCount) {
                 // The first request goes to the member.
                 for (int i = 0; i < 3; i++) {
                     clients.get(sent).send(i, ZooDefs.OpCode.setData, new SetDataRequest("/", data, -1));

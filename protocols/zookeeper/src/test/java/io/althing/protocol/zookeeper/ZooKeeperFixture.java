@@ -1,10 +1,14 @@
 package io.althing.protocol.zookeeper;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.althing.protocol.common.HttpPort;
 import io.althing.protocol.common.Protocol;
 import io.althing.protocol.common.ProtocolContext;
 import io.althing.protocol.common.SoloMember;
 import io.althing.protocol.common.TestOptions;
 import io.althing.protocol.common.endpoint.ClientConnection;
+import io.althing.protocol.common.endpoint.HttpEndpoint;
 import io.althing.protocol.common.settings.ProtocolSetting;
 import io.althing.protocol.common.settings.ProtocolSettings;
 import io.netty.bootstrap.ServerBootstrap;
@@ -18,6 +22,9 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +78,34 @@ final class ZooKeeperFixture implements AutoCloseable {
 
     int port() {
         return ((InetSocketAddress) port.localAddress()).getPort();
+    }
+
+    /// @param name as `mntr` prints it
+    long figure(String name) throws IOException {
+        try (var client = new RawClient(port())) {
+            client.sendBytes((byte) 'm', (byte) 'n', (byte) 't', (byte) 'r');
+            String figure = client.rest()
+                    .lines()
+                    .filter(line -> line.startsWith(name + "\t"))
+                    .findFirst()
+                    .orElseThrow();
+            return Long.parseLong(figure.substring(name.length() + 1));
+        }
+    }
+
+    /// The response to a command of the admin server.
+    record AdminResponse(int status, JsonObject json) {}
+
+    AdminResponse get(String path) throws IOException, InterruptedException {
+        var handler = protocol.httpRoutes().getFirst().handler();
+        try (var http = new HttpPort(new HttpEndpoint(ZooKeeperProtocolModule.LISTEN_URLS, 1 << 10, handler));
+                var client = HttpClient.newHttpClient()) {
+            var response =
+                    client.send(HttpRequest.newBuilder(http.uri(path)).build(), HttpResponse.BodyHandlers.ofString());
+            return new AdminResponse(
+                    response.statusCode(),
+                    JsonParser.parseString(response.body()).getAsJsonObject());
+        }
     }
 
     /// A client of ZooKeeper, and the events that it received.
