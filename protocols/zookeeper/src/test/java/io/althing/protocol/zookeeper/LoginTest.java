@@ -3,6 +3,7 @@ package io.althing.protocol.zookeeper;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.althing.store.auth.RangePermission;
 import io.althing.store.command.AuthChange;
@@ -19,14 +20,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.Configuration;
+import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
+import org.apache.zookeeper.proto.AddWatchRequest;
 import org.apache.zookeeper.proto.AuthPacket;
+import org.apache.zookeeper.proto.SetWatches2;
 import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 import org.apache.zookeeper.server.auth.DigestLoginModule;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -65,24 +73,28 @@ class LoginTest {
         assertThat(applied.get(10, TimeUnit.SECONDS)).asString().doesNotContain(CommandResult.Failed.class.getName());
     }
 
+    /// The user ann with the password 1 may read and write all paths that begin with `/app`.
+    private static void enableAuthentication(ZooKeeperFixture server) throws Exception {
+        var hashed = new CompletableFuture<String>();
+        server.context.passwordHasher().hash("1", hashed::complete);
+        for (AuthChange change : List.of(
+                new AuthChange.AddUser("root", ""),
+                new AuthChange.GrantRole("root", "root"),
+                new AuthChange.AddUser("ann", hashed.get(10, TimeUnit.SECONDS)),
+                new AuthChange.AddRole("app"),
+                new AuthChange.GrantPermission(
+                        "app",
+                        new RangePermission(RangePermission.Access.READ_WRITE, KeyRange.prefix(Bytes.utf8("/app")))),
+                new AuthChange.GrantRole("ann", "app"),
+                new AuthChange.Enable(Bytes.utf8("key")))) {
+            apply(server, change);
+        }
+    }
+
     @Test
     void usersOfTheClusterHaveTheirRoles() throws Exception {
         try (var server = new ZooKeeperFixture()) {
-            var hashed = new CompletableFuture<String>();
-            server.context.passwordHasher().hash("1", hashed::complete);
-            for (AuthChange change : List.of(
-                    new AuthChange.AddUser("root", ""),
-                    new AuthChange.GrantRole("root", "root"),
-                    new AuthChange.AddUser("ann", hashed.get(10, TimeUnit.SECONDS)),
-                    new AuthChange.AddRole("app"),
-                    new AuthChange.GrantPermission(
-                            "app",
-                            new RangePermission(
-                                    RangePermission.Access.READ_WRITE, KeyRange.prefix(Bytes.utf8("/app")))),
-                    new AuthChange.GrantRole("ann", "app"),
-                    new AuthChange.Enable(Bytes.utf8("key")))) {
-                apply(server, change);
-            }
+            enableAuthentication(server);
             var client = server.client();
             assertThatThrownBy(() -> client.exists("/app", false)).isInstanceOf(KeeperException.NoAuthException.class);
             client.addAuthInfo("digest", "ann:1".getBytes(UTF_8));
@@ -94,6 +106,87 @@ class LoginTest {
                 wrong.send(-4, ZooDefs.OpCode.auth, new AuthPacket(0, "digest", "ann:2".getBytes(UTF_8)));
                 assertThat(wrong.header().getErr()).isEqualTo(KeeperException.Code.AUTHFAILED.intValue());
             }
+        }
+    }
+
+    private static void create(ZooKeeper client, String path, CreateMode mode) throws Exception {
+        client.create(path, null, ZooDefs.Ids.OPEN_ACL_UNSAFE, mode);
+    }
+
+    /// Not even whether a node exists.
+    @Test
+    void readsShowNothingOutsideTheRolesOfTheClient() throws Exception {
+        try (var server = new ZooKeeperFixture()) {
+            var client = server.client();
+            create(client, "/app", CreateMode.EPHEMERAL);
+            create(client, "/secret", CreateMode.EPHEMERAL);
+            enableAuthentication(server);
+            assertUnreadable(client, "/app");
+            assertUnreadable(client, "/missing");
+            assertThat(client.getEphemerals()).isEmpty();
+
+            client.addAuthInfo("digest", "ann:1".getBytes(UTF_8));
+            assertUnreadable(client, "/secret");
+            assertUnreadable(client, "/missing");
+            assertThat(client.getEphemerals()).containsExactly("/app");
+            assertThat(client.getACL("/app", null)).isEqualTo(ZooDefs.Ids.OPEN_ACL_UNSAFE);
+            assertThatThrownBy(() -> client.getData("/app/missing", false, null))
+                    .isInstanceOf(KeeperException.NoNodeException.class);
+        }
+    }
+
+    private static void assertUnreadable(ZooKeeper client, String path) throws Exception {
+        Map<String, ThrowingCallable> reads = Map.of(
+                "exists", () -> client.exists(path, false),
+                "getData", () -> client.getData(path, false, null),
+                "getACL", () -> client.getACL(path, null),
+                "getChildren", () -> client.getChildren(path, false),
+                "getChildren2", () -> client.getChildren(path, false, null),
+                "getAllChildrenNumber", () -> client.getAllChildrenNumber(path));
+        reads.forEach((name, read) -> assertThat(catchThrowable(read))
+                .as("%s %s", name, path)
+                .isInstanceOf(KeeperException.NoAuthException.class));
+        assertThat(client.multi(List.of(Op.getData(path), Op.getChildren(path))))
+                .containsOnly(new OpResult.ErrorResult(KeeperException.Code.NOAUTH.intValue()));
+    }
+
+    @Test
+    void aClientWithoutALoginSetsNoWatch() throws Exception {
+        try (var server = new ZooKeeperFixture();
+                var client = RawClient.connected(server.port())) {
+            create(server.client(), "/app", CreateMode.PERSISTENT);
+            enableAuthentication(server);
+            client.send(1, ZooDefs.OpCode.addWatch, new AddWatchRequest("/", AddWatchMode.PERSISTENT.getMode()));
+            assertThat(client.header().getErr()).isEqualTo(KeeperException.Code.NOAUTH.intValue());
+            var paths = List.of("/app", "/missing");
+            client.send(-8, ZooDefs.OpCode.setWatches2, new SetWatches2(0, paths, paths, paths, paths, paths));
+            assertThat(client.header().getXid()).as("no event comes first").isEqualTo(-8);
+            assertThat(server.figure("zk_watch_count")).isZero();
+        }
+    }
+
+    @Test
+    void eventsShowNothingOutsideTheRolesOfTheClient() throws Exception {
+        String digest = DigestAuthenticationProvider.generateDigest("super:all");
+        try (var server = new ZooKeeperFixture(Map.of(ZooKeeperProtocolModule.SUPER_DIGEST, digest));
+                var ann = RawClient.connected(server.port())) {
+            var writer = server.client();
+            writer.addAuthInfo("digest", "super:all".getBytes(UTF_8));
+            create(writer, "/app", CreateMode.PERSISTENT);
+            create(writer, "/secret", CreateMode.PERSISTENT);
+            enableAuthentication(server);
+            ann.send(-4, ZooDefs.OpCode.auth, new AuthPacket(0, "digest", "ann:1".getBytes(UTF_8)));
+            assertThat(ann.header().getErr()).isZero();
+
+            var paths = List.of("/secret", "/missing", "/app");
+            ann.send(-8, ZooDefs.OpCode.setWatches2, new SetWatches2(0, paths, paths, paths, List.of(), List.of("/")));
+            assertThat(ann.eventPaths()).containsExactly("/app", "/app", "/app");
+            assertThat(server.figure("zk_watch_count")).as("the recursive one").isEqualTo(1);
+
+            writer.setData("/secret", null, -1);
+            writer.setData("/app", null, -1);
+            ann.send(-2, ZooDefs.OpCode.ping);
+            assertThat(ann.eventPaths()).containsExactly("/app");
         }
     }
 

@@ -7,6 +7,8 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.jute.BinaryInputArchive;
 import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.Record;
@@ -14,6 +16,7 @@ import org.apache.zookeeper.proto.ConnectRequest;
 import org.apache.zookeeper.proto.ConnectResponse;
 import org.apache.zookeeper.proto.ReplyHeader;
 import org.apache.zookeeper.proto.RequestHeader;
+import org.apache.zookeeper.proto.WatcherEvent;
 
 /// A socket that speaks the protocol, also badly.
 final class RawClient implements AutoCloseable {
@@ -84,6 +87,22 @@ final class RawClient implements AutoCloseable {
 
     ReplyHeader header() throws IOException {
         return read(new ReplyHeader());
+    }
+
+    /// The paths of all events before the next response, which is skipped.
+    List<String> eventPaths() throws IOException {
+        var paths = new ArrayList<String>();
+        while (true) {
+            var frame = frame();
+            var header = new ReplyHeader();
+            header.deserialize(frame, "header");
+            if (header.getXid() != -1) {
+                return paths;
+            }
+            var event = new WatcherEvent();
+            event.deserialize(frame, "event");
+            paths.add(event.getPath());
+        }
     }
 
     /// Everything until the server closes the connection.

@@ -60,7 +60,12 @@ final class ConnectionWatches {
         }
     }
 
+    /// Needs a login, but no role for the path: a recursive watch may be above the nodes that the
+    /// client can read. Each event is checked.
     Response add(AddWatchRequest request) {
+        if (!credentials.isLoggedIn()) {
+            return Response.failed(ZooKeeperError.NO_AUTH.code());
+        }
         int mode = request.getMode();
         if (mode < 0 || mode >= ADDED_MODES.length) {
             return Response.failed(ErrorCode.MARSHALLING_ERROR);
@@ -105,11 +110,14 @@ final class ConnectionWatches {
     }
 
     /// Sets the watches again that the client had on its connection before. Those whose change it
-    /// missed fire at once.
+    /// missed fire at once, as in ZooKeeper whatever the ACL is. Clients log in before they send this.
     Response restore(SetWatches2 request) {
+        if (!credentials.isLoggedIn()) {
+            return Response.failed(ZooKeeperError.NO_AUTH.code());
+        }
         ZnodeTree tree = environment.tree().follow().tree();
         long seen = request.getRelativeZxid();
-        for (String path : paths(request.getDataWatches())) {
+        for (String path : readablePaths(request.getDataWatches())) {
             Znode node = tree.find(path);
             restore(
                     path,
@@ -118,10 +126,10 @@ final class ConnectionWatches {
                             ? WatchEvent.NODE_DELETED
                             : node.stat().mzxid() > seen ? WatchEvent.NODE_DATA_CHANGED : 0);
         }
-        for (String path : paths(request.getExistWatches())) {
+        for (String path : readablePaths(request.getExistWatches())) {
             restore(path, WatchMode.DATA, tree.find(path) == null ? 0 : WatchEvent.NODE_CREATED);
         }
-        for (String path : paths(request.getChildWatches())) {
+        for (String path : readablePaths(request.getChildWatches())) {
             Znode node = tree.find(path);
             restore(
                     path,
@@ -143,6 +151,11 @@ final class ConnectionWatches {
             // Clients ignore an error here. Another member may have memory for their watches.
             connection.close();
         }
+    }
+
+    /// The others get neither an event nor a watch: either would show whether the node exists.
+    private List<String> readablePaths(@Nullable List<String> sent) {
+        return paths(sent).stream().filter(credentials::hasRoleToRead).toList();
     }
 
     private static List<String> paths(@Nullable List<String> sent) {

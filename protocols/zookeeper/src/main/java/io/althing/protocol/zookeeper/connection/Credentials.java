@@ -87,15 +87,22 @@ final class Credentials {
     }
 
     boolean mayRead(String path, List<AclEntry> acl) {
-        return isAllowed(acl, AclEntry.READ) && mayRead(path);
+        return isAllowed(acl, AclEntry.READ) && hasRoleToRead(path);
     }
 
     boolean isAllowed(List<AclEntry> acl, int permission) {
         return AclCheck.isAllowed(acl, permission, identities);
     }
 
-    /// The permission for a node is that for the key with the same name.
-    private boolean mayRead(String path) {
+    /// True for all clients while authentication is off.
+    boolean isLoggedIn() {
+        var store = member.store();
+        return !store.auth().isEnabled() || store.authorizer().checkAuthenticated(caller) == null;
+    }
+
+    /// The permission for a node is that for the key with the same name. To be checked before the
+    /// node is looked up: a client without it must not learn whether the node exists.
+    boolean hasRoleToRead(String path) {
         var store = member.store();
         return !store.auth().isEnabled()
                 || store.authorizer().checkRead(caller, KeyRange.single(Bytes.utf8(path))) == null;

@@ -167,14 +167,22 @@ final class ReadRequests {
         return withWatch ? environment.tree().follow() : environment.tree().current();
     }
 
+    /// Does not check the ACL.
+    private @Nullable Znode find(String path, boolean withWatch) throws RefusedException {
+        if (!credentials.hasRoleToRead(path)) {
+            throw new RefusedException(ZooKeeperError.NO_AUTH);
+        }
+        return snapshot(withWatch).tree().find(path);
+    }
+
     /// Reads a node that must exist, and watches it.
     private Znode watched(@Nullable String pathOrNull, boolean withWatch, int mode) throws RefusedException {
         String path = path(pathOrNull);
-        var node = snapshot(withWatch).tree().find(path);
+        var node = find(path, withWatch);
         if (node == null) {
             throw new RefusedException(ZooKeeperError.NO_NODE);
         }
-        if (!credentials.mayRead(path, node.acl())) {
+        if (!credentials.isAllowed(node.acl(), AclEntry.READ)) {
             throw new RefusedException(ZooKeeperError.NO_AUTH);
         }
         if (withWatch) {
@@ -194,8 +202,8 @@ final class ReadRequests {
         if (path.indexOf('\0') >= 0) {
             throw new RefusedException(ZooKeeperError.BAD_ARGUMENTS);
         }
-        var node = snapshot(withWatch).tree().find(path);
-        if (!credentials.mayRead(path, node == null ? List.of(AclEntry.ANYONE) : node.acl())) {
+        var node = find(path, withWatch);
+        if (node != null && !credentials.isAllowed(node.acl(), AclEntry.READ)) {
             throw new RefusedException(ZooKeeperError.NO_AUTH);
         }
         if (withWatch) {
@@ -208,12 +216,12 @@ final class ReadRequests {
     }
 
     private Record acl(String path) throws RefusedException {
-        var node = environment.tree().current().tree().find(path);
+        var node = find(path, false);
         if (node == null) {
             throw new RefusedException(ZooKeeperError.NO_NODE);
         }
         boolean isAdministrator = credentials.isAllowed(node.acl(), AclEntry.ADMIN);
-        if (!isAdministrator && !credentials.mayRead(path, node.acl())) {
+        if (!isAdministrator && !credentials.isAllowed(node.acl(), AclEntry.READ)) {
             throw new RefusedException(ZooKeeperError.NO_AUTH);
         }
         var shown = isAdministrator
@@ -232,7 +240,7 @@ final class ReadRequests {
     private Record ephemerals(@Nullable Record body, long session) {
         String prefix = body instanceof GetEphemeralsRequest get ? path(get.getPrefixPath()) : "/";
         return new GetEphemeralsResponse(environment.tree().current().tree().ephemerals(session).stream()
-                .filter(path -> path.startsWith(prefix))
+                .filter(path -> path.startsWith(prefix) && credentials.hasRoleToRead(path))
                 .toList());
     }
 
