@@ -109,4 +109,16 @@ class ReadOnlyTest {
             assertThat(reader.exists("/known", false)).isNotNull();
         }
     }
+
+    @Test
+    void theAdminServerShowsTheMode() throws Exception {
+        loseMajority();
+        try (ZooKeeper _ = client()) {
+            awaitState(KeeperState.ConnectedReadOnly);
+            var readOnly = server.get("/commands/is_read_only").json();
+            assertThat(readOnly.get("read_only").getAsBoolean()).isTrue();
+            var leader = server.get("/commands/leader").json();
+            assertThat(leader.get("is_leader").getAsBoolean()).isFalse();
+        }
+    }
 }

@@ -4,6 +4,7 @@ import com.google.gson.GsonBuilder;
 import io.althing.protocol.common.endpoint.HttpExchange;
 import io.althing.protocol.zookeeper.connection.ConnectionEnvironment;
 import io.althing.protocol.zookeeper.connection.ConnectionState;
+import io.althing.raft.RaftRole;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -64,12 +65,15 @@ public record AdminCommands(ConnectionEnvironment environment, TextCommands text
     }
 
     private Map<String, Object> values(String name) {
-        var figures = ServerFigures.all(environment);
         return switch (name) {
-            case "monitor" -> figures;
-            case "stats", "server_stats" -> Map.of("server_stats", figures, "node_count", figures.get("znode_count"));
-            case "is_read_only" -> Map.of("read_only", false);
-            case "leader" -> Map.of("is_leader", !"follower".equals(figures.get("server_state")));
+            case "monitor" -> ServerFigures.all(environment);
+            case "stats", "server_stats" -> {
+                var figures = ServerFigures.all(environment);
+                yield Map.of("server_stats", figures, "node_count", figures.get("znode_count"));
+            }
+            case "is_read_only" ->
+                Map.of("read_only", environment.readOnlyMode().isOn());
+            case "leader" -> Map.of("is_leader", environment.member().status().role() == RaftRole.LEADER);
             case "connections" -> Map.of("connections", connections());
             case "watch_summary" ->
                 Map.of(

@@ -1,0 +1,58 @@
+package io.althing.protocol.zookeeper;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonElement;
+import io.althing.protocol.common.SoloMember;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// The commands of ZooKeeper's admin server.
+class AdminCommandsTest {
+    private static JsonElement value(ZooKeeperFixture server, String command, String name) throws Exception {
+        var response = server.get("/commands/" + command);
+        assertThat(response.status()).isEqualTo(200);
+        assertThat(response.json().get("error").isJsonNull()).isTrue();
+        return response.json().get(name);
+    }
+
+    @Test
+    void onlyTheLeaderSaysThatItLeads() throws Exception {
+        try (var server = new ZooKeeperFixture()) {
+            assertThat(value(server, "leader", "is_leader").getAsBoolean()).isTrue();
+            server.member.leaderId = SoloMember.ID + 1;
+            server.member.isLearner = true;
+            assertThat(value(server, "leader", "is_leader").getAsBoolean()).isFalse();
+        }
+    }
+
+    @Test
+    void commandsShowTheStateOfTheMember() throws Exception {
+        try (var server = new ZooKeeperFixture(Map.of(ZooKeeperProtocolModule.TEXT_COMMANDS, "*"))) {
+            var client = server.client();
+            client.exists("/watched", true);
+            assertThat(value(server, "ruok", "command").getAsString()).isEqualTo("ruok");
+            assertThat(value(server, "is_read_only", "read_only").getAsBoolean())
+                    .isFalse();
+            assertThat(value(server, "mntr", "global_sessions").getAsInt()).isEqualTo(1);
+            assertThat(value(server, "stats", "node_count").getAsInt()).isEqualTo(4);
+            assertThat(value(server, "watch_summary", "num_total_watches").getAsInt())
+                    .isEqualTo(1);
+            assertThat(value(server, "connections", "connections").toString())
+                    .contains("\"session_id\":" + client.getSessionId());
+            assertThat(value(server, "watches", "session_id_to_watched_paths"))
+                    .hasToString("{\"0x%x\":[\"/watched\"]}", client.getSessionId());
+        }
+    }
+
+    @Test
+    void unknownAndDisabledCommandsAreRefused() throws Exception {
+        try (var server = new ZooKeeperFixture()) {
+            assertThat(server.get("/commands/none").status()).isEqualTo(404);
+            var disabled = server.get("/commands/watches");
+            assertThat(disabled.status()).isEqualTo(403);
+            assertThat(disabled.json().get("error").getAsString())
+                    .isEqualTo("add wchc to --zookeeper-four-letter-words");
+        }
+    }
+}
