@@ -10,10 +10,11 @@ import org.jspecify.annotations.Nullable;
 /// Limits of subtrees, as `setquota` of ZooKeeper's command line stores them: the quota of `/a` is in
 /// the data of `/zookeeper/quota/a/zookeeper_limits`, and what the subtree takes is in
 /// `zookeeper_stats` beside it. The nearest quota above a node applies, and only hard limits refuse
-/// changes. Without quotas, this costs one read.
+/// changes. Without quotas, each method costs one read.
 final class Quotas {
     private static final String LIMITS = "/zookeeper_limits";
     private static final String STATS = "/zookeeper_stats";
+    private static final Bytes QUOTA_CHILD_COUNTS = TreeKeys.childCounts(TreeKeys.QUOTA);
 
     private final Workspace keys;
     private final ZnodeTree tree;
@@ -82,7 +83,7 @@ final class Quotas {
     /// change takes no space.
     private @Nullable String subtreeOf(String path, long addedBytes, long addedNodes) {
         boolean isSameSize = addedBytes == 0 && addedNodes == 0;
-        if (isSameSize || keys.get(TreeKeys.childCounts(TreeKeys.QUOTA)) == null) {
+        if (isSameSize || keys.get(QUOTA_CHILD_COUNTS) == null) {
             return null;
         }
         for (int end = path.length(); end > 0; end = path.lastIndexOf('/', end - 1)) {

@@ -58,10 +58,7 @@ final class RequestCodec {
     /// A client can connect and delete while there is no space.
     private static boolean takesSpace(ZooKeeperRequest request) {
         return switch (request) {
-            case ZooKeeperRequest.Write write ->
-                write.operations().stream()
-                        .anyMatch(each ->
-                                !(each instanceof TreeOperation.Delete || each instanceof TreeOperation.CheckVersion));
+            case ZooKeeperRequest.Write write -> takesSpace(write.operations());
             case ZooKeeperRequest.ImportNodes _ -> true;
             case ZooKeeperRequest.CreateSession _,
                     ZooKeeperRequest.AttachSession _,
@@ -70,6 +67,15 @@ final class RequestCodec {
                     ZooKeeperRequest.BeginImport _,
                     ZooKeeperRequest.DeleteImported _ -> false;
         };
+    }
+
+    private static boolean takesSpace(List<TreeOperation> operations) {
+        for (TreeOperation each : operations) {
+            if (!(each instanceof TreeOperation.Delete || each instanceof TreeOperation.CheckVersion)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static int expectedBytes(ZooKeeperRequest request) {

@@ -3,6 +3,7 @@ package io.althing.protocol.zookeeper.wire;
 import io.althing.store.data.Bytes;
 import io.althing.zookeeper.AclEntry;
 import io.althing.zookeeper.NodeStat;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
@@ -36,14 +37,15 @@ public final class Records {
 
     /// @param acl as a client sent it: anything may be missing
     public static List<AclEntry> entries(@Nullable List<ACL> acl) {
-        return acl == null
-                ? List.of()
-                : acl.stream()
-                        .map(each -> new AclEntry(
-                                each.getPerms(),
-                                text(each.getId().getScheme()),
-                                text(each.getId().getId())))
-                        .toList();
+        if (acl == null) {
+            return List.of();
+        }
+        var entries = new ArrayList<AclEntry>(acl.size());
+        for (ACL each : acl) {
+            Id id = each.getId();
+            entries.add(new AclEntry(each.getPerms(), text(id.getScheme()), text(id.getId())));
+        }
+        return entries;
     }
 
     /// A string that a client sent, which may be null.
