@@ -59,7 +59,7 @@ class ProgramsTest {
     }
 
     @Test
-    void aDubboConsumerFindsItsProvider() {
+    void aDubboConsumerFindsItsProvider() throws IOException {
         try (DubboProcess provider = new DubboProcess("provider", address);
                 DubboProcess consumer = new DubboProcess("consumer", address)) {
             provider.provide(name -> "hello " + name);
