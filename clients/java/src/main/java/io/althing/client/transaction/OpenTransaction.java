@@ -5,8 +5,8 @@ import io.althing.client.error.CallInterruptedException;
 import io.althing.client.error.ClientClosedException;
 import io.althing.client.error.RefusedException;
 import io.althing.client.error.UnknownOutcomeException;
-import io.althing.client.rpc.Answer;
 import java.util.Collection;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -38,6 +38,7 @@ public final class OpenTransaction implements AutoCloseable {
     private final TransactionKind kind;
     private final boolean isOwner;
     private final Set<Branch> branches = ConcurrentHashMap.newKeySet();
+    private final Map<String, BranchTries> tries = new ConcurrentHashMap<>();
     private volatile boolean isDecided;
 
     /// @param isOwner whether this object decides
@@ -67,8 +68,10 @@ public final class OpenTransaction implements AutoCloseable {
 
     /// Adds the branch, and then calls the participant: `try` of TCC.
     ///
-    /// After an exception other than a refusal, the participant may have reserved something: repeat
-    /// the attempt with the same branch, or roll back. A commit would leave it reserved.
+    /// After [Reply#refused], the transaction can be committed without this branch. After an
+    /// exception of the attempt or [Reply#retry], the participant may have reserved something:
+    /// [#commit()] is refused until an attempt with the same branch succeeds. A transaction from
+    /// [Transactions#join] is rolled back then, because the program that decides does not know it.
     ///
     /// @param attempt gets the call to pass on: its [Call#headers()] to a participant elsewhere, or
     ///     the call itself to a barrier in this program. If it throws an exception, so does this
@@ -77,34 +80,46 @@ public final class OpenTransaction implements AutoCloseable {
     public <R, X extends Exception> R attempt(Branch branch, Attempt<R, X> attempt) throws X {
         add(branch);
         Call call = Call.of(id, branch.name(), kind, Call.Direction.TRY).input(branch.input());
-        boolean isDone = false;
-        String answer = "";
+        BranchTries ofBranch = tries.computeIfAbsent(branch.name(), name -> new BranchTries(transactions, id, name));
+        ofBranch.begin();
         try {
             R result = attempt.call(call);
             if (result instanceof Reply reply && reply.outcome() != Reply.Outcome.DONE) {
-                answer = reply.reason();
+                if (reply.outcome() == Reply.Outcome.REFUSED) {
+                    ofBranch.refused(reply.reason());
+                }
                 throw new RefusedException(
                         "participant '" + branch.name() + "' of transaction '" + id + "' has not reserved: "
                                 + reply.reason(),
                         null);
             }
-            isDone = true;
-            return result;
-        } finally {
-            Answer<Long> report = transactions.reportTry(id, branch.name(), isDone, answer);
-            if (!isDone) {
-                awaitQuietly(report);
+            ofBranch.succeeded();
+            if (!isOwner) {
+                ofBranch.awaitStored();
             }
+            return result;
+        } catch (Throwable e) {
+            if (!isOwner) {
+                rollBackUnlessStored(ofBranch, branch);
+            }
+            throw e;
         }
     }
 
-    /// The cluster does not confirm a branch that has failed. So a failure must be stored before
-    /// the caller tries again, or commits without this branch.
-    private static void awaitQuietly(Answer<Long> report) {
+    /// The program that decides may ignore the failure of its request to this one, and commit.
+    private void rollBackUnlessStored(BranchTries ofBranch, Branch branch) {
         try {
-            report.awaitUninterruptibly();
+            ofBranch.awaitStored();
         } catch (AlthingException e) {
-            // The caller gets the failure of its attempt.
+            rollBackQuietly("the outcome of try of branch " + branch.name() + " is unknown");
+        }
+    }
+
+    private void rollBackQuietly(String reason) {
+        try {
+            transactions.decide(id, false, reason).awaitUninterruptibly();
+        } catch (AlthingException e) {
+            // Without a decision, the timeout does it.
         }
     }
 
@@ -112,11 +127,13 @@ public final class OpenTransaction implements AutoCloseable {
     /// participants until each has confirmed. [Transactions#whenOver] waits for that.
     ///
     /// @throws RefusedException with the reason `DECIDED` if it was rolled back, because the time
-    ///     was up
+    ///     was up or a program that joined has failed. Without a reason if the outcome of an
+    ///     [#attempt] is unknown: nothing is decided then
     /// @throws UnknownOutcomeException if the cluster did not confirm the decision. The transaction
     ///     is committed or will be rolled back: [Transactions#describe] tells
     public void commit() {
         checkOwner();
+        tries.values().forEach(BranchTries::awaitStored);
         try {
             transactions.decide(id, true, "").await();
             isDecided = true;
@@ -154,11 +171,7 @@ public final class OpenTransaction implements AutoCloseable {
     public void close() {
         if (isOwner && !isDecided) {
             isDecided = true;
-            try {
-                transactions.decide(id, false, "the application did not commit").awaitUninterruptibly();
-            } catch (AlthingException e) {
-                // The timeout does it.
-            }
+            rollBackQuietly("the application did not commit");
         }
     }
 }

@@ -11,8 +11,8 @@ import io.althing.client.transaction.Transactions;
 public record ClusterBarrier(Transactions transactions) implements Barrier {
     @Override
     public Reply run(Call call, Work work) throws Exception {
-        // The cluster knows that the step has come, but not whether it has changed something. For `try` it
-        // says so after each exception, also if the reservation was made.
+        // The cluster knows that the step has come, but not whether it has changed something. Older clients
+        // report `try` as failed after each exception, also if the reservation was made.
         boolean isRefusedStep = call.kind() == TransactionKind.SAGA
                 && call.direction() == Call.Direction.BACKWARD
                 && call.tried() == Call.Tried.FAILED;

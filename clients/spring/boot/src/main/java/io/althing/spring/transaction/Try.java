@@ -21,6 +21,9 @@ import java.lang.annotation.Target;
 /// instance of the application can be called. With a `DataSource`, each method runs in a database
 /// transaction of its own, with a row in `althing_barriers`: its effect happens once, and `cancel`
 /// only undoes what was reserved.
+///
+/// An exception rolls the whole transaction back, also if the caller catches it. To let the caller
+/// go on without this reservation, return [io.althing.client.transaction.Reply#refused].
 @Documented
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

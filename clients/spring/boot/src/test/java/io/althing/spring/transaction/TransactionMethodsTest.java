@@ -95,6 +95,12 @@ class TransactionMethodsTest {
         }
 
         @Tcc
+        public void orderAndIgnoreAFailure() {
+            stock.reserve("book", 2);
+            assertThatThrownBy(() -> stock.reserve("book", 11)).hasMessage("book is sold out");
+        }
+
+        @Tcc
         public String orderFrom(URI service) {
             client.post().uri(service).retrieve().toBodilessEntity();
             return CurrentTransaction.get().map(OpenTransaction::id).orElseThrow();
@@ -231,6 +237,18 @@ class TransactionMethodsTest {
             assertThatThrownBy(() -> context.getBean(Stock.class).reserve("book", 1))
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessageContaining("call it from a method with @Tcc");
+        });
+    }
+
+    @Test
+    void anExceptionOfTryRollsBackAlsoIfItIsCaught(TestCluster cluster) {
+        application(cluster).run(context -> {
+            assertThatThrownBy(context.getBean(Shop.class)::orderAndIgnoreAFailure)
+                    .hasMessageContaining("cannot be committed");
+            Polling.await(
+                    "the reservation is cancelled",
+                    Duration.ofSeconds(60),
+                    () -> stock(context).equals("100 0 0"));
         });
     }
 
