@@ -7,6 +7,7 @@ import io.althing.protocol.common.TargetNetworks;
 import io.althing.protocol.common.settings.ProtocolSetting;
 import io.althing.protocol.common.settings.ProtocolSettings;
 import io.althing.protocol.config.ConfigTasks;
+import io.althing.protocol.transactions.TransactionCoordinator;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -25,6 +26,13 @@ public final class NativeModule implements ProtocolModule {
             "networks in which members may call participants of transactions, such as 10.0.0.0/8; by default none",
             TargetNetworks::parse);
 
+    static final ProtocolSetting<Integer> PARTICIPANT_CALLS_PER_SECOND = ProtocolSetting.number(
+            "participant-calls-per-second",
+            TransactionCoordinator.CALLS_PER_SECOND,
+            1,
+            Integer.MAX_VALUE,
+            "calls that the leader makes to one participant of transactions in a second; further ones wait");
+
     static final ProtocolSetting<Duration> TRANSACTION_RETENTION = ProtocolSetting.duration(
             "transaction-retention", "24h", Duration.ofMinutes(1), "time for which ended transactions can be read");
 
@@ -40,17 +48,20 @@ public final class NativeModule implements ProtocolModule {
 
     @Override
     public List<ProtocolSetting<?>> settings() {
-        return List.of(HEALTH_CHECK_NETWORKS, PARTICIPANT_NETWORKS, TRANSACTION_RETENTION);
+        return List.of(
+                HEALTH_CHECK_NETWORKS, PARTICIPANT_NETWORKS, PARTICIPANT_CALLS_PER_SECOND, TRANSACTION_RETENTION);
     }
 
     @Override
     public Protocol start(ProtocolContext context, ProtocolSettings settings) throws IOException {
         ConfigTasks.checkKeys(context.options());
-        return new NativeProtocol(
+        var protocol = new NativeProtocol(
                 context,
                 new NativeOptions(
                         settings.get(HEALTH_CHECK_NETWORKS),
                         settings.get(PARTICIPANT_NETWORKS),
                         settings.get(TRANSACTION_RETENTION)));
+        TransactionCoordinator.of(context).limitCalls(settings.get(PARTICIPANT_CALLS_PER_SECOND));
+        return protocol;
     }
 }

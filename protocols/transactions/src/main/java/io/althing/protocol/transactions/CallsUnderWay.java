@@ -23,6 +23,7 @@ final class CallsUnderWay {
 
     private final Map<CallKey, Call> calls = new HashMap<>();
     private final Map<String, Load> loads = new HashMap<>();
+    private final CallRates rates;
     private long bytes;
 
     private record Call(String participant, long bytes) {}
@@ -36,13 +37,17 @@ final class CallsUnderWay {
         }
     }
 
+    CallsUnderWay(CallRates rates) {
+        this.rates = rates;
+    }
+
     /// Returns how many further calls of a participant can begin. One that has as much under way as is
     /// left for all has to wait. So there is always something left for others, however many participants
     /// do not respond.
     private int free(String participant) {
         var load = loads.getOrDefault(participant, Load.NONE);
         int most = Math.min(OF_PARTICIPANT_MAX, ALL_MAX - calls.size());
-        return load.bytes() < BYTES_MAX - bytes ? Math.max(0, most - load.calls()) : 0;
+        return load.bytes() < BYTES_MAX - bytes ? Math.clamp(most - load.calls(), 0, rates.free(participant)) : 0;
     }
 
     /// Returns what leaves out calls that are under way or have to wait, and all others after the first
@@ -75,6 +80,7 @@ final class CallsUnderWay {
         }
         loads.merge(call.participant(), new Load(1, call.bytes()), Load::plus);
         bytes += call.bytes();
+        rates.count(call.participant());
         return true;
     }
 

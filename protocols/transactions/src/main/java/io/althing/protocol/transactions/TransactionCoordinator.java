@@ -37,6 +37,9 @@ public final class TransactionCoordinator implements MetricsSource, AutoCloseabl
     /// How long a transaction that is over can be read, unless the operator says otherwise.
     public static final Duration KEEP_ENDED = Duration.ofHours(24);
 
+    /// How many calls one participant gets in a second, unless the operator says otherwise.
+    public static final int CALLS_PER_SECOND = 10_000;
+
     /// While calls are due that another member makes, it may fail.
     private static final long RETRY_MILLIS = 250;
 
@@ -53,7 +56,8 @@ public final class TransactionCoordinator implements MetricsSource, AutoCloseabl
     private volatile long keepEndedMillis = KEEP_ENDED.toMillis();
 
     // Only for the thread, as all fields below.
-    private final CallsUnderWay underWay = new CallsUnderWay();
+    private final CallRates rates = new CallRates(CALLS_PER_SECOND);
+    private final CallsUnderWay underWay = new CallsUnderWay(rates);
     private final CallReports reports;
     private @Nullable WatchSubscription watch;
     private @Nullable ScheduledFuture<?> timer;
@@ -90,6 +94,11 @@ public final class TransactionCoordinator implements MetricsSource, AutoCloseabl
     /// Sets after which time transactions that are over are deleted.
     public void keepEnded(Duration duration) {
         keepEndedMillis = duration.toMillis();
+    }
+
+    /// Sets how many calls one participant gets in a second, at least 1. Further ones stay due.
+    public void limitCalls(int perSecond) {
+        execute(() -> rates.limit(perSecond));
     }
 
     private void execute(Runnable task) {
@@ -176,6 +185,7 @@ public final class TransactionCoordinator implements MetricsSource, AutoCloseabl
     }
 
     private void work(long nowMillis, long deleteBeforeMillis) {
+        rates.advance(nowMillis);
         var work = TransactionAccess.read(
                 member,
                 reader -> new Work(
@@ -192,10 +202,10 @@ public final class TransactionCoordinator implements MetricsSource, AutoCloseabl
                     }));
         }
         boolean isMoreDue = begun > 0 && work.calls().size() == CallsUnderWay.READ_MAX;
-        schedule(isMoreDue ? 0 : work.nextMillis() - nowMillis);
+        schedule(isMoreDue ? 0 : Math.min(work.nextMillis(), rates.nextMillis()) - nowMillis);
     }
 
-    /// Returns false if it has to wait until another one has ended.
+    /// Returns false if it has to wait until another one has ended, or for the next second.
     private boolean call(DueCall due) {
         if (!underWay.begin(due)) {
             return false;

@@ -12,7 +12,8 @@ import java.util.Collections;
 import org.junit.jupiter.api.Test;
 
 class CallsUnderWayTest {
-    private final CallsUnderWay calls = new CallsUnderWay();
+    private final CallRates rates = new CallRates(TransactionCoordinator.CALLS_PER_SECOND);
+    private final CallsUnderWay calls = new CallsUnderWay(rates);
 
     private boolean begin(String worker, int transaction, Bytes input) {
         return calls.begin(new DueCall(
@@ -42,6 +43,22 @@ class CallsUnderWayTest {
         assertThat(isLeftOut("hanging-0", CallsUnderWay.OF_PARTICIPANT_MAX)).isTrue();
         assertThat(isLeftOut("other", 1)).isFalse();
         assertThat(begin("other", 1, Bytes.EMPTY)).isTrue();
+    }
+
+    @Test
+    void aParticipantAtItsRateWaitsForTheNextSecondAndOthersDoNot() {
+        rates.limit(1);
+        rates.advance(5_200);
+        assertThat(begin("stock", 1, Bytes.EMPTY)).isTrue();
+        calls.end(new CallKey("1", "stock"));
+        rates.advance(5_999);
+        assertThat(isLeftOut("stock", 2)).isTrue();
+        assertThat(begin("stock", 2, Bytes.EMPTY)).isFalse();
+        assertThat(begin("other", 2, Bytes.EMPTY)).isTrue();
+        assertThat(rates.nextMillis()).isEqualTo(6_000);
+        rates.advance(6_000);
+        assertThat(rates.nextMillis()).isEqualTo(Long.MAX_VALUE);
+        assertThat(begin("stock", 2, Bytes.EMPTY)).isTrue();
     }
 
     @Test
