@@ -23,7 +23,7 @@ import java.util.function.BiPredicate;
 
 /// Makes the calls that the leader has tried in vain because the application is connected to this
 /// member only: the clients do not list all members, or not all serve Seata's protocol. Runs from
-/// time to time.
+/// time to time. Members do not agree on which of them calls, so several can do so at once.
 public final class CallsForLeader implements Runnable {
     private static final int CALLS_MAX = 64;
 
@@ -87,14 +87,29 @@ public final class CallsForLeader implements Runnable {
                 .call(due)
                 .completeOnTimeout(
                         CallOutcomes.failed("no response"), due.call().timeoutMillis(), TimeUnit.MILLISECONDS)
-                .thenCompose(outcome -> {
-                    // A failure would only delay the next attempt.
-                    var report = new TransactionOperation.ReportCall(
-                            due.transaction(), due.branch(), due.direction(), due.attempt(), outcome);
-                    return outcome.kind() == CallOutcome.Kind.SUCCEEDED
-                            ? access.write(Caller.of(User.ROOT), report)
-                            : CompletableFuture.completedFuture(0L);
-                })
+                // A failure would only delay the next attempt.
+                .thenCompose(outcome -> outcome.kind() == CallOutcome.Kind.SUCCEEDED
+                        ? report(due, outcome)
+                        : CompletableFuture.completedFuture(0L))
                 .whenComplete((_, _) -> underWay.remove(key));
+    }
+
+    /// The log ignores the report of an earlier attempt, and the leader goes on counting its own while the
+    /// application works. If it counts one between this read and the write, the call is made again.
+    CompletableFuture<Long> report(DueCall due, CallOutcome outcome) {
+        var root = Caller.of(User.ROOT);
+        return access.read(root, reader -> currentAttempt(reader, due))
+                .thenCompose(attempt -> access.write(
+                        root,
+                        new TransactionOperation.ReportCall(
+                                due.transaction(), due.branch(), due.direction(), attempt, outcome)));
+    }
+
+    private static int currentAttempt(TransactionReader reader, DueCall due) {
+        return reader.branches(due.transaction()).stream()
+                .filter(branch -> branch.spec().name().equals(due.branch()))
+                .map(branch -> branch.failures() + 1)
+                .findAny()
+                .orElse(due.attempt());
     }
 }

@@ -1,0 +1,52 @@
+package io.althing.protocol.seata.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.protocol.common.ProtocolContext;
+import io.althing.protocol.common.SoloMember;
+import io.althing.protocol.common.TestOptions;
+import io.althing.protocol.transactions.CallOutcomes;
+import io.althing.protocol.transactions.TransactionAccess;
+import io.althing.store.auth.Caller;
+import io.althing.store.data.Bytes;
+import io.althing.transactions.TransactionOperation.Begin;
+import io.althing.transactions.TransactionOperation.Decide;
+import io.althing.transactions.TransactionOperation.ReportCall;
+import io.althing.transactions.model.BranchCall;
+import io.althing.transactions.model.BranchSpec;
+import io.althing.transactions.model.DueCall;
+import io.althing.transactions.model.RetryPolicy;
+import io.althing.transactions.model.TransactionKind;
+import io.althing.transactions.model.TransactionState;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(120)
+class CallsForLeaderTest {
+    @Test
+    void aSuccessCountsAlthoughTheLeaderHasFailedAgainMeanwhile() throws Exception {
+        var call = new BranchCall("seata:reserve", "", 10_000);
+        var branch = new BranchSpec("1", List.of(), call, call, Bytes.EMPTY, List.of());
+        var begin =
+                new Begin("t", TransactionKind.TCC, "shop", 600_000, RetryPolicy.DEFAULT, null, List.of(branch), false);
+        try (var member = new SoloMember();
+                var context = new ProtocolContext(member, TestOptions.DEFAULT)) {
+            var access = new TransactionAccess(context, member.clusterClock());
+            access.write(Caller.ANONYMOUS, begin, new Decide("t", true, "")).get();
+            long nowMillis = member.clusterClock().millis();
+            DueCall due = TransactionAccess.read(member, reader -> reader.due(nowMillis + 60_000, 1, (_, _) -> false))
+                    .getFirst();
+            var ofLeader = new ReportCall("t", "1", due.direction(), due.attempt(), CallOutcomes.unreachable("none"));
+            access.write(Caller.ANONYMOUS, ofLeader).get();
+
+            new CallsForLeader(context, new Participants())
+                    .report(due, CallOutcomes.succeeded(due, "committed", new byte[0]))
+                    .get();
+
+            TransactionState state =
+                    TransactionAccess.read(member, reader -> reader.find("t").state());
+            assertThat(state).isEqualTo(TransactionState.COMMITTED);
+        }
+    }
+}
