@@ -11,6 +11,7 @@ import io.althing.bench.message.MessageTrial;
 import io.althing.bench.subscription.ConfigReleaseTrial;
 import io.althing.bench.subscription.DeadInstanceTrial;
 import io.althing.bench.subscription.RegistryTrial;
+import io.althing.bench.transaction.TccTrial;
 import io.althing.bench.trial.FailoverTrial;
 import io.althing.bench.trial.GrowthTrial;
 import io.althing.bench.trial.LargeRangeTrial;
@@ -47,6 +48,7 @@ public final class Trials {
             new MessageTrial(),
             new ConsumerModelTrial(),
             new DelayedMessageTrial(),
+            new TccTrial(),
             new ConfigReleaseTrial(),
             new RegistryTrial(),
             new DeadInstanceTrial(),
