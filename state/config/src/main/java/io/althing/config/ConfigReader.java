@@ -53,9 +53,14 @@ public final class ConfigReader {
     /// single items from the parent of the namespace, or from a public namespace of the same name;
     /// other files are inherited as a whole. Null if there is no file.
     public @Nullable EffectiveConfig read(NamespaceId namespace, ConfigClient client) {
+        return read(lookup(namespace, client.zone()), client);
+    }
+
+    /// The same with a lookup for the zone of the client, made at this [#storeRevision].
+    public @Nullable EffectiveConfig read(ConfigLookup lookup, ConfigClient client) {
         var sources = new ArrayList<Release>();
         var version = new StringJoiner("+");
-        for (NamespaceId level : levels(namespace)) {
+        for (NamespaceId level : lookup.levels()) {
             var source = source(level, client, version);
             if (source == null) {
                 continue;
@@ -72,11 +77,11 @@ public final class ConfigReader {
         if (sources.size() > 1 && sources.getLast().file().format() != FileFormat.PROPERTIES) {
             sources.removeLast();
         }
-        return new EffectiveConfig(sources, version.toString(), revision(namespace, client));
+        return new EffectiveConfig(sources, version.toString(), lookup.revision());
     }
 
     private @Nullable Release source(NamespaceId level, ConfigClient client, StringJoiner version) {
-        for (NamespaceId each : clusters(level, client)) {
+        for (NamespaceId each : clusters(level, client.zone())) {
             var current = current(each);
             for (Canary canary : current.canaries()) {
                 var release = !canary.isHalted() && canary.rule().matches(client, each)
@@ -124,27 +129,29 @@ public final class ConfigReader {
     /// The revision of the last change that may concern this client, whether or not its file is
     /// another one. It only grows. 0 if there never was anything.
     public long revision(NamespaceId namespace, ConfigClient client) {
-        long revision = 0;
-        for (Bytes key : changeKeys(namespace, client)) {
-            var pair = keys.get(key);
-            revision = Math.max(revision, pair == null ? 0 : pair.modRevision());
-        }
-        return revision;
+        return lookup(namespace, client.zone()).revision();
     }
 
     /// The ranges to watch for changes of [#read]. Take them anew after each change: with another
     /// parent they are others.
     public List<KeyRange> changes(NamespaceId namespace, ConfigClient client) {
-        return changeKeys(namespace, client).stream().map(KeyRange::single).toList();
+        return lookup(namespace, client.zone()).changes();
     }
 
-    private List<Bytes> changeKeys(NamespaceId namespace, ConfigClient client) {
-        var all = new ArrayList<Bytes>();
-        for (NamespaceId level : levels(namespace)) {
-            clusters(level, client).forEach(each -> all.add(ConfigKeys.key(ConfigKeys.CURRENT, each)));
-            all.add(ConfigKeys.publicName(level));
+    /// The part of [#read] that the clients of a zone can share.
+    public ConfigLookup lookup(NamespaceId namespace, String zone) {
+        var levels = levels(namespace);
+        var changeKeys = new LinkedHashSet<Bytes>();
+        for (NamespaceId level : levels) {
+            clusters(level, zone).forEach(each -> changeKeys.add(ConfigKeys.key(ConfigKeys.CURRENT, each)));
+            changeKeys.add(ConfigKeys.publicName(level));
         }
-        return all.stream().distinct().toList();
+        long revision = 0;
+        for (Bytes key : changeKeys) {
+            revision = Math.max(revision, revision(keys.get(key)));
+        }
+        return new ConfigLookup(
+                levels, changeKeys.stream().map(KeyRange::single).toList(), revision);
     }
 
     /// The namespace and those that it inherits from, the nearest first.
@@ -176,11 +183,11 @@ public final class ConfigReader {
     }
 
     /// The same namespace in the clusters in which a client looks for it, in order.
-    private static List<NamespaceId> clusters(NamespaceId id, ConfigClient client) {
+    private static List<NamespaceId> clusters(NamespaceId id, String zone) {
         var clusters = new LinkedHashSet<String>();
         clusters.add(id.cluster());
-        if (NamespaceId.isName(client.zone())) {
-            clusters.add(client.zone());
+        if (NamespaceId.isName(zone)) {
+            clusters.add(zone);
         }
         clusters.add(NamespaceId.DEFAULT);
         return clusters.stream().map(id::inCluster).toList();

@@ -1,5 +1,6 @@
 package io.althing.protocol.config;
 
+import io.althing.config.ConfigLookup;
 import io.althing.config.ConfigModule;
 import io.althing.config.ConfigOperation;
 import io.althing.config.ConfigPermission;
@@ -41,6 +42,7 @@ public final class ConfigAccess implements AutoCloseable {
     private final Member member;
     private final Secrets secrets;
     private final ConfigWrites writes;
+    private final LookupCache lookups = new LookupCache();
 
     /// Reads from the disk.
     private final ExecutorService readers;
@@ -67,13 +69,29 @@ public final class ConfigAccess implements AutoCloseable {
                 ConfigPermission.RELEASES,
                 namespace,
                 unavailable -> checkOwnState(unavailable, knownRevision),
-                reader -> {
-                    var config = reader.read(namespace, client);
-                    if (config == null) {
-                        throw ConfigRefusals.noRelease(namespace);
-                    }
-                    return config.map(release -> decrypt(caller, reader, release));
-                });
+                reader -> effective(caller, reader, namespace, client));
+    }
+
+    /// Reads what a client gets after its [#subscribe] has called back. This member has the change,
+    /// so it does not ask the leader; a later change calls back again. Only for clients that have
+    /// had a response of [#read] from this member: its state is not older than theirs.
+    public CompletableFuture<EffectiveConfig> readChanged(Caller caller, NamespaceId namespace, ConfigClient client) {
+        return readOwnState(reader -> {
+            checkRead(caller, ConfigPermission.RELEASES, namespace);
+            return effective(caller, reader, namespace, client);
+        });
+    }
+
+    private EffectiveConfig effective(Caller caller, ConfigReader reader, NamespaceId namespace, ConfigClient client) {
+        var config = reader.read(lookup(reader, namespace, client), client);
+        if (config == null) {
+            throw ConfigRefusals.noRelease(namespace);
+        }
+        return config.map(release -> decrypt(caller, reader, release));
+    }
+
+    ConfigLookup lookup(ConfigReader reader, NamespaceId namespace, ConfigClient client) {
+        return lookups.get(reader, namespace, client);
     }
 
     /// For callers that may not read the secrets, they stay encrypted.
@@ -148,11 +166,15 @@ public final class ConfigAccess implements AutoCloseable {
             if (outcome instanceof Outcome.Unavailable<StoreView> unavailable) {
                 withoutLeader.accept(unavailable);
             }
-            var range = KeyRange.single(permission.key(namespace));
-            GrpcErrors.throwIfFailed(member.store().authorizer().checkRead(caller, range));
+            checkRead(caller, permission, namespace);
             result.complete(read(read));
         }));
         return result;
+    }
+
+    private void checkRead(Caller caller, ConfigPermission permission, NamespaceId namespace) {
+        var range = KeyRange.single(permission.key(namespace));
+        GrpcErrors.throwIfFailed(member.store().authorizer().checkRead(caller, range));
     }
 
     /// Reads the latest state of this member, without a check of permissions.

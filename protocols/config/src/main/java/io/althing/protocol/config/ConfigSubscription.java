@@ -48,8 +48,10 @@ public final class ConfigSubscription implements AutoCloseable {
     void update() {
         // Fails only when the member stops.
         access.onReader(new CompletableFuture<Void>(), () -> {
-            var state = access.read(reader -> new State(
-                    reader.storeRevision(), reader.revision(namespace, client), reader.changes(namespace, client)));
+            var state = access.read(reader -> {
+                var lookup = access.lookup(reader, namespace, client);
+                return new State(reader.storeRevision(), lookup.revision(), lookup.changes());
+            });
             if (accept(state)) {
                 changed.accept(state.revision);
             }

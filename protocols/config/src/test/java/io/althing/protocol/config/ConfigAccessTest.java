@@ -2,8 +2,10 @@ package io.althing.protocol.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.config.ConfigModule;
 import io.althing.config.ConfigOperation;
 import io.althing.config.ConfigPermission;
+import io.althing.config.ConfigReader;
 import io.althing.config.ConfigResponse.Reason;
 import io.althing.config.EffectiveConfig;
 import io.althing.config.model.ConfigClient;
@@ -20,6 +22,7 @@ import io.althing.store.auth.Caller;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -112,6 +115,43 @@ class ConfigAccessTest {
         publish(ORDERS, "a=3");
         get(read(0));
         assertThat(revisions).isEmpty();
+    }
+
+    private ConfigReader reader() {
+        return new ConfigReader(member.store().keys(ConfigModule.NUMBER));
+    }
+
+    private static ConfigClient inZone(String id, String zone) {
+        return new ConfigClient(id, "", zone, Collections.emptySortedSet());
+    }
+
+    @Test
+    void clientsOfAZoneShareALookupAtOneRevision() throws Exception {
+        long first = publish(ORDERS, "a=1");
+        long second = publish(ORDERS.inCluster("east"), "a=2");
+        var before = reader();
+        var shared = access.lookup(before, ORDERS, inZone("a", "east"));
+        assertThat(shared.revision()).isEqualTo(second);
+        assertThat(access.lookup(reader(), ORDERS, inZone("b", "east"))).isSameAs(shared);
+        assertThat(access.lookup(reader(), ORDERS, inZone("c", "west")).revision())
+                .isEqualTo(first);
+
+        long third = publish(ORDERS, "a=3");
+        assertThat(access.lookup(reader(), ORDERS, inZone("a", "east")).revision())
+                .isEqualTo(third);
+        // A thread that is late neither gets the new lookup nor replaces it.
+        assertThat(access.lookup(before, ORDERS, inZone("a", "east"))).isEqualTo(shared);
+        assertThat(access.lookup(reader(), ORDERS, inZone("a", "east")).revision())
+                .isEqualTo(third);
+    }
+
+    @Test
+    void theNumberOfSharedLookupsIsLimited() {
+        for (int i = 0; i < LookupCache.LOOKUPS_MAX; i++) {
+            access.lookup(reader(), ORDERS, inZone("a", "zone-" + i));
+        }
+        assertThat(access.lookup(reader(), ORDERS, ConfigClient.NONE))
+                .isNotSameAs(access.lookup(reader(), ORDERS, ConfigClient.NONE));
     }
 
     private CompletableFuture<Long> write(ConfigOperation operation) {

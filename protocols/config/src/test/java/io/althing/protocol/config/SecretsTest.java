@@ -206,6 +206,7 @@ class SecretsTest {
         for (var denied : List.of(
                 publish(Caller.of("program"), ORDERS, "a={secret:z}"),
                 publish(Caller.of("other"), NamespaceId.of("new", "application"), "a={secret:z}"),
+                access.readChanged(Caller.of("other"), ORDERS, ConfigClient.NONE),
                 access.read(Caller.of("other"), ORDERS, ConfigClient.NONE, 0))) {
             assertThat(error(denied).getStatus().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
         }

@@ -144,6 +144,17 @@ class ConfigsServiceTest {
     }
 
     @Test
+    void aWatchSendsAChangeWithoutAskingTheLeader() throws Exception {
+        publish(ORDERS, "a=1");
+        var watcher = new Watcher(watched(ORDERS));
+        watcher.next();
+        long linearizableReads = fixture.member().confirmed.get();
+        publish(ORDERS, "a=2");
+        assertThat(watcher.next().getFile().getText()).isEqualTo("a=2");
+        assertThat(fixture.member().confirmed).hasValue(linearizableReads);
+    }
+
+    @Test
     void aWatchTellsThatThereIsNoFileYet() throws Exception {
         var watcher = new Watcher(watched(ORDERS));
         assertThat(watcher.next().hasFile()).isFalse();

@@ -139,8 +139,10 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
         if (next != null) {
             isReading = true;
             next.isDue = false;
-            access.read(caller, next.id, client, next.revision)
-                    .whenComplete((config, failure) -> received(next, config, failure));
+            var read = next.subscription == null
+                    ? access.read(caller, next.id, client, next.revision)
+                    : access.readChanged(caller, next.id, client);
+            read.whenComplete((config, failure) -> received(next, config, failure));
         }
     }
 
