@@ -161,6 +161,12 @@ final class MemberSelector {
         preferred.compareAndSet(at, (at + 1) % all.size());
     }
 
+    /// Connects to the preferred member now if its last connection failed. gRPC's own next attempt
+    /// can be seconds away, and until then each call fails at once.
+    void reconnectPreferred() {
+        all.get(preferred.get()).channel().resetConnectBackoff();
+    }
+
     /// Whether all endpoints refuse connections.
     boolean isEveryEndpointRefusing() {
         return all.stream().allMatch(MemberChannel::isRefusing);

@@ -18,7 +18,11 @@ import org.jspecify.annotations.Nullable;
 public final class ReconnectingStream<Q, A> {
     private static final long PAUSE_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long REFUSED_PAUSE_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final int DOUBLINGS_MAX = 6;
+    private static final int REFUSED_DOUBLINGS_MAX = 6;
+
+    /// A channel connects during one pause and is used after it, so a stream continues at most two
+    /// pauses after the network is back. That must be less than a second.
+    private static final int DOUBLINGS_MAX = 5;
 
     /// The server sends something at least every 4 s.
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(6);
@@ -161,7 +165,7 @@ public final class ReconnectingStream<Q, A> {
                 rpc.lost(open, status, ReconnectingStream.this::start, PAUSE_MIN_NANOS << doublings);
             } else {
                 receiver.refused(refusal);
-                int refusals = Math.min(refusalsInRow++, DOUBLINGS_MAX);
+                int refusals = Math.min(refusalsInRow++, REFUSED_DOUBLINGS_MAX);
                 rpc.after(REFUSED_PAUSE_MIN_NANOS << refusals, ReconnectingStream.this::start);
             }
         }

@@ -198,6 +198,7 @@ public final class Rpc {
             tokenCache.renew(stream.token(), (token, failure) -> after(pauseNanos, reopen));
         } else {
             shared.memberSelector.failed(stream.member(), why);
+            shared.memberSelector.reconnectPreferred();
             after(pauseNanos, reopen);
         }
     }
