@@ -12,6 +12,7 @@ import io.althing.client.discovery.ServiceAdmin.Datacenter;
 import io.althing.client.discovery.ServiceInstance;
 import io.althing.client.discovery.ServiceView;
 import io.althing.client.discovery.SubscriptionOptions;
+import io.althing.testkit.Relay;
 import io.althing.testkit.TestCluster;
 import java.io.IOException;
 import java.net.Socket;

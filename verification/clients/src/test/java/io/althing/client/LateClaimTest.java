@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.client.coordination.Grant;
 import io.althing.client.rpc.Answer;
 import io.althing.testkit.AlthingTest;
+import io.althing.testkit.Relay;
 import io.althing.testkit.TestCluster;
 import java.net.URI;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.althing.bench.subscription;
 
+import io.althing.bench.client.LatencyRecorder;
 import io.althing.bench.client.SdkClients;
 import io.althing.bench.client.TimedWait;
 import io.althing.bench.system.BenchCluster;
@@ -7,26 +8,34 @@ import io.althing.bench.system.SystemApi;
 import io.althing.bench.trial.Measurement;
 import io.althing.bench.trial.Scale;
 import io.althing.bench.trial.Trial;
+import io.althing.client.Althing;
 import io.althing.client.config.ConfigAdmin;
 import io.althing.client.config.ConfigFile;
 import io.althing.client.config.ConfigName;
 import io.althing.client.config.ConfigOptions;
 import io.althing.client.config.ConfigView;
 import io.althing.client.rpc.Answer;
+import io.althing.testkit.Relay;
 import java.io.IOException;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.LongFunction;
 
-/// Measures how long it takes until all programs have a configuration that is released.
+/// Measures how long it takes until all programs have a configuration that is released, and
+/// until a program has it that was cut off meanwhile.
 public final class ConfigReleaseTrial implements Trial {
     private static final ConfigName NAME = ConfigName.of("bench", "limits");
     private static final double LIMIT_SECONDS = 120;
 
     /// Within this time the clients report that they have applied a release.
     private static final double REPORTS_SECONDS = 2.5;
+
+    /// Long enough for the longest pause between the SDK's attempts to connect.
+    private static final double CUT_SECONDS = 3;
 
     @Override
     public String label() {
@@ -61,12 +70,7 @@ public final class ConfigReleaseTrial implements Trial {
             List<ConfigView<Long>> views = new ArrayList<>();
             for (int i = 0; i < scale.watchers(); i++) {
                 ChangeRounds.Subscriber subscriber = rounds.new Subscriber();
-                ConfigView<Long> view = clients.of(i)
-                        .configs()
-                        .subscribe(
-                                NAME,
-                                file -> Long.parseLong(file.items().get("number")),
-                                ConfigOptions.defaults().client("client-" + i));
+                ConfigView<Long> view = subscribe(clients.of(i), "client-" + i);
                 view.onChange(change -> subscriber.receive(change.now()));
                 views.add(view);
             }
@@ -76,8 +80,58 @@ public final class ConfigReleaseTrial implements Trial {
                         LIMIT_SECONDS,
                         view.started().future());
             }
-            return rounds.run(scale.loadProfile(), scale.watchers(), number -> release(admin, number, padding));
+            LongFunction<Answer<?>> release = number -> release(admin, number, padding);
+            List<Measurement> results = new ArrayList<>(rounds.run(scale.loadProfile(), scale.watchers(), release));
+            results.addAll(cutOff(benchCluster, scale, release));
+            return results;
         }
+    }
+
+    /// One more client reaches each member through a relay, and misses releases while all are cut.
+    private static List<Measurement> cutOff(BenchCluster benchCluster, Scale scale, LongFunction<Answer<?>> release)
+            throws IOException {
+        List<Relay> relays = new ArrayList<>();
+        try (SdkClients clients = new SdkClients()) {
+            for (String member : benchCluster.endpoints()) {
+                relays.add(new Relay(URI.create("http://" + member)));
+            }
+            clients.connect(relays.stream().map(Relay::endpoint).toList(), SdkClients.options());
+            ConfigView<Long> view = subscribe(clients.of(0), "cut-off");
+            long before = view.get();
+            LatencyRecorder back = new LatencyRecorder("releases after a cut");
+            back.begins();
+            for (int i = 0; i < scale.times(); i++) {
+                long number = before + 1 + i;
+                for (Relay relay : relays) {
+                    relay.cut();
+                }
+                TimedWait.get("a release", LIMIT_SECONDS, release.apply(number).future());
+                // Cuts of different lengths end at different times between two attempts to connect.
+                TimedWait.pause(Math.min(CUT_SECONDS, scale.loadProfile().seconds()) + (double) i / scale.times());
+                long restoredNanos = System.nanoTime();
+                for (Relay relay : relays) {
+                    relay.restore();
+                }
+                TimedWait.until("the release after a cut", LIMIT_SECONDS, view::get, value -> value == number);
+                back.record(restoredNanos);
+            }
+            back.ends();
+            return List.of(
+                    Measurement.lower("from the end of a cut to the release, p50 ms", back.millis(50)),
+                    Measurement.lower("from the end of a cut to the release, max ms", back.millis(100)));
+        } finally {
+            for (Relay relay : relays) {
+                relay.close();
+            }
+        }
+    }
+
+    private static ConfigView<Long> subscribe(Althing client, String id) {
+        return client.configs()
+                .subscribe(
+                        NAME,
+                        file -> Long.parseLong(file.items().get("number")),
+                        ConfigOptions.defaults().client(id));
     }
 
     private static void connect(SdkClients clients, BenchCluster benchCluster, int number) {

@@ -1,6 +1,7 @@
-package io.althing.client;
+package io.althing.testkit;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -10,33 +11,64 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /// A proxy between a client and a cluster, like a load balancer: it forwards connections to one
 /// member, and later to another.
-final class Relay implements AutoCloseable {
-    private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+public final class Relay implements AutoCloseable {
+    private static final int BACKLOG = 50;
+
+    /// Not chosen by the system, which could give it to a connection while the relay is cut.
+    private final int port = FreePorts.take(1).getFirst();
+
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private volatile URI target;
+    private Listener listener;
 
-    Relay(URI target) throws IOException {
+    private record Listener(ServerSocket socket, Thread thread) {}
+
+    public Relay(URI target) throws IOException {
         this.target = target;
-        Thread.ofVirtual().start(this::accept);
+        this.listener = listen();
     }
 
-    String endpoint() {
-        return "http://127.0.0.1:" + server.getLocalPort();
+    private Listener listen() throws IOException {
+        ServerSocket socket = new ServerSocket(port, BACKLOG, InetAddress.getLoopbackAddress());
+        return new Listener(socket, Thread.ofVirtual().start(() -> accept(socket)));
+    }
+
+    public String endpoint() {
+        return "http://127.0.0.1:" + port;
     }
 
     /// Closes the existing connections. A target that nothing listens on cuts the link.
-    void moveTo(URI other) {
+    public void moveTo(URI other) {
         target = other;
         open.forEach(Relay::close);
     }
 
-    private void accept() {
+    /// Closes the existing connections, and refuses new ones until [#restore].
+    public void cut() throws IOException {
+        listener.socket.close();
+        try {
+            // It may be adding a connection.
+            listener.thread.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while the relay was cut");
+        } finally {
+            open.forEach(Relay::close);
+        }
+    }
+
+    /// Accepts connections again after [#cut].
+    public void restore() throws IOException {
+        listener = listen();
+    }
+
+    private void accept(ServerSocket socket) {
         try {
             while (true) {
-                connect(server.accept());
+                connect(socket.accept());
             }
         } catch (IOException e) {
-            // The relay was closed.
+            // The relay was cut or closed.
         }
     }
 
@@ -73,7 +105,6 @@ final class Relay implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        server.close();
-        open.forEach(Relay::close);
+        cut();
     }
 }
