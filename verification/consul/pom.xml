@@ -16,6 +16,7 @@
     <!-- With `all`, the tests of Consul's client for Go are downloaded if they are not in Go's module cache. -->
     <consul.tests>short</consul.tests>
     <spring-cloud-consul.version>5.0.2</spring-cloud-consul.version>
+    <spring-cloud-config.version>5.0.2</spring-cloud-config.version>
     <!-- The version that this Spring Cloud is made for. -->
     <spring-boot.version>4.0.7</spring-boot.version>
   </properties>
@@ -66,6 +67,13 @@
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-starter-consul-discovery</artifactId>
       <version>${spring-cloud-consul.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- No client of Consul, but it needs the same Spring Cloud, and shares a cluster with the others. -->
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-config-client</artifactId>
+      <version>${spring-cloud-config.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
