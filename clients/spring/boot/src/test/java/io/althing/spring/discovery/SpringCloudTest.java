@@ -9,7 +9,9 @@ import io.althing.spring.boot.Contexts;
 import io.althing.testkit.AlthingTest;
 import io.althing.testkit.TestCluster;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -24,6 +26,7 @@ import org.springframework.cloud.client.loadbalancer.DefaultRequest;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerAutoConfiguration;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
+import org.springframework.context.SmartLifecycle;
 
 @AlthingTest
 class SpringCloudTest {
@@ -53,6 +56,27 @@ class SpringCloudTest {
         }
     }
 
+    /// Stops in the phase in which a web server begins to reject requests.
+    private record WebServerShutdown(Runnable onStop) implements SmartLifecycle {
+        @Override
+        public void start() {}
+
+        @Override
+        public void stop() {
+            onStop.run();
+        }
+
+        @Override
+        public boolean isRunning() {
+            return true;
+        }
+
+        @Override
+        public int getPhase() {
+            return WebServerApplicationContext.GRACEFUL_SHUTDOWN_PHASE;
+        }
+    }
+
     private static ApplicationContextRunner application(TestCluster cluster, String name) {
         return Contexts.of(cluster)
                 .withPropertyValues(
@@ -65,7 +89,14 @@ class SpringCloudTest {
     void anApplicationIsRegisteredWithItsWebServerAndDrainedOnShutdown(TestCluster cluster) {
         try (Althing althing = cluster.connect()) {
             ServiceView view = althing.services().subscribe("shop");
-            application(cluster, "shop").run(context -> {
+            List<String> events = new CopyOnWriteArrayList<>();
+            view.onChange(_ -> view.all().forEach(instance -> events.add("caller sees " + instance.state())));
+            var webServer = new WebServerShutdown(() -> events.add("web server stops, available: "
+                    + althing.services().instances("shop").await().stream().anyMatch(each -> each.isAvailable())));
+            ApplicationContextRunner shop = application(cluster, "shop")
+                    .withPropertyValues("althing.registration.drain-timeout=" + PATIENCE)
+                    .withBean(WebServerShutdown.class, () -> webServer);
+            shop.run(context -> {
                 assertThat(context).hasNotFailed();
                 assertThat(althing.services().names().await()).doesNotContain("shop");
                 CompletableFuture<Void> registered = new CompletableFuture<>();
@@ -82,6 +113,7 @@ class SpringCloudTest {
                 AlthingAutoServiceRegistration own = context.getBean(AlthingAutoServiceRegistration.class);
                 assertThat(registry.<String>getStatus(own.getRegistration())).isEqualTo("UP");
             });
+            assertThat(events).containsSubsequence("caller sees DRAINING", "web server stops, available: false");
             assertThat(althing.services().names().await()).doesNotContain("shop");
         }
     }
