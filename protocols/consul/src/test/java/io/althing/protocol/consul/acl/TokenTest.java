@@ -3,14 +3,18 @@ package io.althing.protocol.consul.acl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.consul.ConsulView;
+import io.althing.protocol.common.authentication.HmacTokenProvider;
 import io.althing.protocol.consul.ConsulFixture;
 import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.User;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -167,6 +171,22 @@ class TokenTest {
                 .tokenProvider()
                 .issue(authState, authState.users().get("ann"));
         assertThat(get("/v1/acl/token/self", token).body()).contains("\"Description\":\"ann\"");
+    }
+
+    @Test
+    void anExpiredTokenWritesNothing() throws Exception {
+        var authState = CONSUL.member.store().auth();
+        User ann = authState.users().get("ann");
+        Duration life = Duration.ofHours(1);
+        InstantSource earlier = InstantSource.offset(InstantSource.system(), life.multipliedBy(-2));
+        String expired = new HmacTokenProvider(earlier, life).issue(authState, ann);
+        String before = get("/v1/catalog/service/web", "root:1").body();
+        HttpResponse<String> refused = register("web", expired);
+        assertThat(refused.statusCode()).isEqualTo(403);
+        assertThat(refused.body()).isEqualTo("ACL not found");
+        assertThat(get("/v1/catalog/service/web", "root:1").body()).isEqualTo(before);
+        String valid = new HmacTokenProvider(InstantSource.system(), life).issue(authState, ann);
+        assertThat(register("web", valid).statusCode()).isEqualTo(200);
     }
 
     @Test
