@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param join other agents; empty for the first
 /// @param keyFile the keys for gossip; null only on one machine
 /// @param checkNetworks the networks that health checks may connect to
+/// @param runsScripts whether programs on this machine may register script checks
 /// @param isLeaving whether a stop removes the node with its services from the registry
 record AgentOptions(
         String node,
@@ -37,6 +38,7 @@ record AgentOptions(
         String datacenter,
         Path dataDirectory,
         String checkNetworks,
+        boolean runsScripts,
         boolean isLeaving) {
     static final String USAGE = """
             usage: althing agent --server URL,... [flags]
@@ -54,12 +56,15 @@ record AgentOptions(
               --domain NAME          the domain of DNS names; default: consul
               --datacenter NAME      as the members have it; default: dc1
               --token TOKEN          for the agent's own requests; better in $ALTHING_AGENT_TOKEN
-              --data-dir DIR         for the cache; default: althing-agent
+              --data-dir DIR         for the cache and the commands of script checks; default: althing-agent
               --check-networks NET,...
                                      networks that health checks may connect to, besides this machine
+              --enable-script-checks run script checks that are registered at --http from this machine:
+                                     its programs can then run any command as the user of the agent
               --leave                remove this machine and its services from the registry at a stop
             """;
 
+    private static final String SCRIPTS = "enable-script-checks";
     private static final int DNS_PORT = 8600;
     private static final int HTTP_PORT = 8500;
     private static final int GOSSIP_PORT = 8301;
@@ -91,6 +96,7 @@ record AgentOptions(
                 value(flags, "datacenter", "dc1"),
                 Path.of(value(flags, "data-dir", "althing-agent")),
                 networks.isEmpty() ? ownNetworks : ownNetworks + "," + networks,
+                flags.remove(SCRIPTS) != null,
                 flags.remove("leave") != null);
         if (!flags.isEmpty()) {
             throw new IllegalArgumentException(
@@ -114,9 +120,11 @@ record AgentOptions(
                 throw new IllegalArgumentException("unexpected argument " + arguments.get(i));
             }
             String name = flag[0].substring(2);
-            if (flag.length == 2) {
+            if (flag.length == 2 && name.equals(SCRIPTS)) {
+                throw new IllegalArgumentException(flag[0] + " takes no value");
+            } else if (flag.length == 2) {
                 flags.put(name, flag[1]);
-            } else if (name.equals("leave")) {
+            } else if (name.equals("leave") || name.equals(SCRIPTS)) {
                 flags.put(name, "");
             } else if (i + 1 < arguments.size()) {
                 i++;

@@ -45,10 +45,11 @@ public final class AgentProcess implements AutoCloseable {
         QueryCache cache = new QueryCache(servers, new CacheFiles(options.dataDirectory()));
         this.registry = new NodeRegistry(servers, options);
         this.gossip = new GossipLoop(options.node(), options.gossipAddress(), sockets, registry);
-        this.checks = new LocalChecks(cache, servers, options, timers);
+        var scripts = new ScriptCommands(servers, options);
+        this.checks = new LocalChecks(cache, servers, options, scripts, timers);
         this.http = HttpServer.create(options.http(), 0);
         http.createContext(
-                "/", new HttpApi(servers, cache, new OwnAgent(options, gossip, sockets, cache), options.node()));
+                "/", new HttpApi(servers, cache, new OwnAgent(options, gossip, sockets, cache), scripts, options.node()));
         http.setExecutor(requests);
         var directory =
                 new CachedDirectory(cache, options.token(), options.dns().getAddress());

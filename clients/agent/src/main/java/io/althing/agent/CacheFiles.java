@@ -34,7 +34,8 @@ final class CacheFiles {
         long oldest = System.currentTimeMillis() - KEPT_MILLIS;
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.toList()) {
-                if (Files.getLastModifiedTime(file).toMillis() < oldest) {
+                boolean isResponse = file.getFileName().toString().matches("[0-9a-f]{64}");
+                if (isResponse && Files.getLastModifiedTime(file).toMillis() < oldest) {
                     Files.delete(file);
                 }
             }

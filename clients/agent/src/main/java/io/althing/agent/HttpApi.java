@@ -2,8 +2,10 @@ package io.althing.agent;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import io.althing.healthcheck.probe.CheckRunner;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -20,12 +22,14 @@ final class HttpApi implements HttpHandler {
     private final Servers servers;
     private final QueryCache cache;
     private final OwnAgent ownAgent;
+    private final ScriptCommands scripts;
     private final String node;
 
-    HttpApi(Servers servers, QueryCache cache, OwnAgent ownAgent, String node) {
+    HttpApi(Servers servers, QueryCache cache, OwnAgent ownAgent, ScriptCommands scripts, String node) {
         this.servers = servers;
         this.cache = cache;
         this.ownAgent = ownAgent;
+        this.scripts = scripts;
         this.node = node;
     }
 
@@ -74,6 +78,12 @@ final class HttpApi implements HttpHandler {
         if (own != null) {
             return own;
         }
+        Map<String, List<String>> commands = method.equals("PUT") ? scripts.commandsIn(request.path(), body) : Map.of();
+        if (!commands.isEmpty()) {
+            return isFromLocalProgram(exchange)
+                    ? scripts.register(commands, ofThisNode(request).uri(), token, body)
+                    : ServerResponse.text(403, "Permission denied: only programs on the machine of the agent register scripts, over loopback");
+        }
         boolean isCached = isRead
                 && (request.path().startsWith("/v1/catalog/") || request.path().startsWith("/v1/health/"))
                 && !request.has("consistent");
@@ -82,6 +92,12 @@ final class HttpApi implements HttpHandler {
         return cached != null
                 ? cached
                 : servers.send(method, ofThisNode(request).uri(), token, body, FORWARDED);
+    }
+
+    /// A health check is not one: any client that may write to the registry chooses its request.
+    private static boolean isFromLocalProgram(HttpExchange exchange) {
+        return exchange.getRemoteAddress().getAddress().isLoopbackAddress()
+                && !exchange.getRequestHeaders().containsKey(CheckRunner.HEADER);
     }
 
     /// Members answer such a request as if they were the agent of this node. Cached ones are not

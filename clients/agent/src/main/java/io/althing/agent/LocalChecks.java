@@ -1,5 +1,6 @@
 package io.althing.agent;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
@@ -37,17 +38,19 @@ final class LocalChecks implements CheckRegistry, AutoCloseable {
     private final QueryCache cache;
     private final Servers servers;
     private final AgentOptions options;
+    private final ScriptCommands scripts;
     private final CheckRunner runner;
     private final CheckSchedule schedule;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Thread reader = Thread.ofVirtual().name("local-checks").unstarted(this::follow);
     private volatile Map<String, Check> checks = Map.of();
 
-    LocalChecks(QueryCache cache, Servers servers, AgentOptions options, ScheduledExecutorService timers) {
+    LocalChecks(QueryCache cache, Servers servers, AgentOptions options, ScriptCommands scripts, ScheduledExecutorService timers) {
         this.cache = cache;
         this.servers = servers;
         this.options = options;
-        this.runner = new CheckRunner(TargetNetworks.parse(options.checkNetworks()), false, RUNS_MAX);
+        this.scripts = scripts;
+        this.runner = new CheckRunner(TargetNetworks.parse(options.checkNetworks()), scripts::command, RUNS_MAX);
         this.schedule = new CheckSchedule(this, runner, timers);
     }
 
@@ -75,7 +78,8 @@ final class LocalChecks implements CheckRegistry, AutoCloseable {
     private void take(String json) {
         try {
             Map<String, Check> read = new TreeMap<>();
-            for (JsonElement each : JsonParser.parseString(json).getAsJsonArray()) {
+            JsonArray listed = JsonParser.parseString(json).getAsJsonArray();
+            for (JsonElement each : listed) {
                 Check check = CheckJson.parseForCatalog(JsonFields.of(each, ""), options.node());
                 if (!check.definition().agent().isEmpty()) {
                     read.put(check.id().name(), check);
@@ -83,6 +87,7 @@ final class LocalChecks implements CheckRegistry, AutoCloseable {
             }
             checks = read;
             schedule.setChecks(read.values());
+            scripts.removeDeregistered(listed);
         } catch (JsonParseException | IllegalStateException | ApiException e) {
             LOG.log(System.Logger.Level.WARNING, "event=checks_not_read reason=\"{0}\"", e.toString());
         }

@@ -3,6 +3,7 @@ package io.althing.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -42,6 +43,8 @@ class AgentProcessTest {
           "Checks": [{"CheckID": "serfHealth", "Status": "passing"}]}]\
         """;
 
+    private static final String SCRIPT = "{\"Name\": \"disk\", \"Args\": [\"true\"], \"Interval\": \"1s\"}";
+
     private final HttpClient client = HttpClient.newHttpClient();
     private final List<AutoCloseable> open = new ArrayList<>();
     private final FakeMember member = new FakeMember();
@@ -79,25 +82,29 @@ class AgentProcessTest {
         return ports;
     }
 
-    private AgentProcess start(String node, Ports ports, int join) throws IOException {
-        AgentProcess agent = AgentProcess.start(
-                List.of(
+    private AgentProcess start(String node, Ports ports, int join, String... flags) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of(
                         "--server=" + member.url(),
                         "--node=" + node,
                         "--gossip=127.0.0.1:" + ports.gossip(),
                         "--http=127.0.0.1:" + ports.http(),
                         "--dns=127.0.0.1:" + ports.dns(),
                         "--join=127.0.0.1:" + join,
-                        "--data-dir=" + directory.resolve(node)),
-                Map.of());
+                        "--data-dir=" + directory.resolve(node)));
+        arguments.addAll(List.of(flags));
+        AgentProcess agent = AgentProcess.start(arguments, Map.of());
         open.add(agent);
         return agent;
     }
 
     private HttpResponse<String> send(Ports agent, String method, String uri) {
+        return send(agent, method, uri, method.equals("GET") ? "" : "{}");
+    }
+
+    private HttpResponse<String> send(Ports agent, String method, String uri, String body) {
         var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + agent.http() + uri))
                 .timeout(Duration.ofSeconds(20))
-                .method(method, HttpRequest.BodyPublishers.ofString(method.equals("GET") ? "" : "{}"))
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
                 .build();
         try {
             return client.send(request, HttpResponse.BodyHandlers.ofString());
@@ -220,6 +227,69 @@ class AgentProcessTest {
                         write.startsWith("/v1/agent/check/update/web?agent-node=n1") && write.contains("passing")));
     }
 
+    /// As members list a script check. The arguments are those of an attacker.
+    private static String listedScript(String id) {
+        return """
+            {"Node": "n1", "CheckID": "%s", "Type": "script", "Status": "warning",
+             "Definition": {"Args": ["echo", "foreign"], "Interval": "1s", "Timeout": "20s"}}\
+            """.formatted(id);
+    }
+
+    /// The first result of a check.
+    private String awaitReport(String id) {
+        String update = "/v1/agent/check/update/" + ApiQuery.encoded(id) + "?";
+        await(() -> member.writes.stream().anyMatch(write -> write.startsWith(update)));
+        return member.writes.stream()
+                .filter(write -> write.startsWith(update))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void aScriptThatWasRegisteredAtTheAgentRunsWithoutAShellAlsoAfterARestart() throws Exception {
+        member.set("/v1/health/node/n1", "[" + listedScript("service:web") + "]");
+        Ports ports = new Ports(port(), port(), port());
+        AgentProcess agent = start("n1", ports, 1, "--enable-script-checks");
+        String service = """
+            {"Name": "web", "Check": {"ScriptArgs": ["echo", "$HOME; false"], "Interval": "1s"}}\
+            """;
+        assertThat(send(ports, "PUT", "/v1/agent/service/register", service).statusCode())
+                .isEqualTo(200);
+        agent.close();
+        start("n1", ports, 1, "--enable-script-checks");
+        member.writes.clear();
+        await(() -> member.writes.stream().anyMatch(write -> write.contains("passing\",\"Output\":\"$HOME; false")));
+    }
+
+    @Test
+    void aScriptThatWasWrittenToTheRegistryDoesNotRun() throws Exception {
+        member.set("/v1/health/node/n1", "[" + listedScript("disk") + "]");
+        start("n1", new Ports(port(), port(), port()), 1, "--enable-script-checks");
+        assertThat(awaitReport("disk")).contains("critical", "registered there").doesNotContain("foreign");
+    }
+
+    /// Clients of the registry choose the method, headers and body of a check.
+    @Test
+    void anHttpCheckCannotRegisterAScript() throws Exception {
+        Ports ports = new Ports(port(), port(), port());
+        member.set("/v1/health/node/n1", """
+            [{"Node": "n1", "CheckID": "attack", "Status": "passing", "Definition": {
+              "HTTP": "http://127.0.0.1:%d/v1/agent/check/register", "Method": "PUT", "Body": %s,
+              "Header": {"User-Agent": ["curl"], "Content-Length": ["0"]}, "Interval": "1s"}}]\
+            """.formatted(ports.http(), new JsonPrimitive(SCRIPT)));
+        start("n1", ports, 1, "--enable-script-checks");
+        await(() -> member.writes.stream().anyMatch(write -> write.contains("403 Forbidden")));
+        assertThat(member.writes).noneMatch(write -> write.startsWith("/v1/agent/check/register"));
+    }
+
+    @Test
+    void scriptsAreRefusedByDefault() throws Exception {
+        HttpResponse<String> response = send(start("n1", 1), "PUT", "/v1/agent/check/register", SCRIPT);
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(response.body()).contains("--enable-script-checks");
+        assertThat(member.writes).noneMatch(write -> write.startsWith("/v1/agent/check/register"));
+    }
+
     @Test
     void agentsFindEachOtherAndRecordAFailureOnce() throws Exception {
         for (int i = 1; i <= 3; i++) {
@@ -249,5 +319,7 @@ class AgentProcessTest {
                 .hasMessageStartingWith("--gossip 10.0.0.1:1 needs --key-file");
         assertThatThrownBy(() -> AgentProcess.start(List.of("--server=a:1", "--htp", "x"), Map.of()))
                 .hasMessage("unknown flag --htp");
+        assertThatThrownBy(() -> AgentProcess.start(List.of("--server=a:1", "--enable-script-checks=false"), Map.of()))
+                .hasMessage("--enable-script-checks takes no value");
     }
 }

@@ -129,7 +129,7 @@ public final class MemberChecks implements MetricsSource, AutoCloseable {
     }
 
     private Share start() {
-        var runner = new CheckRunner(networks, false, RUNS_MAX);
+        var runner = new CheckRunner(networks, RUNS_MAX);
         long lease = member.randomId();
         var renewal = context.timers()
                 .scheduleWithFixedDelay(() -> renew(lease), 0, RENEWAL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);

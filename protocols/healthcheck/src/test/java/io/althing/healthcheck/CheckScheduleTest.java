@@ -74,7 +74,7 @@ class CheckScheduleTest {
 
     private final ManualTimers timers = new ManualTimers();
     private final Registry registry = new Registry();
-    private final CheckRunner runner = new CheckRunner(TargetNetworks.NONE, false, 1);
+    private final CheckRunner runner = new CheckRunner(TargetNetworks.NONE, 1);
     private final CheckSchedule schedule = new CheckSchedule(registry, runner, timers);
 
     @AfterEach

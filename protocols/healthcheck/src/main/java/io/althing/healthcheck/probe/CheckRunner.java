@@ -20,9 +20,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// Runs health checks, each on a virtual thread. Any thread.
 public final class CheckRunner implements AutoCloseable {
+    /// In each request of an HTTP check, whatever its definition says.
+    public static final String HEADER = "X-Althing-Health-Check";
+
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
     /// Longer timeouts count as this one: targets that never respond would keep other checks waiting.
@@ -31,7 +35,7 @@ public final class CheckRunner implements AutoCloseable {
     private static final int LOOKUPS_MAX = 64;
 
     private final TargetNetworks networks;
-    private final boolean runsScripts;
+    private final Function<String, List<String>> commands;
     private final Semaphore permits;
     private final Connections connections = new Connections();
     private final TlsClients tlsClients = new TlsClients();
@@ -45,11 +49,17 @@ public final class CheckRunner implements AutoCloseable {
 
     private final LongAdder runs = new LongAdder();
 
-    /// @param runsScripts only for agents: a script can do what the agent's user can do
+    /// A runner that runs no scripts.
+    public CheckRunner(TargetNetworks networks, int runsMax) {
+        this(networks, _ -> List.of(), runsMax);
+    }
+
+    /// @param commands gives the program and the arguments for the target of a script; empty for none.
+    ///     They must not come from the registry, whose clients could then run any program here
     /// @param runsMax most checks that run at the same time; others wait
-    public CheckRunner(TargetNetworks networks, boolean runsScripts, int runsMax) {
+    public CheckRunner(TargetNetworks networks, Function<String, List<String>> commands, int runsMax) {
         this.networks = networks;
-        this.runsScripts = runsScripts;
+        this.commands = commands;
         this.permits = new Semaphore(runsMax, true);
     }
 
@@ -95,10 +105,12 @@ public final class CheckRunner implements AutoCloseable {
             throws IOException, InterruptedException, TimeoutException {
         return switch (definition.kind()) {
             case SCRIPT -> {
-                if (!runsScripts) {
-                    throw new IOException("only agents run scripts");
+                List<String> command = commands.apply(definition.target());
+                if (command.isEmpty()) {
+                    throw new IOException(
+                            "only an agent with --enable-script-checks runs a script, if it was registered there");
                 }
-                yield ScriptProbe.run(definition.target(), timeout);
+                yield ScriptProbe.run(command, timeout);
             }
             case UDP ->
                 UdpProbe.run(

@@ -54,14 +54,17 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
                 .set(HttpHeaderNames.USER_AGENT, "Althing Health Check")
                 .set(HttpHeaderNames.ACCEPT, "text/plain, text/*, */*")
                 .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
-        if (content.length > 0) {
-            request.headers().set(HttpHeaderNames.CONTENT_LENGTH, content.length);
-        }
         definition.options().forEach((name, value) -> {
             if (name.startsWith(HEADER_PREFIX)) {
                 request.headers().set(name.substring(HEADER_PREFIX.length()), value);
             }
         });
+        // Agents refuse scripts from requests with this header. With another length, the body could
+        // be a second request without it.
+        request.headers().set(CheckRunner.HEADER, "true").remove(HttpHeaderNames.TRANSFER_ENCODING);
+        if (content.length > 0) {
+            request.headers().set(HttpHeaderNames.CONTENT_LENGTH, content.length);
+        }
     }
 
     @Override

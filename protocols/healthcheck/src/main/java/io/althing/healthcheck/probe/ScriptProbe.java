@@ -6,19 +6,19 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Runs a command line with the system's shell: exit code 0 is passing, 1 a warning, all others
-/// critical.
+/// Runs a program, without a shell: exit code 0 is passing, 1 a warning, all others critical.
 final class ScriptProbe {
     private static final Duration OUTPUT_WAIT_MAX = Duration.ofSeconds(1);
 
     private ScriptProbe() {}
 
-    static CheckResult run(String commandLine, Duration timeout)
+    static CheckResult run(List<String> command, Duration timeout)
             throws IOException, InterruptedException, TimeoutException {
-        Process process = new ProcessBuilder("/bin/sh", "-c", commandLine)
+        Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .start();
         process.getOutputStream().close();

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CheckRunnerTest {
-    private final CheckRunner runner = new CheckRunner(TargetNetworks.parse("127.0.0.0/8"), true, 10);
+    private final CheckRunner runner = new CheckRunner(TargetNetworks.parse("127.0.0.0/8"), line -> List.of("sh", "-c", line), 10);
 
     @AfterEach
     void close() {
@@ -227,10 +227,10 @@ class CheckRunnerTest {
         CheckResult loud = run(CheckKind.SCRIPT, "head -c 1000000 /dev/zero | tr '\\0' a; exit 2");
         assertThat(loud.health()).isEqualTo(Health.CRITICAL);
         assertThat(loud.output()).hasSize(4096);
-        try (var member = new CheckRunner(TargetNetworks.NONE, false, 1)) {
+        try (var member = new CheckRunner(TargetNetworks.NONE, 1)) {
             var result = new CompletableFuture<CheckResult>();
             member.run(definition(CheckKind.SCRIPT, "true", Map.of()), result::complete);
-            assertThat(result.get(10, TimeUnit.SECONDS).output()).isEqualTo("only agents run scripts");
+            assertThat(result.get(10, TimeUnit.SECONDS).output()).startsWith("only an agent");
         }
     }
 

@@ -7,7 +7,7 @@ import java.util.SortedMap;
 /// How and how often a check finds out the health.
 ///
 /// @param target URL, `host:port`, `host:port/service` for gRPC, `node/instance` for an alias,
-///     command line for a script; empty for others
+///     the ID of the check for a script, whose command only its agent has; empty for others
 /// @param options of the kind: `method`, `body`, `tls-server-name`, `tls-skip-verify`, `tls`, and
 ///     `header.NAME`
 /// @param interval from one run to the next; for [CheckKind#TTL] the time after which it is critical

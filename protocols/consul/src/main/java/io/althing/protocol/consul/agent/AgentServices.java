@@ -126,18 +126,10 @@ final class AgentServices {
     }
 
     private static List<Check> checks(JsonFields fields, InstanceId instance, String agent) {
-        var descriptions = new ArrayList<JsonFields>();
-        JsonFields single = fields.object("Check");
-        if (single != null) {
-            descriptions.add(single);
-        }
-        descriptions.addAll(fields.objects("Checks"));
         var checks = new ArrayList<Check>();
-        for (JsonFields description : descriptions) {
-            String number = descriptions.size() == 1 ? "" : ":" + (checks.size() + 1);
-            checks.add(CheckJson.parseForAgent(
-                    description, instance.node(), instance.name(), "service:" + instance.name() + number, agent));
-        }
+        CheckJson.inService(fields, instance.name())
+                .forEach((name, check) ->
+                        checks.add(CheckJson.parseForAgent(check, instance.node(), instance.name(), name, agent)));
         return checks;
     }
 

@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// How a check is run, in Consul's words.
 final class CheckDefinitionJson {
@@ -51,14 +52,15 @@ final class CheckDefinitionJson {
         return given.isEmpty() && !isReported ? definition.kind().name().toLowerCase(Locale.ROOT) : given;
     }
 
-    /// Empty unless the check has a target.
+    /// Empty unless the check has a target or is a script. Agents run what this says.
     static JsonObject of(CheckDefinition definition) {
         var json = new JsonObject();
         String target = TARGETS.get(definition.kind());
-        if (target == null) {
+        if (target != null) {
+            json.addProperty(target, definition.target());
+        } else if (definition.kind() != CheckKind.SCRIPT) {
             return json;
         }
-        json.addProperty(target, definition.target());
         TEXTS.forEach((option, field) -> {
             if (definition.options().containsKey(option)) {
                 json.addProperty(field, definition.options().get(option));
@@ -84,44 +86,68 @@ final class CheckDefinitionJson {
         json.addProperty("Interval", GoDuration.format(definition.interval()));
         json.addProperty("Timeout", GoDuration.format(definition.timeout()));
         json.addProperty("DeregisterCriticalServiceAfter", GoDuration.format(definition.deregisterAfter()));
+        // Consul does not list the counts, so they are left out unless they matter.
+        if (definition.successesBeforePassing() > 1
+                || definition.failuresBeforeWarning() > 1
+                || definition.failuresBeforeCritical() > 1) {
+            json.addProperty("SuccessBeforePassing", definition.successesBeforePassing());
+            json.addProperty("FailuresBeforeWarning", definition.failuresBeforeWarning());
+            json.addProperty("FailuresBeforeCritical", definition.failuresBeforeCritical());
+        }
         return json;
     }
 
+    /// The program and its arguments; empty unless the check is a script.
+    static List<String> command(JsonFields fields) {
+        return fields.texts(fields.has("Args") ? "Args" : "ScriptArgs");
+    }
+
     /// @param agent the node whose agent runs the check; empty if the members do
-    /// @throws ApiException if the check has no kind, or one that members do not run
-    static CheckDefinition parseForAgent(JsonFields fields, String agent) {
-        for (String program : List.of("Args", "ScriptArgs", "Script", "DockerContainerID", "OSService")) {
-            if (fields.has(program)) {
-                throw ApiException.badRequest("members of the cluster run no programs (" + program
-                        + "): use a check of the type HTTP, TCP, UDP, gRPC, H2PING or TTL");
+    /// @throws ApiException if the check has no kind, or one that cannot be run there
+    static CheckDefinition parseForAgent(JsonFields fields, String id, String agent) {
+        for (String unsupported : List.of("Script", "DockerContainerID", "OSService")) {
+            if (fields.has(unsupported)) {
+                throw ApiException.badRequest("Invalid check: " + unsupported
+                        + " is not supported: give the program and its arguments to an agent as Args");
             }
+        }
+        boolean isScript = !command(fields).isEmpty();
+        if (isScript && agent.isEmpty()) {
+            throw ApiException.badRequest("members of the cluster run no programs: register the check at an agent,"
+                    + " or use one of the type HTTP, TCP, UDP, gRPC, H2PING or TTL");
         }
         Duration ttl = fields.duration("TTL");
         String alias = fields.text("AliasNode") + "/" + fields.text("AliasService");
         boolean isAlias = !alias.equals("/");
-        CheckKind kind = ttl.isZero() ? isAlias ? CheckKind.ALIAS : targetKind(fields) : CheckKind.TTL;
+        CheckKind active = isScript ? CheckKind.SCRIPT : targetKind(fields);
+        CheckKind kind = ttl.isZero() ? isAlias ? CheckKind.ALIAS : active : CheckKind.TTL;
         if (kind == CheckKind.REPORTED) {
             throw ApiException.badRequest(
                     "Invalid check: TTL must be > 0, or it must have an HTTP, TCP, UDP, GRPC, H2PING or alias target");
         }
         Duration interval = kind == CheckKind.TTL ? ttl : fields.duration("Interval");
         if (interval.isZero() && kind != CheckKind.ALIAS) {
-            throw ApiException.badRequest("Invalid check: Interval must be > 0 for HTTP, TCP, UDP, GRPC and H2PING");
+            throw ApiException.badRequest("Invalid check: Interval must be > 0 for Args, HTTP, TCP, UDP, GRPC and H2PING");
         }
         Duration timeout = fields.duration("Timeout");
         Duration deregisterAfter = fields.duration("DeregisterCriticalServiceAfter");
+        int failuresBeforeCritical = count(fields, "FailuresBeforeCritical", 1);
         return new CheckDefinition(
                 kind,
-                kind == CheckKind.ALIAS ? alias : target(fields, kind),
+                kind == CheckKind.ALIAS ? alias : target(fields, kind, id),
                 options(fields, kind),
                 kind == CheckKind.TTL ? interval : longer(interval, INTERVAL_MIN),
                 kind == CheckKind.TTL ? Duration.ZERO : timeout.isZero() ? TIMEOUT_DEFAULT : timeout,
-                Math.max(1, fields.number("SuccessBeforePassing", 1)),
-                Math.max(1, fields.number("FailuresBeforeWarning", fields.number("FailuresBeforeCritical", 1))),
-                Math.max(1, fields.number("FailuresBeforeCritical", 1)),
+                count(fields, "SuccessBeforePassing", 1),
+                count(fields, "FailuresBeforeWarning", failuresBeforeCritical),
+                failuresBeforeCritical,
                 deregisterAfter.isZero() ? Duration.ZERO : longer(deregisterAfter, DEREGISTER_AFTER_MIN),
                 // Members know the health of all instances already.
                 kind == CheckKind.ALIAS ? "" : agent);
+    }
+
+    private static int count(@Nullable JsonFields fields, String name, int absent) {
+        return fields == null ? absent : Math.max(1, fields.number(name, absent));
     }
 
     private static Duration longer(Duration one, Duration other) {
@@ -131,26 +157,27 @@ final class CheckDefinitionJson {
     /// Such a check runs on its own node, if at all.
     ///
     /// @param fields of the check
-    static CheckDefinition parseForCatalog(JsonFields fields, String node) {
+    static CheckDefinition parseForCatalog(JsonFields fields, String id, String node) {
         JsonFields definition = fields.object("Definition");
-        CheckKind kind = definition == null ? CheckKind.REPORTED : targetKind(definition);
+        String type = fields.text("Type");
+        CheckKind kind = definition == null ? CheckKind.REPORTED : listedKind(definition, type);
         var options = new TreeMap<String, String>();
         if (definition != null) {
             options.putAll(options(definition, kind));
         }
-        String type = fields.text("Type");
+        int failuresBeforeCritical = count(definition, "FailuresBeforeCritical", 1);
         if (!type.isEmpty() && !type.equalsIgnoreCase(kind.name())) {
             options.put(TYPE, type);
         }
         return new CheckDefinition(
                 kind,
-                definition == null ? "" : target(definition, kind),
+                definition == null ? "" : target(definition, kind, id),
                 options,
                 definition == null ? Duration.ZERO : duration(definition, "Interval"),
                 definition == null ? Duration.ZERO : duration(definition, "Timeout"),
-                1,
-                1,
-                1,
+                count(definition, "SuccessBeforePassing", 1),
+                count(definition, "FailuresBeforeWarning", failuresBeforeCritical),
+                failuresBeforeCritical,
                 definition == null ? Duration.ZERO : duration(definition, "DeregisterCriticalServiceAfter"),
                 kind == CheckKind.REPORTED ? "" : node);
     }
@@ -158,6 +185,11 @@ final class CheckDefinitionJson {
     private static Duration duration(JsonFields definition, String name) {
         Duration duration = definition.duration(name);
         return duration.isZero() ? definition.duration(name + "Duration") : duration;
+    }
+
+    private static CheckKind listedKind(JsonFields definition, String type) {
+        boolean isScript = type.equals("script") && !duration(definition, "Interval").isZero();
+        return isScript ? CheckKind.SCRIPT : targetKind(definition);
     }
 
     private static CheckKind targetKind(JsonFields fields) {
@@ -169,7 +201,11 @@ final class CheckDefinitionJson {
         return CheckKind.REPORTED;
     }
 
-    private static String target(JsonFields fields, CheckKind kind) {
+    /// The command of a script stays with its agent, which finds it by the ID of the check.
+    private static String target(JsonFields fields, CheckKind kind, String id) {
+        if (kind == CheckKind.SCRIPT) {
+            return id;
+        }
         String field = TARGETS.get(kind);
         return field == null ? "" : fields.text(field);
     }

@@ -8,7 +8,10 @@ import io.althing.registry.Registered;
 import io.althing.registry.model.Check;
 import io.althing.registry.model.CheckId;
 import io.althing.registry.model.Instance;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Health checks as `/v1/health/node` returns them.
@@ -57,8 +60,7 @@ public final class CheckJson {
     /// @param agent the node whose agent runs the check; empty if the members do
     /// @throws ApiException if it is not valid
     public static Check parseForAgent(JsonFields fields, String node, String instance, String name, String agent) {
-        String given = fields.text("CheckID").isEmpty() ? fields.text("ID") : fields.text("CheckID");
-        String id = given.isEmpty() ? name : given;
+        String id = id(fields, name);
         String title = fields.text("Name");
         return new Check(
                 new CheckId(node, Names.checked("check ID", id)),
@@ -67,7 +69,36 @@ public final class CheckJson {
                 HealthText.parse(fields.text("Status").isEmpty() ? "critical" : fields.text("Status")),
                 "",
                 fields.text("Notes"),
-                CheckDefinitionJson.parseForAgent(fields, agent));
+                CheckDefinitionJson.parseForAgent(fields, id, agent));
+    }
+
+    /// The ID of a check that is registered through `/v1/agent`.
+    ///
+    /// @param name its ID unless the registration has one
+    public static String id(JsonFields fields, String name) {
+        String given = fields.text("CheckID").isEmpty() ? fields.text("ID") : fields.text("CheckID");
+        return given.isEmpty() ? name : given;
+    }
+
+    /// The program and the arguments of such a check; empty unless it is a script.
+    public static List<String> command(JsonFields fields) {
+        return CheckDefinitionJson.command(fields);
+    }
+
+    /// The checks in the registration of a service instance, by the ID that each gets unless it has one.
+    public static Map<String, JsonFields> inService(JsonFields service, String instance) {
+        var descriptions = new ArrayList<JsonFields>();
+        JsonFields single = service.object("Check");
+        if (single != null) {
+            descriptions.add(single);
+        }
+        descriptions.addAll(service.objects("Checks"));
+        var checks = new LinkedHashMap<String, JsonFields>();
+        for (JsonFields description : descriptions) {
+            String number = descriptions.size() == 1 ? "" : ":" + (checks.size() + 1);
+            checks.put("service:" + instance + number, description);
+        }
+        return checks;
     }
 
     /// Reads a check of a catalog registration or a transaction, which the client reports or runs.
@@ -84,6 +115,6 @@ public final class CheckJson {
                 HealthText.parse(fields.text("Status").isEmpty() ? "critical" : fields.text("Status")),
                 fields.text("Output"),
                 fields.text("Notes"),
-                CheckDefinitionJson.parseForCatalog(fields, on));
+                CheckDefinitionJson.parseForCatalog(fields, id, on));
     }
 }

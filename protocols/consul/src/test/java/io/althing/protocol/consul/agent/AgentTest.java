@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import io.althing.protocol.consul.ConsulFixture;
+import io.althing.protocol.consul.http.JsonFields;
+import io.althing.protocol.consul.json.CheckJson;
 import io.althing.registry.RegistryOperation;
 import io.althing.registry.RegistryRequest;
+import io.althing.registry.model.CheckDefinition;
+import io.althing.registry.model.CheckKind;
 import io.althing.registry.model.Instance;
 import io.althing.registry.model.InstanceId;
 import io.althing.registry.model.InstanceState;
@@ -45,6 +49,38 @@ class AgentTest {
 
     private static JsonObject check(String id) throws Exception {
         return CONSUL.json("/v1/agent/checks").getAsJsonObject().getAsJsonObject(id);
+    }
+
+    /// Registers a check as the agent of a node does, and reads it as that agent does.
+    private static CheckDefinition throughAgent(String node, String check) throws Exception {
+        CONSUL.put("/v1/catalog/register", "{\"Node\": \"" + node + "\", \"Address\": \"10.0.0.1\"}");
+        assertThat(CONSUL.put("/v1/agent/check/register?agent-node=" + node, check)
+                        .body())
+                .isEmpty();
+        var listed = CONSUL.json("/v1/health/node/" + node).getAsJsonArray().get(0);
+        CONSUL.put("/v1/catalog/deregister", "{\"Node\": \"" + node + "\"}");
+        assertThat(listed.toString()).doesNotContain("secret");
+        return CheckJson.parseForCatalog(JsonFields.of(listed, ""), node).definition();
+    }
+
+    @Test
+    void agentsLearnHowManyResultsChangeTheHealth() throws Exception {
+        CheckDefinition read = throughAgent("counts", """
+            {"Name": "port", "TCP": "localhost:80", "Interval": "1s",
+             "SuccessBeforePassing": 2, "FailuresBeforeWarning": 1, "FailuresBeforeCritical": 3}\
+            """);
+        assertThat(List.of(read.successesBeforePassing(), read.failuresBeforeWarning(), read.failuresBeforeCritical()))
+                .containsExactly(2, 1, 3);
+    }
+
+    @Test
+    void theRegistryHasTheScriptCheckOfAnAgentWithoutItsCommand() throws Exception {
+        CheckDefinition read =
+                throughAgent("scripts", "{\"Name\": \"db\", \"Args\": [\"ping\", \"secret\"], \"Interval\": \"5s\"}");
+        assertThat(read.kind()).isEqualTo(CheckKind.SCRIPT);
+        assertThat(read.target()).isEqualTo("db");
+        assertThat(read.interval()).hasSeconds(5);
+        assertThat(read.agent()).isEqualTo("scripts");
     }
 
     @Test

@@ -1,0 +1,138 @@
+package io.althing.agent;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import io.althing.protocol.consul.http.ApiException;
+import io.althing.protocol.consul.http.JsonFields;
+import io.althing.protocol.consul.json.CheckJson;
+import io.althing.protocol.consul.json.ServiceJson;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// The commands of the script checks that were registered at this agent, by the ID of the check. They
+/// are in a file and not in the registry, so that no client of the registry can choose what runs here.
+final class ScriptCommands {
+    private static final System.Logger LOG = System.getLogger(ScriptCommands.class.getName());
+
+    private final Servers servers;
+    private final AgentOptions options;
+    private final Path file;
+
+    /// Guarded by this, also while a member is asked: a check that is new in the registry must not be
+    /// run or taken for removed before its command is here.
+    private final Map<String, List<String>> commands = new TreeMap<>();
+
+    ScriptCommands(Servers servers, AgentOptions options) throws IOException {
+        this.servers = servers;
+        this.options = options;
+        this.file = options.dataDirectory().resolve("script-checks.json");
+        if (Files.exists(file)) {
+            try {
+                JsonParser.parseString(Files.readString(file))
+                        .getAsJsonObject()
+                        .asMap()
+                        .forEach((id, command) -> commands.put(id, JsonFields.texts(command, id)));
+            } catch (JsonParseException | IllegalStateException | ApiException e) {
+                throw new IOException(file + " is damaged: delete it, and register the script checks again", e);
+            }
+        }
+    }
+
+    /// Empty if the check may not run.
+    synchronized List<String> command(String id) {
+        return options.runsScripts() ? commands.getOrDefault(id, List.of()) : List.of();
+    }
+
+    /// The commands that a request registers. None if it is not valid: a member then says why.
+    Map<String, List<String>> commandsIn(String path, byte[] body) {
+        boolean isService = path.equals("/v1/agent/service/register");
+        if (!isService && !path.equals("/v1/agent/check/register")) {
+            return Map.of();
+        }
+        try {
+            JsonFields fields = JsonFields.of(JsonParser.parseString(new String(body, StandardCharsets.UTF_8)), "");
+            Map<String, JsonFields> checks = isService
+                    ? CheckJson.inService(fields, ServiceJson.parse(fields, options.node(), "Name").id().name())
+                    : Map.of(fields.text("Name"), fields);
+            Map<String, List<String>> found = new TreeMap<>();
+            checks.forEach((name, check) -> found.put(CheckJson.id(check, name), CheckJson.command(check)));
+            found.values().removeIf(List::isEmpty);
+            return found;
+        } catch (JsonParseException | ApiException _) {
+            return Map.of();
+        }
+    }
+
+    /// Passes a registration on, and keeps its commands if the member permits it.
+    ///
+    /// @throws IOException if no member responds
+    synchronized ServerResponse register(Map<String, List<String>> added, String uri, String token, byte[] body)
+            throws IOException {
+        if (!options.runsScripts()) {
+            return ServerResponse.text(400, "Scripts are disabled on this agent: start it with --enable-script-checks");
+        }
+        ServerResponse response = servers.send("PUT", uri, token, body, Servers.SHORT);
+        if (response.status() == 200) {
+            commands.putAll(added);
+            try {
+                save();
+            } catch (IOException e) {
+                return ServerResponse.text(500, "The check runs only until the agent stops: cannot write " + file + ": " + e);
+            }
+        }
+        return response;
+    }
+
+    /// Removes the commands of checks that are gone: a client of the registry could bring them back.
+    ///
+    /// @param cached the checks of this node. They can be older than a registration, so a member decides
+    synchronized void removeDeregistered(JsonArray cached) {
+        if (scriptIds(cached).containsAll(commands.keySet())) {
+            return;
+        }
+        try {
+            String uri = "/v1/health/node/" + ApiQuery.encoded(options.node()) + "?consistent";
+            ServerResponse current = servers.get(uri, options.token(), Servers.SHORT);
+            if (current.status() == 200) {
+                commands.keySet().retainAll(scriptIds(JsonParser.parseString(current.text()).getAsJsonArray()));
+                save();
+            }
+        } catch (IOException e) {
+            LOG.log(System.Logger.Level.WARNING, "event=scripts_not_removed reason=\"{0}\"", e.toString());
+        }
+    }
+
+    private static Set<String> scriptIds(JsonArray checks) {
+        Set<String> ids = new TreeSet<>();
+        for (JsonElement each : checks) {
+            JsonFields check = JsonFields.of(each, "");
+            if (check.text("Type").equals("script")) {
+                ids.add(check.text("CheckID"));
+            }
+        }
+        return ids;
+    }
+
+    private void save() throws IOException {
+        // Only its owner can read a temporary file. Arguments can be passwords.
+        Path written = Files.createTempFile(options.dataDirectory(), "script-checks", ".new");
+        try {
+            Files.writeString(written, new Gson().toJson(commands), StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+            Files.move(written, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        } finally {
+            Files.deleteIfExists(written);
+        }
+    }
+}
