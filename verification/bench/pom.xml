@@ -69,6 +69,10 @@
       <artifactId>HdrHistogram</artifactId>
     </dependency>
     <dependency>
+      <groupId>dnsjava</groupId>
+      <artifactId>dnsjava</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.althing</groupId>
       <artifactId>althing-testkit</artifactId>
       <exclusions>

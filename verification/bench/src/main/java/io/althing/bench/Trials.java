@@ -10,7 +10,9 @@ import io.althing.bench.message.DelayedMessageTrial;
 import io.althing.bench.message.MessageTrial;
 import io.althing.bench.subscription.ConfigReleaseTrial;
 import io.althing.bench.subscription.DeadInstanceTrial;
+import io.althing.bench.subscription.OutageTrial;
 import io.althing.bench.subscription.RegistryTrial;
+import io.althing.bench.subscription.RollingRestartTrial;
 import io.althing.bench.trial.FailoverTrial;
 import io.althing.bench.trial.GrowthTrial;
 import io.althing.bench.trial.LargeRangeTrial;
@@ -50,6 +52,8 @@ public final class Trials {
             new ConfigReleaseTrial(),
             new RegistryTrial(),
             new DeadInstanceTrial(),
+            new RollingRestartTrial(),
+            new OutageTrial(),
             new FailoverTrial(),
             new NewMemberTrial(),
             new LargeRangeTrial());

@@ -97,8 +97,12 @@ public final class RegistryTrial implements Trial {
             measurements.add(Measurement.lower(
                     "processors that all members use", (double) used.cpuNanos() / (System.nanoTime() - fromNanos)));
             measurements.add(Measurement.lower("resident memory of all members, MiB", used.residentBytes() / MIB));
+            long beforeKill = count(admin, services);
             measurements.add(Measurement.lower(
-                    "instances that disappear when the leader is killed", killLeader(benchCluster, admin)));
+                    "instances that disappear before the kill", (long) services * INSTANCES_OF_SERVICE - beforeKill));
+            killLeader(benchCluster);
+            measurements.add(Measurement.lower(
+                    "instances that disappear when the leader is killed", beforeKill - count(admin, services)));
             return measurements;
         }
     }
@@ -163,24 +167,30 @@ public final class RegistryTrial implements Trial {
                 .orElse(0);
     }
 
-    /// The new leader must not remove instances whose heartbeats went to the old one.
-    ///
-    /// @return how many instances are missing when every lease has been due twice
-    private static long killLeader(BenchCluster benchCluster, ServiceAdmin admin) throws IOException {
-        long before = count(admin);
+    /// The new leader must not remove instances whose heartbeats went to the old one. Returns when
+    /// every lease has been due twice.
+    private static void killLeader(BenchCluster benchCluster) throws IOException {
         int leader = ConsensusStatus.leader(benchCluster.endpoints());
         benchCluster.kill(leader);
         TimedWait.pause(TTL.toSeconds());
         benchCluster.start(leader);
         TimedWait.pause(TTL.toSeconds());
-        return before - count(admin);
     }
 
-    private static long count(ServiceAdmin admin) throws IOException {
-        return TimedWait.get(
-                        "listing services", LIMIT_SECONDS, admin.services("").future())
-                .stream()
-                .mapToLong(ServiceAdmin.ServiceSummary::instances)
-                .sum();
+    /// The instances with a lease that are still registered.
+    private static long count(ServiceAdmin admin, int services) throws IOException {
+        long count = 0;
+        for (int i = 0; i < services; i++) {
+            count +=
+                    TimedWait.get(
+                                    "listing instances",
+                                    LIMIT_SECONDS,
+                                    admin.report(service(i)).future())
+                            .instances()
+                            .stream()
+                            .filter(instance -> !instance.id().equals(CHANGING))
+                            .count();
+        }
+        return count;
     }
 }

@@ -5,6 +5,7 @@ import io.althing.bench.load.LoadGenerator;
 import io.althing.bench.load.LoadProfile;
 import io.althing.testkit.process.FileTrees;
 import io.althing.testkit.process.Polling;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /// Member processes of one system on this machine.
 public final class BenchCluster implements AutoCloseable {
@@ -75,6 +77,37 @@ public final class BenchCluster implements AutoCloseable {
                         .redirectErrorStream(true)
                         .redirectOutput(before.redirectOutput())
                         .start());
+    }
+
+    /// SIGSTOP for all members: as behind a cut network, clients get neither a response nor an error.
+    ///
+    /// @return lets them continue, as the end of this process does
+    public Closeable pause() throws IOException {
+        String pids = processes.stream().map(each -> Long.toString(each.pid())).collect(Collectors.joining(" "));
+        Process shell = new ProcessBuilder(
+                        "sh", "-c", "trap '' INT; kill -STOP " + pids + " && echo; read line; kill -CONT " + pids)
+                .redirectErrorStream(true)
+                .start();
+        if (shell.getInputStream().read() != '\n') {
+            shell.getOutputStream().close();
+            throw new IOException("cannot pause the processes " + pids);
+        }
+        return () -> {
+            shell.getOutputStream().close();
+            shell.onExit().join();
+        };
+    }
+
+    /// Starts an agent from the program of the members, which must be Althing. The caller ends it.
+    public Process startAgent(String... flags) throws IOException {
+        List<String> member = members.getFirst().command();
+        List<String> command = new ArrayList<>(member.subList(0, member.indexOf("serve")));
+        command.addAll(List.of("agent", "--data-dir=" + folder.resolve("agent")));
+        command.addAll(List.of(flags));
+        return new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("agent.log").toFile())
+                .start();
     }
 
     public SystemApi api() {
