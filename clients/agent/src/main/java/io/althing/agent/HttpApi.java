@@ -82,7 +82,9 @@ final class HttpApi implements HttpHandler {
         if (!commands.isEmpty()) {
             return isFromLocalProgram(exchange)
                     ? scripts.register(commands, ofThisNode(request).uri(), token, body)
-                    : ServerResponse.text(403, "Permission denied: only programs on the machine of the agent register scripts, over loopback");
+                    : ServerResponse.text(
+                            403,
+                            "Permission denied: only programs on the machine of the agent register scripts, over loopback");
         }
         boolean isCached = isRead
                 && (request.path().startsWith("/v1/catalog/") || request.path().startsWith("/v1/health/"))

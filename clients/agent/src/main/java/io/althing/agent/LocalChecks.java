@@ -45,7 +45,12 @@ final class LocalChecks implements CheckRegistry, AutoCloseable {
     private final Thread reader = Thread.ofVirtual().name("local-checks").unstarted(this::follow);
     private volatile Map<String, Check> checks = Map.of();
 
-    LocalChecks(QueryCache cache, Servers servers, AgentOptions options, ScriptCommands scripts, ScheduledExecutorService timers) {
+    LocalChecks(
+            QueryCache cache,
+            Servers servers,
+            AgentOptions options,
+            ScriptCommands scripts,
+            ScheduledExecutorService timers) {
         this.cache = cache;
         this.servers = servers;
         this.options = options;

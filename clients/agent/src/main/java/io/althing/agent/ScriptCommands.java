@@ -64,7 +64,11 @@ final class ScriptCommands {
         try {
             JsonFields fields = JsonFields.of(JsonParser.parseString(new String(body, StandardCharsets.UTF_8)), "");
             Map<String, JsonFields> checks = isService
-                    ? CheckJson.inService(fields, ServiceJson.parse(fields, options.node(), "Name").id().name())
+                    ? CheckJson.inService(
+                            fields,
+                            ServiceJson.parse(fields, options.node(), "Name")
+                                    .id()
+                                    .name())
                     : Map.of(fields.text("Name"), fields);
             Map<String, List<String>> found = new TreeMap<>();
             checks.forEach((name, check) -> found.put(CheckJson.id(check, name), CheckJson.command(check)));
@@ -89,7 +93,8 @@ final class ScriptCommands {
             try {
                 save();
             } catch (IOException e) {
-                return ServerResponse.text(500, "The check runs only until the agent stops: cannot write " + file + ": " + e);
+                return ServerResponse.text(
+                        500, "The check runs only until the agent stops: cannot write " + file + ": " + e);
             }
         }
         return response;
@@ -106,7 +111,9 @@ final class ScriptCommands {
             String uri = "/v1/health/node/" + ApiQuery.encoded(options.node()) + "?consistent";
             ServerResponse current = servers.get(uri, options.token(), Servers.SHORT);
             if (current.status() == 200) {
-                commands.keySet().retainAll(scriptIds(JsonParser.parseString(current.text()).getAsJsonArray()));
+                commands.keySet()
+                        .retainAll(
+                                scriptIds(JsonParser.parseString(current.text()).getAsJsonArray()));
                 save();
             }
         } catch (IOException e) {

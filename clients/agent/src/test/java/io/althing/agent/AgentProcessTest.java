@@ -84,13 +84,13 @@ class AgentProcessTest {
 
     private AgentProcess start(String node, Ports ports, int join, String... flags) throws IOException {
         List<String> arguments = new ArrayList<>(List.of(
-                        "--server=" + member.url(),
-                        "--node=" + node,
-                        "--gossip=127.0.0.1:" + ports.gossip(),
-                        "--http=127.0.0.1:" + ports.http(),
-                        "--dns=127.0.0.1:" + ports.dns(),
-                        "--join=127.0.0.1:" + join,
-                        "--data-dir=" + directory.resolve(node)));
+                "--server=" + member.url(),
+                "--node=" + node,
+                "--gossip=127.0.0.1:" + ports.gossip(),
+                "--http=127.0.0.1:" + ports.http(),
+                "--dns=127.0.0.1:" + ports.dns(),
+                "--join=127.0.0.1:" + join,
+                "--data-dir=" + directory.resolve(node)));
         arguments.addAll(List.of(flags));
         AgentProcess agent = AgentProcess.start(arguments, Map.of());
         open.add(agent);

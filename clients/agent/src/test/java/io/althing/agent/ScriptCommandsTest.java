@@ -33,7 +33,8 @@ class ScriptCommandsTest {
     }
 
     private ScriptCommands open(String... flags) throws IOException {
-        List<String> arguments = new ArrayList<>(List.of("--server", member.url(), "--node=n1", "--data-dir=" + directory));
+        List<String> arguments =
+                new ArrayList<>(List.of("--server", member.url(), "--node=n1", "--data-dir=" + directory));
         arguments.addAll(List.of(flags));
         AgentOptions options = AgentOptions.parse(arguments, Map.of());
         return new ScriptCommands(new Servers(options.servers()), options);

@@ -18,9 +18,7 @@ final class ScriptProbe {
 
     static CheckResult run(List<String> command, Duration timeout)
             throws IOException, InterruptedException, TimeoutException {
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .start();
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();
         var output = new ByteArrayOutputStream();
         Thread reader = Thread.startVirtualThread(() -> read(process.getInputStream(), output));

@@ -38,7 +38,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CheckRunnerTest {
-    private final CheckRunner runner = new CheckRunner(TargetNetworks.parse("127.0.0.0/8"), line -> List.of("sh", "-c", line), 10);
+    private final CheckRunner runner =
+            new CheckRunner(TargetNetworks.parse("127.0.0.0/8"), line -> List.of("sh", "-c", line), 10);
 
     @AfterEach
     void close() {

@@ -127,7 +127,8 @@ final class CheckDefinitionJson {
         }
         Duration interval = kind == CheckKind.TTL ? ttl : fields.duration("Interval");
         if (interval.isZero() && kind != CheckKind.ALIAS) {
-            throw ApiException.badRequest("Invalid check: Interval must be > 0 for Args, HTTP, TCP, UDP, GRPC and H2PING");
+            throw ApiException.badRequest(
+                    "Invalid check: Interval must be > 0 for Args, HTTP, TCP, UDP, GRPC and H2PING");
         }
         Duration timeout = fields.duration("Timeout");
         Duration deregisterAfter = fields.duration("DeregisterCriticalServiceAfter");
@@ -188,7 +189,8 @@ final class CheckDefinitionJson {
     }
 
     private static CheckKind listedKind(JsonFields definition, String type) {
-        boolean isScript = type.equals("script") && !duration(definition, "Interval").isZero();
+        boolean isScript =
+                type.equals("script") && !duration(definition, "Interval").isZero();
         return isScript ? CheckKind.SCRIPT : targetKind(definition);
     }
 
