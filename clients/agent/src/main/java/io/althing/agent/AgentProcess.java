@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.attribute.FileTime;
 import java.security.SecureRandom;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -24,9 +25,11 @@ public final class AgentProcess implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(AgentProcess.class.getName());
     private static final long KEY_CHECK_SECONDS = 5;
     private static final long DROPPED_REPORT_SECONDS = 60;
+    private static final long PROBE_SECONDS = 2;
 
     private final AgentOptions options;
     private final GossipSockets sockets;
+    private final Servers servers;
     private final GossipLoop gossip;
     private final NodeRegistry registry;
     private final HttpServer http;
@@ -35,21 +38,27 @@ public final class AgentProcess implements AutoCloseable {
     private final ExecutorService requests = Executors.newVirtualThreadPerTaskExecutor();
     private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("agent-timers").daemon(true).factory());
+
+    /// A probe can take seconds, which must not delay health checks.
+    private final ScheduledExecutorService probes = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("agent-probes").daemon(true).factory());
+
     private @Nullable FileTime keysModified;
     private long droppedReported;
 
     private AgentProcess(AgentOptions options) throws IOException {
         this.options = options;
         this.sockets = new GossipSockets(options.gossip(), options.keys());
-        Servers servers = new Servers(options.servers());
-        QueryCache cache = new QueryCache(servers, new CacheFiles(options.dataDirectory()));
+        this.servers = new Servers(options.servers());
+        QueryCache cache = new QueryCache(servers, new CacheFiles(options.dataDirectory()), InstantSource.system());
         this.registry = new NodeRegistry(servers, options);
         this.gossip = new GossipLoop(options.node(), options.gossipAddress(), sockets, registry);
         var scripts = new ScriptCommands(servers, options);
         this.checks = new LocalChecks(cache, servers, options, scripts, timers);
         this.http = HttpServer.create(options.http(), 0);
         http.createContext(
-                "/", new HttpApi(servers, cache, new OwnAgent(options, gossip, sockets, cache), scripts, options.node()));
+                "/",
+                new HttpApi(servers, cache, new OwnAgent(options, gossip, sockets, cache), scripts, options.node()));
         http.setExecutor(requests);
         var directory =
                 new CachedDirectory(cache, options.token(), options.dns().getAddress());
@@ -80,6 +89,8 @@ public final class AgentProcess implements AutoCloseable {
         checks.start();
         gossip.join(options.join());
         http.start();
+        probes.scheduleWithFixedDelay(
+                () -> servers.probe(System.currentTimeMillis()), PROBE_SECONDS, PROBE_SECONDS, TimeUnit.SECONDS);
         timers.scheduleWithFixedDelay(this::reloadKeys, 0, KEY_CHECK_SECONDS, TimeUnit.SECONDS);
         timers.scheduleWithFixedDelay(
                 this::reportDropped, DROPPED_REPORT_SECONDS, DROPPED_REPORT_SECONDS, TimeUnit.SECONDS);
@@ -131,6 +142,7 @@ public final class AgentProcess implements AutoCloseable {
         requests.shutdownNow();
         checks.close();
         timers.shutdownNow();
+        probes.shutdownNow();
         if (options.isLeaving()) {
             registry.deregister();
             gossip.leave();

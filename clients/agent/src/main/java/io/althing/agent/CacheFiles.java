@@ -5,15 +5,20 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -28,7 +33,10 @@ final class CacheFiles {
 
     private final Path directory;
 
-    /// Removes files that are days old.
+    /// Files whose last write failed: they must keep their time. Guarded by this.
+    private final Set<Path> outdated = new HashSet<>();
+
+    /// Removes responses that no member has confirmed for days.
     CacheFiles(Path directory) throws IOException {
         this.directory = Files.createDirectories(directory);
         long oldest = System.currentTimeMillis() - KEPT_MILLIS;
@@ -67,8 +75,24 @@ final class CacheFiles {
             Path written = directory.resolve("new");
             Files.write(written, bytes.toByteArray());
             Files.move(written, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            outdated.remove(file);
         } catch (IOException e) {
             LOG.log(System.Logger.Level.WARNING, "event=cache_not_written file={0} reason=\"{1}\"", file, e.toString());
+            outdated.add(file);
+        }
+    }
+
+    /// Notes that the last written response was still current at this time.
+    synchronized void confirm(String uri, String token, long confirmedMillis) {
+        Path file = file(uri, token);
+        if (outdated.contains(file)) {
+            return;
+        }
+        try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.write(ByteBuffer.allocate(Long.BYTES).putLong(0, confirmedMillis));
+        } catch (IOException e) {
+            LOG.log(System.Logger.Level.WARNING, "event=cache_not_written file={0} reason=\"{1}\"", file, e.toString());
+            outdated.add(file);
         }
     }
 

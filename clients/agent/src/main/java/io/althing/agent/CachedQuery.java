@@ -2,6 +2,7 @@ package io.althing.agent;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -20,10 +21,14 @@ final class CachedQuery {
     /// A list that changes more often is read ten times in a second.
     private static final long REFRESH_MILLIS = 100;
 
+    /// A response that was confirmed within this time counts as current: two probes, and their delay.
+    private static final long CURRENT_MILLIS = 5_000;
+
     private static final long UNUSED_MILLIS = TimeUnit.MINUTES.toMillis(30);
 
     private final Servers servers;
     private final CacheFiles files;
+    private final InstantSource clock;
     private final String uri;
     private final String token;
 
@@ -34,12 +39,14 @@ final class CachedQuery {
     private @Nullable CachedResponse cached;
     private boolean isConnected;
     private boolean hasTried;
-    private long usedMillis = System.currentTimeMillis();
+    private long usedMillis;
 
     /// @param uri without parameters of blocking queries
-    CachedQuery(Servers servers, CacheFiles files, String uri, String token) {
+    CachedQuery(Servers servers, CacheFiles files, InstantSource clock, String uri, String token) {
         this.servers = servers;
         this.files = files;
+        this.clock = clock;
+        this.usedMillis = clock.millis();
         this.uri = uri;
         this.token = token;
     }
@@ -53,12 +60,14 @@ final class CachedQuery {
         long nanos = time.toNanos();
         lock.lock();
         try {
-            usedMillis = System.currentTimeMillis();
+            usedMillis = clock.millis();
             while (!isAnswered(index) && nanos > 0) {
                 nanos = changed.awaitNanos(nanos);
             }
             CachedResponse last = cached;
-            return last == null || !isConnected ? last : last.current();
+            return last != null && isConnected && last.ageMillis(clock.millis()) < CURRENT_MILLIS
+                    ? last.current()
+                    : last;
         } finally {
             lock.unlock();
         }
@@ -74,7 +83,9 @@ final class CachedQuery {
         boolean isWanted = true;
         while (isWanted && !Thread.currentThread().isInterrupted()) {
             try {
-                ServerResponse response = servers.get(blocking(index), token, TIMEOUT);
+                long known = index;
+                ServerResponse response =
+                        servers.await(blocking(index), token, TIMEOUT, millis -> confirm(known, millis));
                 if (response.status() < 500 && response.status() != OVERLOADED) {
                     // After a restore of the cluster the index can be lower; then begin anew.
                     index = response.index() < index ? 0 : response.index();
@@ -93,6 +104,21 @@ final class CachedQuery {
         return index == 0
                 ? uri
                 : uri + (uri.contains("?") ? "&" : "?") + "index=" + index + "&wait=" + WAIT_SECONDS + "s";
+    }
+
+    /// A member had nothing newer than this index at that time.
+    private void confirm(long index, long millis) {
+        lock.lock();
+        try {
+            CachedResponse last = cached;
+            if (index == 0 || last == null || last.response().index() != index || millis <= last.confirmedMillis()) {
+                return;
+            }
+            cached = new CachedResponse(last.response(), millis);
+        } finally {
+            lock.unlock();
+        }
+        files.confirm(uri, token, millis);
     }
 
     /// No member responds: clients get the last response, if need be that of an earlier run.
@@ -125,11 +151,9 @@ final class CachedQuery {
 
     /// Returns whether to go on.
     private boolean received(ServerResponse response) {
-        CachedResponse received = new CachedResponse(response, System.currentTimeMillis());
-        boolean isNew;
+        CachedResponse received = new CachedResponse(response, clock.millis());
         lock.lock();
         try {
-            isNew = cached == null || cached.response().index() != response.index();
             cached = received;
             isConnected = true;
             hasTried = true;
@@ -137,13 +161,11 @@ final class CachedQuery {
         } finally {
             lock.unlock();
         }
-        if (isNew) {
-            files.write(uri, token, received);
-        }
+        files.write(uri, token, received);
         lock.lock();
         try {
             pause(REFRESH_MILLIS);
-            return response.index() > 0 && System.currentTimeMillis() - usedMillis < UNUSED_MILLIS;
+            return response.index() > 0 && clock.millis() - usedMillis < UNUSED_MILLIS;
         } finally {
             lock.unlock();
         }

@@ -2,6 +2,7 @@ package io.althing.agent;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -13,14 +14,16 @@ final class QueryCache {
 
     private final Servers servers;
     private final CacheFiles files;
+    private final InstantSource clock;
     private final Map<Key, CachedQuery> queries = new ConcurrentHashMap<>();
 
     /// Clients with different tokens may read different things.
     private record Key(String uri, String token) {}
 
-    QueryCache(Servers servers, CacheFiles files) {
+    QueryCache(Servers servers, CacheFiles files, InstantSource clock) {
         this.servers = servers;
         this.files = files;
+        this.clock = clock;
     }
 
     int size() {
@@ -40,7 +43,9 @@ final class QueryCache {
         if (query == null) {
             query = queries.computeIfAbsent(key, this::start);
         }
-        return query.await(index, time);
+        CachedResponse cached = query.await(index, time);
+        // Frozen members neither respond nor refuse.
+        return cached == null ? files.read(uri, token) : cached;
     }
 
     /// Asks a member, for what is never cached.
@@ -57,7 +62,7 @@ final class QueryCache {
     }
 
     private CachedQuery start(Key key) {
-        CachedQuery query = new CachedQuery(servers, files, key.uri(), key.token());
+        CachedQuery query = new CachedQuery(servers, files, clock, key.uri(), key.token());
         Thread.ofVirtual().name("refresh " + key.uri()).start(() -> {
             try {
                 query.refresh();

@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -57,7 +58,8 @@ class DnsSocketsTest {
     }
 
     private static DnsResponder responder(FakeMember member, Path directory) throws Exception {
-        var cache = new QueryCache(new Servers(List.of(URI.create(member.url()))), new CacheFiles(directory));
+        var cache = new QueryCache(
+                new Servers(List.of(URI.create(member.url()))), new CacheFiles(directory), InstantSource.system());
         var services = new CachedDirectory(cache, "", InetAddress.getLoopbackAddress());
         return new DnsResponder(services, DnsOptions.of(List.of("consul"), "dc1", 0));
     }

@@ -42,6 +42,11 @@ final class FakeMember implements AutoCloseable {
         notifyAll();
     }
 
+    /// Blocking queries wait on.
+    void setSilently(String path, String json) {
+        texts.put(path, json);
+    }
+
     private synchronized long awaitChange(long known) throws InterruptedException {
         while (known == index) {
             wait();
