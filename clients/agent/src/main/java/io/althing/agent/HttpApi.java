@@ -83,8 +83,7 @@ final class HttpApi implements HttpHandler {
             return isFromLocalProgram(exchange)
                     ? scripts.register(commands, ofThisNode(request).uri(), token, body)
                     : ServerResponse.text(
-                            403,
-                            "Permission denied: only programs on the machine of the agent register scripts, over loopback");
+                            403, "Permission denied: only local programs register scripts, over loopback");
         }
         boolean isCached = isRead
                 && (request.path().startsWith("/v1/catalog/") || request.path().startsWith("/v1/health/"))
