@@ -438,7 +438,10 @@ class ArchitectureRulesTest {
         check(noClasses()
                 .that()
                 .resideOutsideOfPackages(
-"io.althing.bench..", "io.althing.examples..", "io.althing.example.transfer..", "io.althing.suite..")
+                        "io.althing.bench..",
+                        "io.althing.examples..",
+                        "io.althing.example.transfer..",
+                        "io.althing.suite..")
                 .and()
                 .doNotHaveFullyQualifiedName("io.althing.server.StandardStreams")
                 .and()

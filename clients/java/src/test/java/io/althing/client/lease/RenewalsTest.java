@@ -97,8 +97,8 @@ class RenewalsTest {
     /// After a refused connection, gRPC ends further calls while they start.
     @Test
     void renewalsAreTriedAgainWhileTheMemberRefusesConnections() throws InterruptedException {
-        try (Althing refused =
-                Althing.connect(List.of("127.0.0.1:1"), AlthingOptions.defaults().lazily())) {
+        try (Althing refused = Althing.connect(
+                List.of("127.0.0.1:1"), AlthingOptions.defaults().lazily())) {
             refused.leases().held(1, TTL, System.nanoTime()).keepAlive();
             while (refused.members().get(0).failuresInRow() < 6) {
                 if (Thread.interrupted()) {
