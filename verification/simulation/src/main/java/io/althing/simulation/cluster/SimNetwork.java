@@ -183,12 +183,11 @@ public final class SimNetwork {
             }
         }
 
-        /// The target has learned that this member had another directory.
+        /// The target has learned that this member was removed, or had another directory. As a real member, it
+        /// closes the connection, and gives the reason at the next attempt.
         private void disconnectIfRefused(Socket target) {
             Connection connection = connections.get(target.self);
-            if (connection != null
-                    && connection.isUp
-                    && target.book.hasOtherDirectory(self, Objects.requireNonNull(directory))) {
+            if (connection != null && connection.isUp && refusal(target.book) != null) {
                 scheduler.after(1, () -> reset(connection));
             }
         }
