@@ -85,7 +85,7 @@ public final class AlthingOptions {
 
     /// The time limit of a request while all endpoints refuse connections. By default it is that of
     /// other requests, which suits members that are about to start; set less in interactive
-    /// programs.
+    /// programs. It applies only until a member has responded, so a member can restart later.
     public AlthingOptions refusedTimeout(Duration other) {
         return with(copy -> copy.refusedTimeout = positive(other));
     }

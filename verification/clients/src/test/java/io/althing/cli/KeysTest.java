@@ -46,6 +46,7 @@ class KeysTest {
         Ran ran = new CliRunner().run("get", "k", "--endpoints", address);
         assertThat(ran.code()).isEqualTo(1);
         assertThat(ran.err()).startsWith("althing: get 'k' had no answer within 200 ms; tried: [http://" + address);
+        assertThat(ran.err()).contains("no member listens there");
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.althing.client.kv.KeyValue;
 import io.althing.client.kv.Put;
 import io.althing.client.rpc.Answer;
 import io.althing.testkit.AlthingTest;
+import io.althing.testkit.Relay;
 import io.althing.testkit.TestCluster;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -19,6 +20,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -59,6 +61,21 @@ class ShortLivedTest {
 
     private static long deadlineNanos(Grant grant) {
         return System.nanoTime() + grant.session().remaining().toNanos();
+    }
+
+    /// `ctl lock` waits while its member restarts.
+    @Test
+    void theTimeoutForRefusedConnectionsEndsWithTheFirstResponse(TestCluster cluster) throws IOException {
+        AlthingOptions options = SHORT_LIVED.refusedTimeout(Duration.ofNanos(1)).timeout(Duration.ofSeconds(60));
+        try (Relay relay = new Relay(cluster.endpoint(0));
+                Althing althing = Althing.connect(List.of(relay.endpoint()), options)) {
+            althing.kv().put("r", "v").await();
+            relay.cut();
+            Answer<Optional<KeyValue>> read = althing.kv().get("r");
+            Waiting.until(() -> althing.members().get(0).failuresInRow() > 2);
+            relay.restore();
+            assertThat(read.await()).isPresent();
+        }
     }
 
     @Test

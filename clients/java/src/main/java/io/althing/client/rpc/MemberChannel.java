@@ -23,6 +23,7 @@ final class MemberChannel {
     private volatile long suspectUntilNanos = System.nanoTime();
     private volatile @Nullable String lastFailure;
     private volatile boolean isRefusing;
+    private volatile boolean hasAnswered;
 
     /// Requests for the leader do not try this member before this time.
     private volatile long soughtFromNanos = System.nanoTime();
@@ -52,10 +53,17 @@ final class MemberChannel {
     }
 
     void answered() {
+        if (!hasAnswered) {
+            hasAnswered = true;
+        }
         if (failuresInRow.get() != 0) {
             failuresInRow.set(0);
             isRefusing = false;
         }
+    }
+
+    boolean hasAnswered() {
+        return hasAnswered;
     }
 
     /// Whether the last attempt to connect was refused.

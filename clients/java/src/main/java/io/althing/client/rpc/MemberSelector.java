@@ -172,6 +172,11 @@ final class MemberSelector {
         return all.stream().allMatch(MemberChannel::isRefusing);
     }
 
+    /// Whether a member has ever responded to this client.
+    boolean hasAnyAnswered() {
+        return all.stream().anyMatch(MemberChannel::hasAnswered);
+    }
+
     List<MemberHealth> health() {
         MemberChannel first = all.get(preferred.get());
         return all.stream()

@@ -103,10 +103,12 @@ public final class Rpc {
     }
 
     /// Returns the current time limit of a request: it is shorter while all endpoints refuse
-    /// connections.
+    /// connections, until one has responded.
     public Duration patience() {
         Duration refused = shared.clientSettings.refusedTimeout();
-        boolean isLess = refused.toNanos() < timeoutNanos && shared.memberSelector.isEveryEndpointRefusing();
+        MemberSelector members = shared.memberSelector;
+        boolean isLess =
+                refused.toNanos() < timeoutNanos && members.isEveryEndpointRefusing() && !members.hasAnyAnswered();
         return isLess ? refused : timeout();
     }
 

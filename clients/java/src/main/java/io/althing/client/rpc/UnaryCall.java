@@ -115,11 +115,13 @@ final class UnaryCall<Q, A, T> {
     private void outOfTime(@Nullable Throwable cause) {
         String text = named() + " had no answer within " + rpc.patience().toMillis() + " ms; tried: "
                 + rpc.members().failures().toList();
+        String advice = rpc.members().isEveryEndpointRefusing()
+                ? "; no member listens there"
+                : "; is a majority of the members running and reachable?";
         fail(
                 mayHaveEffect && retryMode != RetryMode.READ
                         ? new UnknownOutcomeException(text + "; it may have taken effect: read the data back", cause)
-                        : new UnavailableException(
-                                text + "; is a majority of the members running and reachable?", cause));
+                        : new UnavailableException(text + advice, cause));
     }
 
     /// Returns what to report for an attempt that was turned away before it could have an effect:
