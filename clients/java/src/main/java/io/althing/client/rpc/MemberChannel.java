@@ -22,6 +22,10 @@ final class MemberChannel {
     private final AtomicInteger failuresInRow = new AtomicInteger();
     private volatile long suspectUntilNanos = System.nanoTime();
     private volatile @Nullable String lastFailure;
+
+    /// The last failure since the last response that was no timeout.
+    private volatile @Nullable String lastCause;
+
     private volatile boolean isRefusing;
     private volatile boolean hasAnswered;
 
@@ -58,6 +62,7 @@ final class MemberChannel {
         }
         if (failuresInRow.get() != 0) {
             failuresInRow.set(0);
+            lastCause = null;
             isRefusing = false;
         }
     }
@@ -72,13 +77,24 @@ final class MemberChannel {
     }
 
     void failed(Status status) {
-        lastFailure = StatusErrors.describe(status);
+        lastFailure = describe(status);
         isRefusing = status.getCause() instanceof ConnectException || StatusErrors.isSocketMissing(status);
         soughtFromNanos = System.nanoTime() + NOT_SOUGHT_NANOS;
         int doublings = Math.min(failuresInRow.getAndIncrement(), DOUBLINGS_MAX);
         suspectUntilNanos = System.nanoTime() + (SUSPECT_MIN_NANOS << doublings);
         // Without this, requests would fail until gRPC's own next attempt to connect.
         channel.resetConnectBackoff();
+    }
+
+    /// The last attempt of a request may have next to no time: its timeout must not hide the cause.
+    private String describe(Status status) {
+        String text = StatusErrors.describe(status);
+        if (status.getCode() != Status.Code.DEADLINE_EXCEEDED) {
+            lastCause = text;
+            return text;
+        }
+        String cause = lastCause;
+        return cause == null ? text : cause + "; then " + text;
     }
 
     MemberHealth health(boolean isPreferred) {
