@@ -130,9 +130,9 @@ public final class Main {
                         Runtime.getRuntime().halt(0);
                     }));
         } catch (IllegalArgumentException e) {
-            throw new UsageException("althing agent: " + e.getMessage() + " (see `althing agent --help`)");
+            throw new UsageException("agent: " + e.getMessage() + " (see `althing agent --help`)");
         } catch (IOException e) {
-            throw new UsageException("althing agent: cannot start: " + e.getMessage());
+            throw new UsageException("the agent cannot start: " + e.getMessage());
         }
         awaitSignal();
     }

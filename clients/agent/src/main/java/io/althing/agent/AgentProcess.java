@@ -7,6 +7,8 @@ import io.althing.protocol.dns.answer.DnsOptions;
 import io.althing.protocol.dns.answer.DnsResponder;
 import io.althing.protocol.dns.answer.SourceLimits;
 import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.attribute.FileTime;
 import java.security.SecureRandom;
@@ -48,24 +50,38 @@ public final class AgentProcess implements AutoCloseable {
 
     private AgentProcess(AgentOptions options) throws IOException {
         this.options = options;
-        this.sockets = new GossipSockets(options.gossip(), options.keys());
+        this.sockets = listen("--gossip", options.gossip(), address -> new GossipSockets(address, options.keys()));
         this.servers = new Servers(options.servers());
         QueryCache cache = new QueryCache(servers, new CacheFiles(options.dataDirectory()), InstantSource.system());
         this.registry = new NodeRegistry(servers, options);
         this.gossip = new GossipLoop(options.node(), options.gossipAddress(), sockets, registry);
         var scripts = new ScriptCommands(servers, options);
         this.checks = new LocalChecks(cache, servers, options, scripts, timers);
-        this.http = HttpServer.create(options.http(), 0);
+        this.http = listen("--http", options.http(), address -> HttpServer.create(address, 0));
         http.createContext(
                 "/",
                 new HttpApi(servers, cache, new OwnAgent(options, gossip, sockets, cache), scripts, options.node()));
         http.setExecutor(requests);
         var directory =
                 new CachedDirectory(cache, options.token(), options.dns().getAddress());
-        this.dns = new DnsSockets(
-                options.dns(),
-                new DnsResponder(directory, DnsOptions.of(List.of(options.domain()), options.datacenter(), 0)),
-                new SourceLimits(SourceLimits.PER_SECOND_DEFAULT, new SecureRandom().nextInt(), System.nanoTime()));
+        var responder = new DnsResponder(directory, DnsOptions.of(List.of(options.domain()), options.datacenter(), 0));
+        var limits = new SourceLimits(SourceLimits.PER_SECOND_DEFAULT, new SecureRandom().nextInt(), System.nanoTime());
+        this.dns = listen("--dns", options.dns(), address -> new DnsSockets(address, responder, limits));
+    }
+
+    private interface Binding<T> {
+        T bind(InetSocketAddress address) throws IOException;
+    }
+
+    private static <T> T listen(String flag, InetSocketAddress address, Binding<T> binding) throws IOException {
+        try {
+            return binding.bind(address);
+        } catch (BindException e) {
+            throw new IOException(
+                    "cannot listen on port " + address.getPort() + " of " + address.getHostString() + ": "
+                            + e.getMessage() + "; give another address with " + flag,
+                    e);
+        }
     }
 
     /// Starts an agent.

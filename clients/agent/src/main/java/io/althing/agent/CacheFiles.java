@@ -13,6 +13,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HashSet;
@@ -38,7 +39,9 @@ final class CacheFiles {
 
     /// Removes responses that no member has confirmed for days.
     CacheFiles(Path directory) throws IOException {
-        this.directory = Files.createDirectories(directory);
+        // The responses may be those for clients with a token.
+        var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+        this.directory = Files.createDirectories(directory, ownerOnly);
         long oldest = System.currentTimeMillis() - KEPT_MILLIS;
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.toList()) {

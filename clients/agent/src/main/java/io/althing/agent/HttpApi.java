@@ -44,7 +44,7 @@ final class HttpApi implements HttpHandler {
                 try {
                     response = respond(exchange, body);
                 } catch (IOException e) {
-                    response = ServerResponse.text(500, "No member of the cluster responds: " + e.getMessage());
+                    response = ServerResponse.text(500, "No member of the cluster responds: " + e);
                 } catch (IllegalArgumentException e) {
                     response = ServerResponse.text(400, "Bad request: " + e.getMessage());
                 }

@@ -12,7 +12,9 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,6 +97,24 @@ class AgentProcessTest {
         AgentProcess agent = AgentProcess.start(arguments, Map.of());
         open.add(agent);
         return agent;
+    }
+
+    @Test
+    void aTakenPortIsReportedWithItsFlag() throws IOException {
+        Ports taken = start("n1", port());
+        assertThatThrownBy(() -> start("n2", new Ports(taken.gossip(), port(), port()), port()))
+                .hasMessageContainingAll("port " + taken.gossip(), "--gossip");
+        assertThatThrownBy(() -> start("n2", new Ports(port(), taken.http(), port()), port()))
+                .hasMessageContainingAll("port " + taken.http(), "--http");
+        assertThatThrownBy(() -> start("n2", new Ports(port(), port(), taken.dns()), port()))
+                .hasMessageContainingAll("port " + taken.dns(), "--dns");
+    }
+
+    @Test
+    void onlyItsOwnerCanReadANewDataDirectory() throws IOException {
+        start("n1", port());
+        assertThat(Files.getPosixFilePermissions(directory.resolve("n1")))
+                .isEqualTo(PosixFilePermissions.fromString("rwx------"));
     }
 
     private HttpResponse<String> send(Ports agent, String method, String uri) {
