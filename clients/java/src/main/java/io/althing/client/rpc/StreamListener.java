@@ -1,6 +1,7 @@
 package io.althing.client.rpc;
 
 import io.grpc.ClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.concurrent.atomic.AtomicReference;
@@ -10,16 +11,14 @@ import org.jspecify.annotations.Nullable;
 /// refused a connection while the call starts: the owner would then keep a stream that has ended.
 ///
 /// @param <A> type of the messages received
-final class StreamListener<A> extends ClientCall.Listener<A> {
+final class StreamListener<A> extends SimpleForwardingClientCallListener<A> {
     private static final Runnable KNOWN = () -> {};
-
-    private final ClientCall.Listener<A> owner;
 
     /// Null at first; then [#KNOWN], or the end if that came first.
     private final AtomicReference<@Nullable Runnable> first = new AtomicReference<>();
 
     StreamListener(ClientCall.Listener<A> owner) {
-        this.owner = owner;
+        super(owner);
     }
 
     /// The owner has the stream now.
@@ -31,23 +30,8 @@ final class StreamListener<A> extends ClientCall.Listener<A> {
     }
 
     @Override
-    public void onHeaders(Metadata headers) {
-        owner.onHeaders(headers);
-    }
-
-    @Override
-    public void onMessage(A message) {
-        owner.onMessage(message);
-    }
-
-    @Override
-    public void onReady() {
-        owner.onReady();
-    }
-
-    @Override
     public void onClose(Status status, Metadata trailers) {
-        Runnable end = () -> owner.onClose(status, trailers);
+        Runnable end = () -> delegate().onClose(status, trailers);
         if (!first.compareAndSet(null, end)) {
             end.run();
         }

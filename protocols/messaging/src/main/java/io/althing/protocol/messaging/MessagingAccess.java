@@ -171,7 +171,8 @@ public final class MessagingAccess implements AutoCloseable {
         });
     }
 
-    private static boolean isTemporary(StatusRuntimeException error) {
+    /// Whether a request that failed with this error can succeed when it is repeated.
+    public static boolean isTemporary(StatusRuntimeException error) {
         return switch (error.getStatus().getCode()) {
             case UNAVAILABLE, RESOURCE_EXHAUSTED -> true;
             default -> false;

@@ -10,7 +10,6 @@ import io.althing.protocol.common.grpc.GrpcErrors;
 import io.althing.protocol.messaging.ConsumerLease;
 import io.althing.protocol.messaging.MessagingAccess;
 import io.althing.store.auth.Caller;
-import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -112,18 +111,13 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
         access.send(caller, settlements).whenComplete((_, failure) -> {
             if (failure == null) {
                 settled();
-            } else if (!isTemporary(failure)) {
+            } else if (!MessagingAccess.isTemporary(GrpcErrors.of(failure))) {
                 fail(failure);
             } else if (!isOver()) {
                 CompletableFuture.delayedExecutor(SETTLE_AGAIN_MILLIS, TimeUnit.MILLISECONDS)
                         .execute(() -> send(settlements));
             }
         });
-    }
-
-    private static boolean isTemporary(Throwable failure) {
-        var code = GrpcErrors.of(failure).getStatus().getCode();
-        return code == Status.Code.UNAVAILABLE || code == Status.Code.RESOURCE_EXHAUSTED;
     }
 
     private synchronized void settled() {
