@@ -9,7 +9,7 @@ import io.althing.protocol.common.endpoint.GrpcEndpoint;
 import io.althing.protocol.common.metrics.MetricsSource;
 import io.althing.protocol.common.settings.ListenUrl;
 import io.althing.protocol.etcd.EtcdOptions;
-import io.althing.protocol.etcd.gateway.JsonGateway;
+import io.althing.protocol.common.gateway.JsonGateway;
 import io.althing.server.config.PlaintextListener;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.console.ClusterOverview;
@@ -124,6 +124,7 @@ public final class ClientListener implements AutoCloseable {
         HttpServices http = new HttpServices(
                 pages,
                 gateway,
+                protocols.gateway()::isResponsibleFor,
                 gateway == null ? null : new ConsoleHandler(gateway, clusterOverview),
                 protocols.httpRoutes(),
                 member::isCaughtUp);

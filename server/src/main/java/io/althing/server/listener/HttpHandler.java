@@ -3,7 +3,7 @@ package io.althing.server.listener;
 import io.althing.node.transport.NettyChannels;
 import io.althing.protocol.common.endpoint.ClientConnection;
 import io.althing.protocol.common.endpoint.HttpRoute;
-import io.althing.protocol.etcd.gateway.JsonGateway;
+import io.althing.protocol.common.gateway.JsonGateway;
 import io.althing.server.config.ClientListenerOptions;
 import io.althing.server.console.ConsoleHandler;
 import io.althing.server.limit.RequestDeadline;
@@ -34,9 +34,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Serves one HTTP/1.1 connection.
 final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
-    private static final String GATEWAY = "/v3";
-    private static final String OWN_GATEWAY = "/althing/";
-
     /// As etcd, which responds so even if the request has a token.
     private static final String CERTIFICATE_IGNORED =
             "the certificate of this connection names a user (its common name), which "
@@ -100,7 +97,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             context.close();
         } else if (!request.decoderResult().isSuccess()) {
             send(context, false, isHead, text(HttpResponseStatus.BAD_REQUEST, "malformed request\n"));
-        } else if (path.startsWith(GATEWAY) || path.startsWith(OWN_GATEWAY) || isGrpcWeb(request)) {
+        } else if (services.isGatewayPath().test(path) || isGrpcWeb(request)) {
             if (gateway == null || !isGrpcWeb(request) && !gateway.serves(path)) {
                 send(context, isKept, isHead, HttpPages.noSuchCall());
             } else if (isCertificateIgnored.getAsBoolean()) {

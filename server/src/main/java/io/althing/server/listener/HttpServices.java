@@ -1,7 +1,8 @@
 package io.althing.server.listener;
 
+import java.util.function.Predicate;
 import io.althing.protocol.common.endpoint.HttpRoute;
-import io.althing.protocol.etcd.gateway.JsonGateway;
+import io.althing.protocol.common.gateway.JsonGateway;
 import io.althing.server.console.ConsoleHandler;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// What a port serves over HTTP/1.1.
 ///
 /// @param gateway null where it is not served
+/// @param isGatewayPath whether a path belongs to the gateway, also where that is off
 /// @param console null where it is not served
 /// @param routes of protocols, the longest path first
 /// @param isCaughtUp whether the member has applied what was committed when it started, which
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 record HttpServices(
         HttpPages pages,
         @Nullable JsonGateway gateway,
+        Predicate<String> isGatewayPath,
         @Nullable ConsoleHandler console,
         List<HttpRoute> routes,
         BooleanSupplier isCaughtUp) {
@@ -25,7 +28,7 @@ record HttpServices(
     }
 
     static HttpServices onlyPages(HttpPages pages) {
-        return new HttpServices(pages, null, null, List.of(), () -> false);
+        return new HttpServices(pages, null, _ -> false, null, List.of(), () -> false);
     }
 
     /// Returns the route that serves a path; null for none.

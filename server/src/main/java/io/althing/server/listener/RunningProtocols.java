@@ -9,7 +9,7 @@ import io.althing.protocol.common.activity.ActivitySource;
 import io.althing.protocol.common.endpoint.GrpcEndpoint;
 import io.althing.protocol.common.endpoint.HttpRoute;
 import io.althing.protocol.common.metrics.MetricsSource;
-import io.althing.protocol.etcd.gateway.JsonGateway;
+import io.althing.protocol.common.gateway.JsonGateway;
 import io.althing.server.config.EnabledProtocol;
 import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
@@ -103,11 +103,17 @@ public final class RunningProtocols implements AutoCloseable {
 
     /// Longer paths come first: the first route that serves a path is the right one.
     List<HttpRoute> httpRoutes() {
-        return protocols()
+        List<HttpRoute> routes = protocols()
                 .flatMap(protocol -> protocol.httpRoutes().stream())
                 .sorted(Comparator.comparingInt(
                         (HttpRoute route) -> -route.path().length()))
                 .toList();
+        for (HttpRoute route : routes) {
+            if (gateway.isResponsibleFor(route.path())) {
+                throw new IllegalStateException("path " + route.path() + " of an HTTP route belongs to JSON routes");
+            }
+        }
+        return routes;
     }
 
     List<MetricsSource> metrics() {

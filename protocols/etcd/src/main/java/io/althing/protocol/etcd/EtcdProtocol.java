@@ -55,7 +55,7 @@ public final class EtcdProtocol implements Protocol {
 
     @Override
     public List<JsonRoute> jsonRoutes() {
-        return EtcdRoutes.all();
+        return EtcdRoutes.withFormerPaths();
     }
 
     @Override

@@ -7,7 +7,7 @@ import com.google.gson.JsonParser;
 import io.althing.protocol.common.ProtocolContext;
 import io.althing.protocol.common.SoloMember;
 import io.althing.protocol.common.TestOptions;
-import io.althing.protocol.etcd.gateway.JsonGateway;
+import io.althing.protocol.common.gateway.JsonGateway;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -263,7 +263,7 @@ class JsonGatewayTest {
 
     @Test
     void everyPathIsServed() {
-        assertThat(gateway.paths()).hasSize(51).allSatisfy(path -> {
+        assertThat(gateway.paths()).hasSize(2 * 51).allSatisfy(path -> {
             Recorder recorder = new Recorder();
             JsonGateway.Exchange exchange = gateway.open(path, null, "{}", recorder);
             // The lock waits behind the candidate of the election, which has the same empty name.

@@ -7,7 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.althing.protocol.common.ProtocolContext;
 import io.althing.protocol.common.SoloMember;
 import io.althing.protocol.common.TestOptions;
-import io.althing.protocol.etcd.gateway.JsonGateway;
+import io.althing.protocol.common.gateway.JsonGateway;
 import io.etcd.jetcd.api.AuthUserAddRequest;
 import io.etcd.jetcd.api.AuthUserGrantRoleRequest;
 import io.etcd.jetcd.api.PutRequest;

@@ -9,11 +9,11 @@ import java.util.function.Consumer;
 ///
 /// @param path begins with a slash and has none at its end. The route serves this path and all
 ///     below it; of two routes the longer one wins. Paths that the server itself serves, such as
-///     `/v3` and `/health`, are not allowed
+///     `/health`, are not allowed, nor are those of JSON routes, such as `/v3`
 /// @param handler runs on the event loop of all clients, must not block, and responds now or later
 public record HttpRoute(String path, Consumer<HttpExchange> handler) {
     private static final Set<String> OF_SERVER =
-            Set.of("v3", "v3beta", "althing", "ui", "health", "livez", "readyz", "metrics", "version", "debug");
+            Set.of("ui", "health", "livez", "readyz", "metrics", "version", "debug");
 
     public HttpRoute {
         if (!path.matches("(/[^/]+)+") || OF_SERVER.contains(path.split("/", 3)[1])) {

@@ -10,7 +10,8 @@ import java.io.UncheckedIOException;
 
 /// A path of HTTP/1.1 that calls a gRPC method with messages in JSON.
 ///
-/// @param path within `/v3` or `/althing`
+/// @param path such as `/v3/kv/put`. Its first part belongs to such routes alone: no
+///     [io.althing.protocol.common.endpoint.HttpRoute] may have it
 /// @param method takes and returns messages as their bytes
 /// @param request describes the message that the method takes
 /// @param response describes the message that it returns

@@ -1,5 +1,6 @@
 package io.althing.protocol.etcd.gateway;
 
+import java.util.stream.Stream;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.althing.protocol.common.grpc.JsonRoute;
 import io.etcd.jetcd.api.ElectionOuterClass;
@@ -24,6 +25,13 @@ public final class EtcdRoutes {
 
     public static List<JsonRoute> all() {
         return List.copyOf(new EtcdRoutes().all);
+    }
+
+    /// The same routes, and each also under `/v3beta`, the former name of `/v3`.
+    public static List<JsonRoute> withFormerPaths() {
+        return all().stream()
+                .flatMap(route -> Stream.of(route, new JsonRoute("/v3beta" + route.path().substring("/v3".length()), route.method(), route.request(), route.response())))
+                .toList();
     }
 
     private void kv() {

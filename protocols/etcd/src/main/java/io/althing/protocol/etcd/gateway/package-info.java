@@ -1,5 +1,4 @@
-/// etcd's JSON gateway over HTTP/1.1. It calls the gRPC services like
-/// any other client.
+/// The routes and messages of etcd's JSON gateway.
 @NullMarked
 package io.althing.protocol.etcd.gateway;
 

@@ -1,5 +1,6 @@
-package io.althing.protocol.etcd.gateway;
+package io.althing.protocol.common.gateway;
 
+import java.util.stream.Collectors;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
@@ -31,7 +32,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Converts JSON requests to gRPC calls, and their responses to JSON. The format is protobuf's JSON
-/// mapping: field names as in etcd's messages, 64-bit numbers and base64 bytes as strings, zero
+/// mapping: field names as in the .proto files, 64-bit numbers and base64 bytes as strings, zero
 /// values omitted.
 ///
 /// Calls use the same services as those of gRPC clients, with the same checks.
@@ -74,6 +75,7 @@ public final class JsonGateway implements AutoCloseable {
     }
 
     private final Map<String, JsonRoute> routes = new TreeMap<>();
+    private final Set<String> roots;
     private final ResponseBudget budget;
     private final Server server;
     private final ManagedChannel channel;
@@ -83,6 +85,7 @@ public final class JsonGateway implements AutoCloseable {
     /// @param budget memory for the responses of the services and their JSON
     public JsonGateway(List<ServerServiceDefinition> services, List<JsonRoute> routes, ResponseBudget budget) {
         routes.forEach(route -> this.routes.put(route.path(), route));
+        this.roots = routes.stream().map(route -> root(route.path())).collect(Collectors.toUnmodifiableSet());
         this.budget = budget;
         String name = InProcessServerBuilder.generateName();
         InProcessServerBuilder builder = InProcessServerBuilder.forName(name).directExecutor();
@@ -110,12 +113,17 @@ public final class JsonGateway implements AutoCloseable {
     }
 
     public boolean serves(String path) {
-        return route(path) != null;
+        return routes.containsKey(path);
     }
 
-    /// `/v3beta/` is the former name of `/v3/`.
-    private @Nullable JsonRoute route(String path) {
-        return routes.get(path.startsWith("/v3beta/") ? "/v3/" + path.substring("/v3beta/".length()) : path);
+    /// Whether a path begins like one of the routes, such as with `/v3`, though it may not be served.
+    public boolean isResponsibleFor(String path) {
+        return roots.contains(root(path));
+    }
+
+    private static String root(String path) {
+        int end = path.indexOf('/', 1);
+        return end < 0 ? path : path.substring(0, end);
     }
 
     /// Starts the call of a path.
@@ -130,7 +138,7 @@ public final class JsonGateway implements AutoCloseable {
 
     /// @param address IP address of the client; empty if it is unknown
     public Exchange open(String path, @Nullable String authorization, String address, String body, Sink sink) {
-        JsonRoute route = route(path);
+        JsonRoute route = routes.get(path);
         if (route == null) {
             throw new IllegalArgumentException("the gateway does not serve " + path);
         }

@@ -1,4 +1,4 @@
-package io.althing.protocol.etcd.gateway;
+package io.althing.protocol.common.gateway;
 
 import io.althing.protocol.common.authentication.AuthenticationInterceptor;
 import io.althing.protocol.common.grpc.JsonRoute;

@@ -1,4 +1,4 @@
-package io.althing.protocol.etcd.gateway;
+package io.althing.protocol.common.gateway;
 
 import com.google.gson.JsonParseException;
 import com.google.gson.Strictness;

@@ -1,8 +1,9 @@
-package io.althing.protocol.etcd.gateway;
+package io.althing.protocol.common.gateway;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import com.google.gson.JsonParseException;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.althing.protocol.etcd.gateway.EtcdRoutes;
 import io.althing.fuzz.Corpus;
 import io.althing.protocol.common.grpc.JsonRoute;
 import io.althing.protocol.nativeapi.NativeRoutes;
