@@ -45,6 +45,7 @@
     <module>protocols/transactions</module>
     <module>protocols/messaging</module>
     <module>protocols/native</module>
+    <module>protocols/datacenters</module>
     <module>protocols/zookeeper</module>
     <module>protocols/consul</module>
     <module>protocols/dns</module>
@@ -259,6 +260,11 @@
       <dependency>
         <groupId>io.althing</groupId>
         <artifactId>althing-healthcheck</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.althing</groupId>
+        <artifactId>althing-protocol-datacenters</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

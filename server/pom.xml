@@ -30,6 +30,10 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
+      <artifactId>althing-protocol-datacenters</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
       <artifactId>althing-protocol-zookeeper</artifactId>
     </dependency>
     <dependency>

@@ -1,6 +1,4 @@
-<?xml version="1.0" encoding="UTF-8"?>
-<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+<project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.althing</groupId>
@@ -9,8 +7,6 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>althing-example-todo</artifactId>
-  <name>Althing: a state machine and a protocol to learn from</name>
-
   <dependencies>
     <dependency>
       <groupId>io.althing</groupId>

@@ -32,10 +32,6 @@
       <artifactId>grpc-services</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java-util</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.althing</groupId>
       <artifactId>althing-protocol-common</artifactId>
       <version>${project.version}</version>

@@ -22,7 +22,6 @@ import io.althing.server.bootstrap.MemberRuntime;
 import io.althing.server.config.BackupOptions;
 import io.althing.server.config.PlaintextListener;
 import io.althing.server.config.ServerConfig;
-import io.althing.server.datacenter.DatacenterFollowers;
 import io.althing.server.listener.ClientListener;
 import io.althing.server.listener.RunningProtocols;
 import java.io.IOException;
@@ -43,21 +42,18 @@ public final class AlthingServer implements AutoCloseable {
     private final RunningProtocols protocols;
     private final ClientListener clients;
     private final @Nullable Archiver archiver;
-    private final DatacenterFollowers datacenterFollowers;
 
     private AlthingServer(
             MemberRuntime runtime,
             RunningMember member,
             RunningProtocols protocols,
             ClientListener clients,
-            @Nullable Archiver archiver,
-            DatacenterFollowers datacenterFollowers) {
+            @Nullable Archiver archiver) {
         this.runtime = runtime;
         this.member = member;
         this.protocols = protocols;
         this.clients = clients;
         this.archiver = archiver;
-        this.datacenterFollowers = datacenterFollowers;
     }
 
     /// Starts a member and serves its clients.
@@ -120,9 +116,7 @@ public final class AlthingServer implements AutoCloseable {
             throw e;
         }
         Archiver archiver = archiver(config, ready.backupStorage(), member);
-        var datacenterFollowers = new DatacenterFollowers(member, config.datacenters());
         try {
-            datacenterFollowers.start();
             MemberVolumes volumes = MemberVolumes.of(config.dataDirectory(), config.journalDirectory());
             ClientListener clients = ClientListener.open(
                     config, ready.tls(), member, runtime.network(), runtime.certificates(), protocols, volumes);
@@ -133,9 +127,8 @@ public final class AlthingServer implements AutoCloseable {
                     config.compaction());
             DiskSpaceMonitor.start(member, runtime.environment().background(), volumes);
             serveWhenReady(member, protocols, clients);
-            return new AlthingServer(runtime, member, protocols, clients, archiver, datacenterFollowers);
+            return new AlthingServer(runtime, member, protocols, clients, archiver);
         } catch (IOException e) {
-            datacenterFollowers.close();
             if (archiver != null) {
                 archiver.close();
             }
@@ -156,9 +149,8 @@ public final class AlthingServer implements AutoCloseable {
                 config.clients().rangesBytesMax(),
                 config.clients().slowAfter(),
                 Math.max(0, config.storageQuota().bytesMax()),
-                config.secretKeys(),
                 config.dataDirectory().resolve("temporary"),
-                config.datacenters().forProtocols());
+                config.isPlaintextAllowed());
     }
 
     /// Waits until the member has applied what was committed when it started: before that, users
@@ -224,7 +216,6 @@ public final class AlthingServer implements AutoCloseable {
     /// Stops as [#close()] does, but does not transfer leadership: for when all members stop, and
     /// no successor would be found.
     public void stop() {
-        datacenterFollowers.close();
         protocols.drain();
         clients.close();
         if (archiver != null) {

@@ -25,25 +25,14 @@ final class ConfigFile {
     ///
     /// @throws UsageException if the file cannot be read or does not hold settings
     static Map<String, String> read(Path file) throws UsageException {
-        return parse(file.toString(), text(file));
-    }
-
-    private static String text(Path file) throws UsageException {
         try {
             if (Files.size(file) > BYTES_MAX) {
                 throw new UsageException("config file " + file + " is longer than " + BYTES_MAX + " bytes");
             }
-            return Files.readString(file);
+            return parse(file.toString(), Files.readString(file));
         } catch (IOException e) {
             throw new UsageException("cannot read config file " + file + ": " + e.getMessage());
         }
-    }
-
-    /// Returns the entries of a file of YAML or JSON as they are.
-    ///
-    /// @throws UsageException if the file cannot be read or has no entries
-    static Map<?, ?> entries(Path file) throws UsageException {
-        return entries(file.toString(), text(file));
     }
 
     private static Map<?, ?> entries(String file, String text) throws UsageException {

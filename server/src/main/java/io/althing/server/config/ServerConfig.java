@@ -20,12 +20,11 @@ import org.jspecify.annotations.Nullable;
 /// @param isForceNewCluster whether the member continues alone, as a new cluster, with the data on
 ///     its disk
 /// @param isReconfigurationStrict whether members change only while a majority has been connected
-/// @param secretKeys where the master keys for secrets are; empty for none
 /// @param tracing null for no spans
 /// @param jwt null for simple tokens
 /// @param backup null for none
 /// @param protocols those that are on, ordered by name
-/// @param datacenters this cluster's data centre, and the others that it follows
+/// @param isPlaintextAllowed whether passwords and data may be sent to other systems without TLS
 public record ServerConfig(
         String name,
         Path dataDirectory,
@@ -55,7 +54,6 @@ public record ServerConfig(
         int featureLevelMax,
         Duration tokenLife,
         int bcryptCost,
-        String secretKeys,
         ClientListenerOptions clients,
         LogOptions logs,
         @Nullable TracingOptions tracing,
@@ -63,7 +61,7 @@ public record ServerConfig(
         @Nullable JwtOptions jwt,
         @Nullable BackupOptions backup,
         List<EnabledProtocol> protocols,
-        DatacenterOptions datacenters) {
+        boolean isPlaintextAllowed) {
     /// Reads flags of `serve`, and ignores the environment.
     ///
     /// @throws UsageException if flags are unknown or have invalid values; the message has a line

@@ -98,7 +98,6 @@ public final class ServerConfigParser {
                 (int) number(Setting.FEATURE_LEVEL_MAX, FeatureLevel.FIRST, FeatureLevel.NEWEST),
                 Duration.ofSeconds(number(Setting.AUTH_TOKEN_TTL, 1, 1L << 31)),
                 (int) number(Setting.BCRYPT_COST, 4, 31),
-                settings.value(Setting.SECRET_KEYS),
                 clients(),
                 logs(),
                 tracing(name),
@@ -106,7 +105,7 @@ public final class ServerConfigParser {
                 configErrors.parseOrNull(() -> AuthTokenParser.jwt(settings.value(Setting.AUTH_TOKEN))),
                 BackupOptions.of(settings, isTrue(Setting.ALLOW_PLAINTEXT), configErrors),
                 EnabledProtocol.of(settings, list(Setting.PROTOCOLS), tls, configErrors),
-                DatacenterOptions.of(settings, isTrue(Setting.ALLOW_PLAINTEXT), configErrors));
+                isTrue(Setting.ALLOW_PLAINTEXT));
         configErrors.throwIfAny();
         return config;
     }

@@ -55,11 +55,6 @@ public enum Setting {
     LISTEN_CLIENT_HTTP_URLS("listen-client-http-urls", "", "additional URLs for clients"),
     LISTEN_METRICS_URLS("listen-metrics-urls", "", "additional URLs for /metrics, /health, /livez and /readyz only"),
     PROTOCOLS("protocols", "", "protocols that are served besides etcd's API, comma-separated, or all, or all,-NAME"),
-    DATACENTER("datacenter", "dc1", "name of this cluster's data centre, the same for all members"),
-    FOLLOW_DATACENTERS(
-            "follow-datacenters",
-            "",
-            "other clusters whose services are copied, as name=url,name=url, or a YAML file with users and TLS"),
     METRICS("metrics", "basic", "basic or extensive; extensive adds latency histograms of gRPC calls"),
     ENABLE_GRPC_GATEWAY("enable-grpc-gateway", "true", "serve the API as JSON under /v3"),
     CORS("cors", "", "origins whose pages may call the JSON API from a browser, or *"),
@@ -103,8 +98,6 @@ public enum Setting {
     AUTH_TOKEN("auth-token", "simple", "simple, or jwt,sign-method=RS256,priv-key=FILE,ttl=5m"),
     AUTH_TOKEN_TTL("auth-token-ttl", "300", "seconds that a simple token is valid"),
     BCRYPT_COST("bcrypt-cost", "10", "bcrypt cost factor of password hashes, 4 to 31"),
-    SECRET_KEYS(
-            "secret-keys", "", "master keys for secrets in the configuration: file:PATH or pkcs12:STORE,PASSWORD-FILE"),
     BACKUP_TO("backup-to", "", "where backups are kept: a directory, or s3://bucket/prefix"),
     BACKUP_INTERVAL("backup-interval", "10s", "time between uploads of the log"),
     BACKUP_FULL_INTERVAL("backup-full-interval", "24h", "time between full backups"),
@@ -128,7 +121,7 @@ public enum Setting {
     ALLOW_PLAINTEXT(
             "allow-plaintext",
             "false",
-            "allow http for --backup-s3-endpoint and for --follow-datacenters with passwords; trusted networks only");
+            "allow http for backups, and for passwords to other clusters; trusted networks only");
 
     private static final int DISTANCE_MAX = 4;
 

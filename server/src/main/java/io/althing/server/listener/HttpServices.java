@@ -1,11 +1,11 @@
 package io.althing.server.listener;
 
-import java.util.function.Predicate;
 import io.althing.protocol.common.endpoint.HttpRoute;
 import io.althing.protocol.common.gateway.JsonGateway;
 import io.althing.server.console.ConsoleHandler;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// What a port serves over HTTP/1.1.

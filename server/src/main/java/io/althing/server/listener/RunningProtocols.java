@@ -8,8 +8,8 @@ import io.althing.protocol.common.ProtocolOptions;
 import io.althing.protocol.common.activity.ActivitySource;
 import io.althing.protocol.common.endpoint.GrpcEndpoint;
 import io.althing.protocol.common.endpoint.HttpRoute;
-import io.althing.protocol.common.metrics.MetricsSource;
 import io.althing.protocol.common.gateway.JsonGateway;
+import io.althing.protocol.common.metrics.MetricsSource;
 import io.althing.server.config.EnabledProtocol;
 import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
@@ -46,14 +46,16 @@ public final class RunningProtocols implements AutoCloseable {
                 context.responseBudget());
     }
 
-    /// Starts protocols, one after the other.
+    /// Starts protocols, one after the other; the built-in ones first.
     ///
     /// @throws MemberStartException if one of them cannot run here; none is left running
     public static RunningProtocols start(Member member, ProtocolOptions options, List<EnabledProtocol> enabled)
             throws MemberStartException {
         ProtocolContext context = new ProtocolContext(member, options);
         List<RunningProtocol> started = new ArrayList<>();
-        for (EnabledProtocol each : enabled) {
+        var builtInFirst =
+                Comparator.comparing((EnabledProtocol each) -> !each.module().isBuiltIn());
+        for (EnabledProtocol each : enabled.stream().sorted(builtInFirst).toList()) {
             try {
                 Protocol protocol = each.module().start(context, each.settings());
                 started.add(new RunningProtocol(each, protocol, protocol.grpcEndpoints()));

@@ -101,6 +101,7 @@ class ArchitectureRulesTest {
                         "protocol.nativeapi",
                         "protocol.common raft store node coordination zookeeper registry healthcheck protocol.config"
                                 + " config protocol.transactions transactions protocol.messaging messaging api"),
+                Map.entry("protocol.datacenters", "protocol.common raft store node registry client api"),
                 Map.entry("protocol.zookeeper", "protocol.common raft store node zookeeper"),
                 Map.entry("protocol.consul", "protocol.common raft store node registry consul"),
                 Map.entry("protocol.dns", "protocol.common protocol.consul raft store node registry consul"),
@@ -110,10 +111,7 @@ class ArchitectureRulesTest {
                 Map.entry("protocol.rocketmq", "protocol.common protocol.messaging raft store node messaging"),
                 Map.entry(
                         "server",
-                        "protocol.common protocol.etcd protocol.nativeapi protocol.zookeeper protocol.consul"
-                                + " protocol.dns protocol.apollo protocol.nacos protocol.seata protocol.rocketmq agent"
-                                + " format.snapshot backup raft journal store node coordination zookeeper registry"
-                                + " consul cli client api"),
+                        "protocol.common protocol.etcd agent format.snapshot backup raft journal store node coordination cli client api"),
                 Map.entry("api", ""),
                 Map.entry("client", "api"),
                 Map.entry("cli", "client"),

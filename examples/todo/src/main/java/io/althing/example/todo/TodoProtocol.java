@@ -10,7 +10,6 @@ import io.althing.protocol.common.metrics.PrometheusText;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.ModuleRejection;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -21,7 +20,7 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
-/// `list`, `watch` and the requests of [TodoStateMachine], each on a line; `GET /todo` over HTTP.
+/// `list` and the requests of [TodoStateMachine], each on a line; `GET /todo` over HTTP.
 record TodoProtocol(ProtocolContext context, int lineMax, LongAdder requests) implements Protocol {
     @Override
     public List<TcpEndpoint> tcpEndpoints() {
@@ -30,7 +29,7 @@ record TodoProtocol(ProtocolContext context, int lineMax, LongAdder requests) im
 
     @Override
     public List<HttpRoute> httpRoutes() {
-        return List.of(new HttpRoute("/todo", http -> list(caller(http.client()), text -> http.respond(200, text))));
+        return List.of(new HttpRoute("/todo", web -> respond(web.client(), "list", text -> web.respond(200, text))));
     }
 
     @Override
@@ -42,24 +41,21 @@ record TodoProtocol(ProtocolContext context, int lineMax, LongAdder requests) im
         var requestHandler = new SimpleChannelInboundHandler<String>() {
             @Override
             protected void channelRead0(ChannelHandlerContext context, String line) {
-                switch (line) {
-                    case "list" -> list(caller(client), items -> context.writeAndFlush(items + "\n"));
-                    case "watch" -> watch(caller(client), context.channel());
-                    default -> write(caller(client), line, context::writeAndFlush);
-                }
+                respond(client, line, context::writeAndFlush);
             }
         };
         return List.of(new LineBasedFrameDecoder(lineMax), new StringDecoder(), new StringEncoder(), requestHandler);
     }
 
-    private Caller caller(ClientConnection client) {
+    private void respond(ClientConnection client, String request, Consumer<String> reply) {
         requests.increment();
-        return context.authentication().caller(null, client.certificateUser());
-    }
-
-    private void write(Caller caller, String request, Consumer<String> reply) {
-        var command = TodoStateMachine.command(request).onBehalfOf(caller);
-        context.member().write(command, outcome -> reply.accept(text(outcome)));
+        Caller caller = context.authentication().caller(null, client.certificateUser());
+        if (request.equals("list")) {
+            list(caller, items -> reply.accept(items + "\n"));
+        } else {
+            var command = TodoStateMachine.command(request).onBehalfOf(caller);
+            context.member().write(command, outcome -> reply.accept(text(outcome)));
+        }
     }
 
     private static String text(Outcome<CommandResult> outcome) {
@@ -79,14 +75,5 @@ record TodoProtocol(ProtocolContext context, int lineMax, LongAdder requests) im
             boolean isCurrent = outcome instanceof Outcome.Answered<?>;
             reply.accept(isAllowed && isCurrent ? TodoStateMachine.list(store) : "error: no permission or no leader\n");
         });
-    }
-
-    private void watch(Caller caller, Channel channel) {
-        Runnable send = () -> list(caller, items -> channel.writeAndFlush(items + "\n"));
-        var store = context.member().store();
-        var watches = store.watches(TodoStateMachine.NUMBER);
-        var watch = context.watch(watches, TodoStateMachine.ALL, store.revision() + 1, events -> send.run());
-        channel.closeFuture().addListener(closed -> watch.close());
-        send.run();
     }
 }

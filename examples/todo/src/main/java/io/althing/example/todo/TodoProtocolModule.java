@@ -9,7 +9,6 @@ import io.althing.protocol.common.settings.ProtocolSettings;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
-/// The name and the settings of the protocol.
 public final class TodoProtocolModule implements ProtocolModule {
     static final ProtocolSetting<List<ListenUrl>> LISTEN_URLS =
             ProtocolSetting.tcp("listen-urls", 7600, "where clients of the to-do list connect");

@@ -7,7 +7,6 @@ import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
-import io.althing.store.module.KeyspaceOptions;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.Workspace;
@@ -19,9 +18,6 @@ import java.util.stream.Collectors;
 /// `owner/NUMBER`, attached to the client's lease: the store deletes it when the lease ends.
 public final class TodoStateMachine implements StateMachineModule {
     static final int NUMBER = 200;
-    static final KeyRange ALL = KeyRange.prefix(Bytes.EMPTY);
-    static final KeyRange ITEMS = KeyRange.prefix(Bytes.utf8("item/"));
-    static final KeyRange OWNERS = KeyRange.prefix(Bytes.utf8("owner/"));
 
     /// The key that callers need permission for.
     static final KeyRange PERMISSION = KeyRange.single(Bytes.utf8("todo"));
@@ -45,11 +41,6 @@ public final class TodoStateMachine implements StateMachineModule {
     @Override
     public String name() {
         return "todo";
-    }
-
-    @Override
-    public KeyspaceOptions keyspaceOptions() {
-        return KeyspaceOptions.RESIDENT;
     }
 
     @Override
@@ -82,7 +73,7 @@ public final class TodoStateMachine implements StateMachineModule {
     /// Returns a line for each item, the oldest first.
     static String list(StoreView store) {
         KeyspaceView keys = store.keys(NUMBER);
-        return keys.range(ITEMS, Integer.MAX_VALUE).stream()
+        return keys.range(KeyRange.prefix(Bytes.utf8("item/")), Integer.MAX_VALUE).stream()
                 .sorted(Comparator.comparingLong(KeyValue::createRevision))
                 .map(item -> item.createRevision() + " " + item.value()
                         + (keys.get(Bytes.utf8("owner/" + item.createRevision())) == null ? "\n" : " (taken)\n"))
@@ -91,7 +82,7 @@ public final class TodoStateMachine implements StateMachineModule {
 
     @Override
     public void checkInvariants(KeyspaceView keys) {
-        for (KeyValue owner : keys.range(OWNERS, Integer.MAX_VALUE)) {
+        for (KeyValue owner : keys.range(KeyRange.prefix(Bytes.utf8("owner/")), Integer.MAX_VALUE)) {
             String item = owner.key().toString().replace("owner", "item");
             if (keys.get(Bytes.utf8(item)) == null || !keys.hasLease(owner.lease())) {
                 throw new IllegalStateException(owner.key() + " has no item or no lease");

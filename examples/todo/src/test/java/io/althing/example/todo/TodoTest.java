@@ -31,21 +31,16 @@ class TodoTest {
     }
 
     @Test
-    void aClientWatchesWhatAnotherAdds() throws Exception {
+    void whatIsAddedOverTcpIsListedOverHttp() throws Exception {
         try (TestCluster cluster = TestCluster.start(1, "--protocols=todo", "--todo-listen-urls=tcp://127.0.0.1:0");
-                Socket watching = new Socket("127.0.0.1", cluster.protocolPort(0, "todo"));
-                Socket adding = new Socket("127.0.0.1", cluster.protocolPort(0, "todo"))) {
-            watching.setSoTimeout(20_000);
-            watching.getOutputStream().write("watch\n".getBytes(UTF_8));
-            Scanner watched = new Scanner(watching.getInputStream(), UTF_8);
-            assertThat(watched.nextLine()).isEmpty();
-            adding.getOutputStream().write("add buy milk\n".getBytes(UTF_8));
-            assertThat(watched.nextLine()).endsWith(" buy milk");
-            var http = cluster.endpoint(0);
-            String list = new String(http.resolve("/todo").toURL().openStream().readAllBytes(), UTF_8);
-            assertThat(list).endsWith(" buy milk\n");
-            var page = new String(http.resolve("/metrics").toURL().openStream().readAllBytes(), UTF_8);
-            assertThat(page).contains("althing_todo_requests_total 3");
+                Socket socket = new Socket("127.0.0.1", cluster.protocolPort(0, "todo"))) {
+            socket.setSoTimeout(20_000);
+            socket.getOutputStream().write("add buy milk\n".getBytes(UTF_8));
+            assertThat(new Scanner(socket.getInputStream(), UTF_8).nextLine()).startsWith("ok ");
+            var list = cluster.endpoint(0).resolve("/todo").toURL().openStream();
+            assertThat(list).asString(UTF_8).contains(" buy milk");
+            var metrics = cluster.endpoint(0).resolve("/metrics").toURL().openStream();
+            assertThat(metrics).asString(UTF_8).contains("althing_todo_requests_total 2");
         }
     }
 

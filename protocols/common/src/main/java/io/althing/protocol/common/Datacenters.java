@@ -18,6 +18,11 @@ public record Datacenters(String local, SortedMap<String, Other> others) {
         others = Collections.unmodifiableSortedMap(new TreeMap<>(others));
     }
 
+    /// Returns those of a member.
+    public static Datacenters of(ProtocolContext context) {
+        return context.shared(Datacenters.class, _ -> DEFAULT);
+    }
+
     /// How to reach what is not copied.
     ///
     /// @param consulUrl where the other cluster serves Consul's HTTP API; null if it is not known

@@ -124,6 +124,18 @@ public final class ProtocolContext implements AutoCloseable {
         }
     }
 
+    /// Sets what [#shared] returns, such as something that depends on the settings of one module. For
+    /// built-in protocols, which start before the others.
+    ///
+    /// @throws IllegalStateException if a protocol has used it before
+    public <T> void provide(Class<T> type, T value) {
+        synchronized (shared) {
+            if (shared.putIfAbsent(type, value) != null) {
+                throw new IllegalStateException(type.getName() + " was used before it was provided");
+            }
+        }
+    }
+
     /// Runs callbacks of watches; they never block.
     public ExecutorService watchExecutor() {
         return watchExecutor;

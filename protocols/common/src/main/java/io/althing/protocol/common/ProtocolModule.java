@@ -17,8 +17,8 @@ public interface ProtocolModule {
     /// flags, its section in the configuration file, and its label in logs and metrics.
     String name();
 
-    /// Whether the protocol is always on and its flags have no prefix. Only for etcd's API, whose
-    /// flags have the names that etcd gave them, and the native API.
+    /// Whether the protocol is always on, starts before the others, and has flags without a prefix.
+    /// Only for etcd's API, the native API, and the copies of other data centres.
     default boolean isBuiltIn() {
         return false;
     }

@@ -15,10 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param responsesBytesMax most bytes of all responses in flight; 0 for a quarter of the heap
 /// @param slowAfter a request that takes longer is listed as slow
 /// @param quotaBytes most bytes of current keys and values; 0 for no quota
-/// @param secretKeys where the master keys for secrets in the configuration are, such as
-///     `file:/etc/althing/secret-keys`; empty for none
 /// @param temporaryDirectory for large files that a request needs; may not exist yet
-/// @param datacenters this cluster's data centre and others
+/// @param isPlaintextAllowed whether passwords and data may be sent to other systems without TLS
 public record ProtocolOptions(
         Duration tokenLife,
         @Nullable JwtOptions jwt,
@@ -28,21 +26,10 @@ public record ProtocolOptions(
         long responsesBytesMax,
         Duration slowAfter,
         long quotaBytes,
-        String secretKeys,
         Path temporaryDirectory,
-        Datacenters datacenters) {
+        boolean isPlaintextAllowed) {
     public static final ProtocolOptions DEFAULT = new ProtocolOptions(
-            Duration.ofSeconds(300),
-            null,
-            10,
-            1_572_864,
-            0,
-            0,
-            Duration.ofMillis(300),
-            0,
-            "",
-            Path.of("temporary"),
-            Datacenters.DEFAULT);
+            Duration.ofSeconds(300), null, 10, 1_572_864, 0, 0, Duration.ofMillis(300), 0, Path.of("temporary"), false);
 
     private static final int RESPONSES_PART_OF_HEAP = 4;
 

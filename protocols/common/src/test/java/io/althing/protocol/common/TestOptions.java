@@ -5,21 +5,11 @@ import java.time.Duration;
 /// Options of protocols for tests: as [ProtocolOptions#DEFAULT], but password hashes take little
 /// time.
 public final class TestOptions {
-    public static final ProtocolOptions DEFAULT = of(0, 0, ProtocolOptions.DEFAULT.slowAfter(), "");
+    public static final ProtocolOptions DEFAULT = of(0, 0, ProtocolOptions.DEFAULT.slowAfter());
 
     private TestOptions() {}
 
     public static ProtocolOptions of(long responseBytesMax, long responsesBytesMax, Duration slowAfter) {
-        return of(responseBytesMax, responsesBytesMax, slowAfter, "");
-    }
-
-    /// @param secretKeys where the master keys for secrets are
-    public static ProtocolOptions of(String secretKeys) {
-        return of(0, 0, ProtocolOptions.DEFAULT.slowAfter(), secretKeys);
-    }
-
-    private static ProtocolOptions of(
-            long responseBytesMax, long responsesBytesMax, Duration slowAfter, String secretKeys) {
         return new ProtocolOptions(
                 ProtocolOptions.DEFAULT.tokenLife(),
                 null,
@@ -29,8 +19,7 @@ public final class TestOptions {
                 responsesBytesMax,
                 slowAfter,
                 0,
-                secretKeys,
                 ProtocolOptions.DEFAULT.temporaryDirectory(),
-                ProtocolOptions.DEFAULT.datacenters());
+                false);
     }
 }

@@ -52,7 +52,7 @@ public final class ConfigAccess implements AutoCloseable {
         this.context = context;
         this.member = context.member();
         this.readers = Executors.newFixedThreadPool(THREADS, context.threads(use + "-config"));
-        this.secrets = new Secrets(context.options().secretKeys());
+        this.secrets = Secrets.of(context);
         this.writes = new ConfigWrites(member, clock, this::readOwnState, secrets);
     }
 

@@ -4,10 +4,8 @@ import io.althing.config.ConfigReader;
 import io.althing.config.model.NamespaceId;
 import io.althing.node.Member;
 import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.ProtocolOptions;
 import io.althing.protocol.common.metrics.MetricsSource;
 import io.althing.protocol.common.metrics.PrometheusText;
-import io.althing.protocol.config.secret.MasterKeys;
 import io.althing.protocol.config.secret.Secrets;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -34,22 +32,12 @@ public final class ConfigTasks implements MetricsSource, AutoCloseable {
 
     public ConfigTasks(ProtocolContext context, InstantSource clock) {
         this.member = context.member();
-        this.secrets = new Secrets(context.options().secretKeys());
+        this.secrets = Secrets.of(context);
         this.writes = new ConfigWrites(member, clock, this::read, secrets);
         this.dueReleases = new DueReleases(context, clock, writes);
         dueReleases.start();
         this.rotation =
                 context.timers().scheduleWithFixedDelay(this::startRotation, 0, ROTATION_SECONDS, TimeUnit.SECONDS);
-    }
-
-    /// Opens the master keys for secrets, if the options name some, so that a mistake is found at
-    /// the start.
-    ///
-    /// @throws IOException if there are none; the message says what to do
-    public static void checkKeys(ProtocolOptions options) throws IOException {
-        if (!options.secretKeys().isEmpty()) {
-            MasterKeys.open(options.secretKeys());
-        }
     }
 
     private <T> CompletableFuture<T> read(Function<ConfigReader, T> read) {

@@ -14,6 +14,7 @@ import io.althing.config.model.NamespaceSettings;
 import io.althing.protocol.common.ProtocolContext;
 import io.althing.protocol.common.SoloMember;
 import io.althing.protocol.common.TestOptions;
+import io.althing.protocol.config.secret.Secrets;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.RangePermission.Access;
@@ -62,7 +63,8 @@ class SecretsTest {
     void open() throws Exception {
         keys = directory.resolve("keys");
         Files.writeString(keys, "# a comment\n" + FIRST_KEY);
-        context = new ProtocolContext(member, TestOptions.of("file:" + keys));
+        context = new ProtocolContext(member, TestOptions.DEFAULT);
+        Secrets.provide(context, "file:" + keys);
         access = new ConfigAccess(context, InstantSource.system(), "test");
     }
 
@@ -242,9 +244,12 @@ class SecretsTest {
         // A member that has the old key only.
         Files.writeString(keys, FIRST_KEY);
         Files.setLastModifiedTime(keys, FileTime.from(Instant.ofEpochSecond(2)));
-        try (var late = new ConfigAccess(context, InstantSource.system(), "late")) {
-            assertThat(error(late.read(Caller.ANONYMOUS, ORDERS, ConfigClient.NONE, 0)))
-                    .hasMessageContaining("this member has no master key " + today);
+        try (var other = new ProtocolContext(member, TestOptions.DEFAULT)) {
+            Secrets.provide(other, "file:" + keys);
+            try (var late = new ConfigAccess(other, InstantSource.system(), "late")) {
+                assertThat(error(late.read(Caller.ANONYMOUS, ORDERS, ConfigClient.NONE, 0)))
+                        .hasMessageContaining("this member has no master key " + today);
+            }
         }
     }
 }

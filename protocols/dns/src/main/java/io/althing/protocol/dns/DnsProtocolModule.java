@@ -1,5 +1,6 @@
 package io.althing.protocol.dns;
 
+import io.althing.protocol.common.Datacenters;
 import io.althing.protocol.common.Protocol;
 import io.althing.protocol.common.ProtocolContext;
 import io.althing.protocol.common.ProtocolModule;
@@ -66,7 +67,7 @@ public final class DnsProtocolModule implements ProtocolModule {
                 context.member(), user.isEmpty() ? Caller.ANONYMOUS : Caller.of(user), RegistryLocation.LOCAL);
         var options = DnsOptions.of(
                 settings.get(DOMAINS),
-                context.options().datacenters().local(),
+                Datacenters.of(context).local(),
                 settings.get(TTL).toSeconds());
         int salt = (int) context.member().randomId();
         return new DnsProtocol(

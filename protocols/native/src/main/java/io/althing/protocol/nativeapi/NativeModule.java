@@ -6,7 +6,7 @@ import io.althing.protocol.common.ProtocolModule;
 import io.althing.protocol.common.TargetNetworks;
 import io.althing.protocol.common.settings.ProtocolSetting;
 import io.althing.protocol.common.settings.ProtocolSettings;
-import io.althing.protocol.config.ConfigTasks;
+import io.althing.protocol.config.secret.Secrets;
 import io.althing.protocol.transactions.TransactionCoordinator;
 import java.io.IOException;
 import java.time.Duration;
@@ -36,6 +36,9 @@ public final class NativeModule implements ProtocolModule {
     static final ProtocolSetting<Duration> TRANSACTION_RETENTION = ProtocolSetting.duration(
             "transaction-retention", "24h", Duration.ofMinutes(1), "time for which ended transactions can be read");
 
+    static final ProtocolSetting<String> SECRET_KEYS = ProtocolSetting.text(
+            "secret-keys", "", "master keys for secrets in the configuration: file:PATH or pkcs12:STORE,PASSWORD-FILE");
+
     @Override
     public String name() {
         return "native";
@@ -49,12 +52,16 @@ public final class NativeModule implements ProtocolModule {
     @Override
     public List<ProtocolSetting<?>> settings() {
         return List.of(
-                HEALTH_CHECK_NETWORKS, PARTICIPANT_NETWORKS, PARTICIPANT_CALLS_PER_SECOND, TRANSACTION_RETENTION);
+                HEALTH_CHECK_NETWORKS,
+                PARTICIPANT_NETWORKS,
+                PARTICIPANT_CALLS_PER_SECOND,
+                TRANSACTION_RETENTION,
+                SECRET_KEYS);
     }
 
     @Override
     public Protocol start(ProtocolContext context, ProtocolSettings settings) throws IOException {
-        ConfigTasks.checkKeys(context.options());
+        Secrets.provide(context, settings.get(SECRET_KEYS));
         var protocol = new NativeProtocol(
                 context,
                 new NativeOptions(

@@ -1,6 +1,5 @@
 package io.althing.protocol.common.gateway;
 
-import java.util.stream.Collectors;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
@@ -29,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Converts JSON requests to gRPC calls, and their responses to JSON. The format is protobuf's JSON

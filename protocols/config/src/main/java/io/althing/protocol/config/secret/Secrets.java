@@ -4,6 +4,7 @@ import io.althing.config.model.DataKey;
 import io.althing.config.model.FileFormat;
 import io.althing.config.model.NamespaceFile;
 import io.althing.config.model.NamespaceId;
+import io.althing.protocol.common.ProtocolContext;
 import io.althing.store.data.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -50,6 +51,24 @@ public final class Secrets {
     /// @param setting where the master keys are, as for `--secret-keys`; empty for none
     public Secrets(String setting) {
         this.setting = setting;
+    }
+
+    /// Sets the master keys for all protocols of a member, and opens them, so that a mistake is found
+    /// at the start.
+    ///
+    /// @param setting as for the constructor
+    /// @throws IOException if it names keys that do not exist; the message says what to do
+    public static void provide(ProtocolContext context, String setting) throws IOException {
+        var secrets = new Secrets(setting);
+        if (secrets.isOn()) {
+            secrets.masterKeys();
+        }
+        context.provide(Secrets.class, secrets);
+    }
+
+    /// Returns those of a member.
+    public static Secrets of(ProtocolContext context) {
+        return context.shared(Secrets.class, _ -> new Secrets(""));
     }
 
     /// Whether there are master keys.

@@ -1,6 +1,7 @@
 package io.althing.protocol.consul.http;
 
 import io.althing.node.Member;
+import io.althing.protocol.common.Datacenters;
 import io.althing.protocol.common.ProtocolContext;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -22,7 +23,7 @@ public record ApiEnvironment(
 
     /// The name of this cluster's data centre.
     public String datacenter() {
-        return context.options().datacenters().local();
+        return Datacenters.of(context).local();
     }
 
     /// The node of this member: clients that use the member as their agent register there.

@@ -23,7 +23,7 @@ public final class OtherDatacenters implements AutoCloseable {
     public OtherDatacenters(ProtocolContext context, ResponseMemory memory) throws IOException {
         this.context = context;
         for (Map.Entry<String, Datacenters.Other> other :
-                context.options().datacenters().others().entrySet()) {
+                Datacenters.of(context).others().entrySet()) {
             var forwarder = RequestForwarder.open(other.getValue(), memory);
             if (forwarder != null) {
                 forwarders.put(other.getKey(), forwarder);
@@ -38,7 +38,7 @@ public final class OtherDatacenters implements AutoCloseable {
     @Nullable
     RegistryLocation locate(String method, String group, ApiRequest request) {
         String name = request.datacenter();
-        String local = context.options().datacenters().local();
+        String local = Datacenters.of(context).local();
         // An agent is in one data centre, and ignores the parameter.
         if (name.isEmpty() || name.equalsIgnoreCase(local) || group.equals("agent")) {
             return RegistryLocation.LOCAL;
@@ -50,7 +50,7 @@ public final class OtherDatacenters implements AutoCloseable {
     }
 
     private RegistryLocation copyOf(String name) {
-        String local = context.options().datacenters().local();
+        String local = Datacenters.of(context).local();
         var copy = RegistryLocation.find(name, local, context.member().store());
         if (copy == null) {
             throw noPath();
@@ -69,7 +69,7 @@ public final class OtherDatacenters implements AutoCloseable {
         if (forwarder != null) {
             return forwarder;
         }
-        if (context.options().datacenters().others().containsKey(other)) {
+        if (Datacenters.of(context).others().containsKey(other)) {
             throw new ApiException(
                     500,
                     noPath().text() + " " + other + " for this request: only its services are copied. Set consul-url in"

@@ -1,6 +1,5 @@
 package io.althing.protocol.etcd.gateway;
 
-import java.util.stream.Stream;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.althing.protocol.common.grpc.JsonRoute;
 import io.etcd.jetcd.api.ElectionOuterClass;
@@ -8,6 +7,7 @@ import io.etcd.jetcd.api.JetcdProto;
 import io.grpc.MethodDescriptor.MethodType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The paths under which etcd's API is served as JSON.
 public final class EtcdRoutes {
@@ -30,7 +30,13 @@ public final class EtcdRoutes {
     /// The same routes, and each also under `/v3beta`, the former name of `/v3`.
     public static List<JsonRoute> withFormerPaths() {
         return all().stream()
-                .flatMap(route -> Stream.of(route, new JsonRoute("/v3beta" + route.path().substring("/v3".length()), route.method(), route.request(), route.response())))
+                .flatMap(route -> Stream.of(
+                        route,
+                        new JsonRoute(
+                                "/v3beta" + route.path().substring("/v3".length()),
+                                route.method(),
+                                route.request(),
+                                route.response())))
                 .toList();
     }
 

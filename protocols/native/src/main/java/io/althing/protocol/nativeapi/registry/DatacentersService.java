@@ -8,6 +8,7 @@ import io.althing.api.v1.ReadRegistryRequest;
 import io.althing.api.v1.ReadRegistryResponse;
 import io.althing.node.Outcome;
 import io.althing.node.metrics.WaitingCallMetrics;
+import io.althing.protocol.common.Datacenters;
 import io.althing.protocol.common.ProtocolContext;
 import io.althing.protocol.common.authentication.AuthenticationInterceptor;
 import io.althing.protocol.common.grpc.GrpcErrors;
@@ -59,7 +60,7 @@ public final class DatacentersService extends DatacentersGrpc.DatacentersImplBas
             StoreView store = context.member().store();
             GrpcErrors.throwIfFailed(store.authorizer().checkAuthenticated(caller));
             var response = ListDatacentersResponse.newBuilder()
-                    .setLocal(context.options().datacenters().local());
+                    .setLocal(Datacenters.of(context).local());
             new DatacentersView(store)
                     .all().stream()
                             .map(Registered::value)
@@ -93,7 +94,7 @@ public final class DatacentersService extends DatacentersGrpc.DatacentersImplBas
                     store,
                     caller,
                     context.member().status().clusterId(),
-                    context.options().datacenters().local(),
+                    Datacenters.of(context).local(),
                     store.auth().isEnabled() ? store.auth().revision() : 0);
             if (reading.isListDue(request)) {
                 try {

@@ -21,6 +21,7 @@ import io.althing.api.v1.SubscribeRequest;
 import io.althing.api.v1.SubscribeResponse;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
+import io.althing.protocol.common.Datacenters;
 import io.althing.protocol.common.ProtocolContext;
 import io.althing.protocol.common.authentication.AuthenticationInterceptor;
 import io.althing.protocol.common.grpc.GrpcErrors;
@@ -257,11 +258,11 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
 
     private boolean isLocal(String datacenter) {
         return datacenter.isEmpty()
-                || datacenter.equalsIgnoreCase(context.options().datacenters().local());
+                || datacenter.equalsIgnoreCase(Datacenters.of(context).local());
     }
 
     private RegistryLocation location(String datacenter, StoreView store) {
-        String local = context.options().datacenters().local();
+        String local = Datacenters.of(context).local();
         RegistryLocation location = RegistryLocation.find(datacenter, local, store);
         if (location == null) {
             throw RegistryErrors.noSuchDatacenter(datacenter);
@@ -282,7 +283,7 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
     public StreamObserver<SubscribeRequest> subscribe(StreamObserver<SubscribeResponse> call) {
         return new InstanceSubscription(
                 member,
-                context.options().datacenters().local(),
+                Datacenters.of(context).local(),
                 watchExecutor,
                 messages,
                 subscribers,

@@ -1,8 +1,7 @@
-package io.althing.server.datacenter;
+package io.althing.protocol.datacenters;
 
 import io.althing.node.Member;
-import io.althing.server.config.DatacenterOptions;
-import io.althing.server.config.FollowedDatacenter;
+import io.althing.protocol.common.Protocol;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /// Follows the configured data centres, each with a thread of its own, while this member leads.
-public final class DatacenterFollowers implements AutoCloseable {
+final class DatacenterFollowers implements Protocol {
     private static final System.Logger LOG = System.getLogger(DatacenterFollowers.class.getName());
     private static final long LEADER_CHECK_MILLIS = 500;
     private static final long FAILURE_MILLIS = 10_000;
@@ -23,13 +22,13 @@ public final class DatacenterFollowers implements AutoCloseable {
     private final List<Thread> threads = new ArrayList<>();
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    public DatacenterFollowers(Member member, DatacenterOptions options) {
+    DatacenterFollowers(Member member, DatacenterOptions options) {
         this.member = member;
         this.options = options;
     }
 
     /// @throws IOException if a certificate for one of them cannot be read
-    public void start() throws IOException {
+    void start() throws IOException {
         for (FollowedDatacenter each : options.followed()) {
             var connection = RemoteRegistry.open(each);
             connections.add(connection);

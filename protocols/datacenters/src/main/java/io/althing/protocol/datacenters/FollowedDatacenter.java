@@ -1,4 +1,4 @@
-package io.althing.server.config;
+package io.althing.protocol.datacenters;
 
 import io.althing.client.rpc.ClientSettings;
 import java.net.URI;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param key of the certificate, PEM
 /// @param consulUrl where it serves Consul's HTTP API, for requests that are passed on; null if they
 ///     cannot be
-public record FollowedDatacenter(
+record FollowedDatacenter(
         String name,
         List<URI> endpoints,
         ClientSettings.@Nullable Login login,
@@ -24,7 +24,7 @@ public record FollowedDatacenter(
         @Nullable Path certificate,
         @Nullable Path key,
         @Nullable URI consulUrl) {
-    public FollowedDatacenter {
+    FollowedDatacenter {
         endpoints = List.copyOf(endpoints);
     }
 }

@@ -1,4 +1,4 @@
-package io.althing.server.config;
+package io.althing.protocol.datacenters;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,18 +16,17 @@ class DatacenterOptionsTest {
     @TempDir
     private Path folder;
 
-    private static DatacenterOptions of(String... flags) throws UsageException {
-        return ServerConfig.of(List.of(flags)).datacenters();
+    private static DatacenterOptions of(String followed) {
+        return new DatacenterOptions("a", DatacenterOptions.parseFollowed(followed));
     }
 
     private String file(String content) throws IOException {
-        return "--follow-datacenters=" + Files.writeString(folder.resolve("datacenters.yaml"), content);
+        return Files.writeString(folder.resolve("datacenters.yaml"), content).toString();
     }
 
     @Test
-    void addressesOfSeveralMembersBelongToOneDatacenter() throws UsageException {
-        var options = of("--datacenter=a", "--follow-datacenters=b=http://h1:1,b=h2,c=https://h3:3");
-        assertThat(options.name()).isEqualTo("a");
+    void addressesOfSeveralMembersBelongToOneDatacenter() {
+        var options = of("b=http://h1:1,b=h2,c=https://h3:3");
         assertThat(options.followed()).extracting(FollowedDatacenter::name).containsExactly("b", "c");
         assertThat(options.followed().getFirst().endpoints())
                 .containsExactly(URI.create("http://h1:1"), URI.create("http://h2:2379"));
@@ -50,14 +48,14 @@ class DatacenterOptionsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        --follow-datacenters=dc1=h:1 | --follow-datacenters has dc1, the name of this cluster
-        --follow-datacenters=b=ftp://h | where host:port, http://host:port or https://host:port is expected
-        --follow-datacenters=B=h:1 | the name of a data centre is 1 to 63 lower-case letters
-        --follow-datacenters=missing.yaml | there is no file missing.yaml
-        --datacenter=A | --datacenter must be 1 to 63 lower-case letters
+        b=ftp://h | where host:port, http://host:port or https://host:port is expected
+        B=h:1 | the name of a data centre is 1 to 63 lower-case letters
+        missing.yaml | there is no file missing.yaml
         """)
-    void errorsNameTheMistake(String flag, String error) {
-        assertThatThrownBy(() -> of(flag)).isInstanceOf(UsageException.class).hasMessageContaining(error);
+    void errorsNameTheMistake(String followed, String error) {
+        assertThatThrownBy(() -> of(followed))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(error);
     }
 
     @Test
@@ -66,9 +64,25 @@ class DatacenterOptionsTest {
         assertThatThrownBy(() -> of(unknown))
                 .hasMessageContaining("datacenters.yaml: b has the unknown setting endpoint");
         String unencrypted = file("b:\n  endpoints: http://h:1\n  user: ann\n  password: secret\n");
-        assertThatThrownBy(() -> of(unencrypted))
+        assertThatThrownBy(() -> of(unencrypted).check(false))
                 .hasMessageContaining("the password would be sent unencrypted to http://h:1")
                 .hasMessageNotContaining("secret");
-        assertThat(of(unencrypted, "--allow-plaintext").followed()).hasSize(1);
+        of(unencrypted).check(true);
+    }
+
+    @Test
+    void anErrorOfYamlDoesNotQuoteThePassword() throws Exception {
+        String broken = file("b:\n  password: secret: x\n");
+        assertThatThrownBy(() -> of(broken))
+                .hasMessageEndingWith("is not valid YAML in line 2")
+                .hasMessageNotContaining("secret");
+    }
+
+    @Test
+    void theNameOfTheClusterIsValidAndItsOwn() {
+        assertThatThrownBy(() -> DatacenterOptions.parseName("A"))
+                .hasMessageContaining("must be 1 to 63 lower-case letters");
+        assertThatThrownBy(() -> of("a=h:1").check(false))
+                .hasMessageContaining("--follow-datacenters has a, the name of this cluster");
     }
 }

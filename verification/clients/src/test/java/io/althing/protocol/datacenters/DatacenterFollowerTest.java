@@ -1,4 +1,4 @@
-package io.althing.server.datacenter;
+package io.althing.protocol.datacenters;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

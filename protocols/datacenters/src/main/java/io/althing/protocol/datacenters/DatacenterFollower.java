@@ -1,4 +1,4 @@
-package io.althing.server.datacenter;
+package io.althing.protocol.datacenters;
 
 import io.althing.api.v1.InstanceId;
 import io.althing.api.v1.ReadRegistryRequest;

@@ -1,4 +1,4 @@
-package io.althing.server.datacenter;
+package io.althing.protocol.datacenters;
 
 import io.althing.node.Member;
 import io.althing.node.Outcome;

@@ -1,4 +1,4 @@
-package io.althing.server.datacenter;
+package io.althing.protocol.datacenters;
 
 import io.althing.api.v1.DatacentersGrpc;
 import io.althing.api.v1.ReadRegistryRequest;
@@ -7,7 +7,6 @@ import io.althing.client.rpc.CallMeter;
 import io.althing.client.rpc.ClientSettings;
 import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
-import io.althing.server.config.FollowedDatacenter;
 import io.grpc.ChannelCredentials;
 import io.grpc.TlsChannelCredentials;
 import java.io.IOException;

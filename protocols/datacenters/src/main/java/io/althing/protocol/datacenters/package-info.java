@@ -1,5 +1,5 @@
 /// Follows the service registries of other clusters.
 @NullMarked
-package io.althing.server.datacenter;
+package io.althing.protocol.datacenters;
 
 import org.jspecify.annotations.NullMarked;
