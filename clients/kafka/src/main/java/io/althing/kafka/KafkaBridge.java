@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 ///         althing, "orders", Map.of("bootstrap.servers", "kafka:9092"), "orders");
 /// ```
 ///
-/// It continues where the last one stopped. If several programs run the same bridge, one copies and the
-/// others take over when it fails. After a failure of either side it tries again.
+/// It continues where the last one stopped. If several programs run the same bridge, only one of them can
+/// commit at a time, and they may take turns. After a failure of either side it tries again.
 ///
 /// If the other side refuses a record for good, such as for its size, the bridge ends before it: see
 /// [#ended]. With a topic for refused records, that topic gets a message without a body instead, in the same

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// Copies messages to Kafka. The records and the offsets that were copied are one transaction there: the
 /// offsets are text in the committed offset of a group that reads nothing.
 final class ToKafka implements KafkaBridge.Connection {
+    private static final System.Logger LOG = System.getLogger(ToKafka.class.getName());
     private static final Duration WAIT = Duration.ofMillis(500);
     private static final int MESSAGES_MAX = 500;
 
@@ -90,6 +91,13 @@ final class ToKafka implements KafkaBridge.Connection {
         List<ReceivedMessage> messages =
                 topic.fetch(queue, next[queue], MESSAGES_MAX, 0, wait).await();
         if (!messages.isEmpty()) {
+            long first = messages.get(0).offset();
+            if (next[queue] > 0 && first > next[queue]) {
+                LOG.log(
+                        System.Logger.Level.ERROR,
+                        "the messages " + next[queue] + " to " + (first - 1) + " in queue " + queue + " of " + from
+                                + " were deleted before they were copied to Kafka: raise its retention");
+            }
             copy(messages);
         }
         queue = (queue + 1) % next.length;

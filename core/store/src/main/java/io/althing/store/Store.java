@@ -342,7 +342,7 @@ public final class Store implements StoreView, AutoCloseable {
         return pendingState.leases().takeChangedByModules();
     }
 
-    /// The bytes of current keys and values; cheap, unlike [#size].
+    @Override
     public long liveBytes() {
         return publishedState.liveBytes();
     }

@@ -38,6 +38,9 @@ public interface StoreView {
     /// permissions.
     CommandResult.Range rangeWithoutValues(KeyRange range);
 
+    /// The bytes of current keys and values in all keyspaces. Costs little.
+    long liveBytes();
+
     /// About how many bytes of keys and values the result of a write holds.
     long estimateResultBytes(KeyOperation keyOperation);
 

@@ -35,7 +35,7 @@ class ServerConfigTest {
         assertThat(config.protocols())
                 .extracting(EnabledProtocol::name)
                 .containsExactly("datacenters", "etcd", "native");
-        ProtocolSettings etcd = config.protocols().getFirst().settings();
+        ProtocolSettings etcd = config.protocols().get(1).settings();
         assertThat(etcd.get(EtcdModule.MAX_TXN_OPS)).isEqualTo(128);
         assertThat(etcd.get(EtcdModule.WATCH_PROGRESS_NOTIFY_INTERVAL)).isEqualTo(Duration.ofMinutes(10));
     }

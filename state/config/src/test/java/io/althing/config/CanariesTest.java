@@ -8,8 +8,12 @@ import static io.althing.config.ConfigFixture.percent;
 import static io.althing.config.ConfigFixture.publish;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.config.model.CanaryRule;
+import io.althing.config.model.ConfigClient;
 import io.althing.config.model.NamespaceFile;
 import io.althing.config.model.ReportStatus;
+import java.util.List;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -80,17 +84,21 @@ class CanariesTest {
     }
 
     @Test
-    void aCanaryIsHaltedWhenItsClientsFail() {
+    void aCanaryAtTenPercentIsHaltedWhenItsClientsFail() {
         config.done(publish(ORDERS, "a=1"));
-        long release = config.done(canary(ORDERS, "a=2", percent(100), 2, 9_000));
+        long release = config.done(canary(ORDERS, "a=2", percent(10), 2, 9_000));
+        var chosen = IntStream.range(0, 100)
+                .mapToObj(i -> "orders-" + i)
+                .filter(id -> config.text(ORDERS, client(id, "")).equals("a=2"))
+                .toList();
         long lease = config.grantLease(1);
-        config.done(config.report(ORDERS, "orders-1", release, ReportStatus.REFUSED, lease));
-        config.done(config.report(ORDERS, "orders-1", release, ReportStatus.REFUSED, lease));
-        assertThat(config.text(ORDERS, client("orders-1", ""))).isEqualTo("a=2");
-        config.done(config.report(ORDERS, "orders-2", release, ReportStatus.UNHEALTHY, lease));
-        assertThat(config.text(ORDERS, client("orders-1", ""))).isEqualTo("a=1");
+        config.done(config.report(ORDERS, chosen.get(0), release, ReportStatus.REFUSED, lease));
+        config.done(config.report(ORDERS, chosen.get(0), release, ReportStatus.REFUSED, lease));
+        assertThat(config.text(ORDERS, client(chosen.get(0), ""))).isEqualTo("a=2");
+        config.done(config.report(ORDERS, chosen.get(1), release, ReportStatus.UNHEALTHY, lease));
+        assertThat(chosen).allMatch(id -> config.text(ORDERS, client(id, "")).equals("a=1"));
         assertThat(config.reader().current(ORDERS).canary("canary").haltReason())
-                .isEqualTo("2 clients failed, the last one was orders-2: a message");
+                .isEqualTo("2 clients failed, the last one was " + chosen.get(1) + ": a message");
     }
 
     @Test
@@ -112,5 +120,16 @@ class CanariesTest {
         config.done(new ConfigOperation.RunDue());
         assertThat(config.text(ORDERS)).isEqualTo("a=1");
         assertThat(config.reader().current(ORDERS).canary("canary").isHalted()).isTrue();
+    }
+
+    @Test
+    void aCanaryForAZoneReachesNoOther() {
+        var rule = new CanaryRule(new TreeSet<>(), new TreeSet<>(), new TreeSet<>(List.of("east")), 100);
+        config.done(publish(ORDERS, "a=1"));
+        config.done(canary(ORDERS, "a=2", rule, 0, 0));
+        assertThat(config.text(ORDERS, new ConfigClient("one", "", "east", new TreeSet<>())))
+                .isEqualTo("a=2");
+        assertThat(config.text(ORDERS, new ConfigClient("two", "", "west", new TreeSet<>())))
+                .isEqualTo("a=1");
     }
 }

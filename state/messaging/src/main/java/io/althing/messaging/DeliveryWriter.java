@@ -53,6 +53,14 @@ final class DeliveryWriter {
         });
     }
 
+    List<Boolean> giveBack(List<Handle> handles) {
+        return remove(handles, this::giveBack);
+    }
+
+    private void giveBack(Entry entry) {
+        dispatcher.retry(new Entry(entry.position(), entry.attempt() - 1, entry.orderKey()), 0);
+    }
+
     List<Boolean> giveUp(List<Handle> handles) {
         return remove(handles, this::giveUp);
     }
@@ -169,9 +177,7 @@ final class DeliveryWriter {
         var delivery = find(id);
         if (delivery != null) {
             delete(delivery);
-            delivery.entries()
-                    .forEach(entry ->
-                            dispatcher.retry(new Entry(entry.position(), entry.attempt() - 1, entry.orderKey()), 0));
+            delivery.entries().forEach(this::giveBack);
             dispatcher.serve();
         }
     }

@@ -12,6 +12,7 @@ import io.althing.messaging.model.ConsumerGroup;
 import io.althing.messaging.model.Delivery;
 import io.althing.messaging.model.StoredMessage;
 import io.althing.messaging.model.Topic;
+import io.althing.messaging.model.TopicType;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
 import io.althing.store.module.Workspace;
@@ -200,7 +201,8 @@ final class Dispatcher {
         if (!mayScan(taken) || isWanted && !taken.fits(message)) {
             return false;
         }
-        String orderKey = group.isOrdered() ? message.message().orderKey() : "";
+        boolean isOrdered = group.isOrdered() || topic.type() == TopicType.ORDERED;
+        String orderKey = isOrdered ? message.message().orderKey() : "";
         boolean isBlocked = isWanted && !orderKey.isEmpty() && isBlocked(orderKey);
         if (isBlocked
                 && keys.count(MessagingKeys.allOf(MessagingKeys.BLOCKED, topic.name(), generation)) >= BLOCKED_MAX) {

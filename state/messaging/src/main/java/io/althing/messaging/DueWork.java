@@ -63,7 +63,9 @@ final class DueWork {
             case DELETE_ALL -> {
                 return new IncrementalDeleter(keys).delete(task);
             }
-            case FORGET_PRODUCER -> new TopicWriter(keys).forgetProducer(task.name(), nowMillis);
+            case FORGET_PRODUCER -> {
+                return new TopicWriter(keys).forgetProducer(task.name(), nowMillis);
+            }
             case FORGET_PREPARED -> new PreparedWriter(keys, nowMillis).forget(task.name());
         }
         return 1;

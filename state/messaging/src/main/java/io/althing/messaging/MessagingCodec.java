@@ -31,17 +31,18 @@ final class MessagingCodec {
     private static final int SEEK_OFFSET = 17;
     private static final int REPLAY_DEAD_LETTERS = 18;
     private static final int RUN_DUE = 19;
+    private static final int GIVE_BACK = 20;
 
     private MessagingCodec() {}
 
     static Command.ModuleRequest command(MessagingRequest request) {
         var out = new ByteWriter(256).writeVarint(request.nowMillis());
         RecordCodec.writeAll(out, request.operations(), operation -> write(out, operation));
-        // What is stored can be consumed while there is no space for more.
+        // What is stored can be consumed, and its retention shortened, while there is no space for more.
         boolean takesSpace = request.operations().stream()
                 .anyMatch(each -> each instanceof MessagingOperation.Publish
                         || each instanceof MessagingOperation.Prepare
-                        || each instanceof MessagingOperation.SaveTopic
+                        || each instanceof MessagingOperation.SaveTopic save && save.isNew()
                         || each instanceof MessagingOperation.SaveGroup);
         return new Command.ModuleRequest(MessagingModule.NUMBER, List.of(), takesSpace, Bytes.wrap(out.toByteArray()));
     }
@@ -100,6 +101,7 @@ final class MessagingCodec {
             case MessagingOperation.Extend extend ->
                 writeHandles(begin(out, EXTEND, extend), List.of(extend.handle()))
                         .writeVarint(extend.expiresAfterMillis());
+            case MessagingOperation.GiveBack back -> writeHandles(begin(out, GIVE_BACK, back), back.handles());
             case MessagingOperation.GiveUp giveUp -> writeHandles(begin(out, GIVE_UP, giveUp), giveUp.handles());
             case MessagingOperation.SeekTime seek -> begin(out, SEEK_TIME, seek).writeVarint(seek.toMillis());
             case MessagingOperation.SeekOffset seek ->
@@ -159,7 +161,7 @@ final class MessagingCodec {
     }
 
     private static MessagingOperation readOfSubscription(int number, ByteReader in) {
-        if (number < TAKE || number > REPLAY_DEAD_LETTERS) {
+        if (number < TAKE || number > REPLAY_DEAD_LETTERS && number != GIVE_BACK) {
             throw new IllegalArgumentException("unknown operation of messaging: " + number);
         }
         String topic = in.readText();
@@ -182,6 +184,7 @@ final class MessagingCodec {
             case REJECT -> new MessagingOperation.Reject(topic, group, readHandles(in), in.readVarint() - 1);
             case EXTEND ->
                 new MessagingOperation.Extend(topic, group, readHandles(in).getFirst(), in.readVarint());
+            case GIVE_BACK -> new MessagingOperation.GiveBack(topic, group, readHandles(in));
             case GIVE_UP -> new MessagingOperation.GiveUp(topic, group, readHandles(in));
             case SEEK_TIME -> new MessagingOperation.SeekTime(topic, group, in.readVarint());
             case SEEK_OFFSET -> new MessagingOperation.SeekOffset(topic, group, (int) in.readVarint(), in.readVarint());

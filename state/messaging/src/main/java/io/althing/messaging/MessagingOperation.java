@@ -195,6 +195,14 @@ public sealed interface MessagingOperation {
         }
     }
 
+    /// Gives messages back that no handler has seen: they are delivered again at once, and that was no
+    /// attempt. Result: [MessagingResponse.Acknowledged].
+    record GiveBack(String topic, String group, List<Handle> handles) implements OfSubscription {
+        public GiveBack {
+            handles = checked(handles);
+        }
+    }
+
     /// Keeps a message for longer, or for less time, from now on. The old handle ends. Result:
     /// [MessagingResponse.Extended].
     record Extend(String topic, String group, Handle handle, long expiresAfterMillis) implements OfSubscription {}

@@ -9,6 +9,7 @@ import io.althing.messaging.entry.StoredDelivery;
 import io.althing.messaging.entry.Subscription;
 import io.althing.messaging.model.ConsumerGroup;
 import io.althing.messaging.model.Delivery;
+import io.althing.messaging.model.DueChecks;
 import io.althing.messaging.model.GroupState;
 import io.althing.messaging.model.Position;
 import io.althing.messaging.model.PreparedMessage;
@@ -335,18 +336,19 @@ public final class MessagingReader {
         return entry == null ? null : entry.topic();
     }
 
-    /// Prepared messages whose senders have to be asked by now, the first ones first.
-    public List<PreparedMessage> dueChecks(long nowMillis, int limit) {
-        return dueChecks(nowMillis, _ -> true, limit);
-    }
-
-    /// As [#dueChecks(long, int)], for some topics: those whose senders are connected to a member.
-    public List<PreparedMessage> dueChecks(long nowMillis, Predicate<String> topics, int limit) {
+    /// Returns prepared messages whose senders have to be asked by now, the first ones first. It looks at a
+    /// limited number of them.
+    ///
+    /// @param topics those whose senders can be asked. Messages of others stay due, so continue behind them
+    /// @param from [DueChecks#next] of the last call; empty for the beginning
+    public DueChecks dueChecks(long nowMillis, Predicate<String> topics, Bytes from, int limit) {
+        var all = MessagingKeys.until(MessagingKeys.CHECK, nowMillis);
+        var rest = all.contains(from) ? new KeyRange(from, all.to()) : all;
         var due = new ArrayList<PreparedMessage>();
-        for (KeyValue pair :
-                keys.rangeWithoutValues(MessagingKeys.until(MessagingKeys.CHECK, nowMillis), CHECKS_SCANNED_MAX)) {
-            if (due.size() == limit) {
-                break;
+        int scanned = 0;
+        for (KeyValue pair : keys.rangeWithoutValues(rest, CHECKS_SCANNED_MAX + 1)) {
+            if (due.size() == limit || scanned++ == CHECKS_SCANNED_MAX) {
+                return new DueChecks(due, pair.key());
             }
             String id = MessagingKeys.idOfCheck(pair.key());
             var entry = prepared(id);
@@ -355,7 +357,12 @@ public final class MessagingReader {
                 due.add(new PreparedMessage(id, entry.topic(), message, entry.checks(), entry.checkMillis()));
             }
         }
-        return due;
+        return new DueChecks(due, Bytes.EMPTY);
+    }
+
+    /// The same for all topics, from the beginning.
+    public List<PreparedMessage> dueChecks(long nowMillis, int limit) {
+        return dueChecks(nowMillis, _ -> true, Bytes.EMPTY, limit).messages();
     }
 
     /// When [MessagingOperation.RunDue] has something to do; [Long#MAX_VALUE] if never. Costs little.
@@ -385,10 +392,5 @@ public final class MessagingReader {
     /// How many messages wait for their time.
     public int scheduled() {
         return keys.count(MessagingKeys.all(MessagingKeys.SCHEDULED));
-    }
-
-    /// How many prepared messages there are, with those that were decided lately.
-    public int prepared() {
-        return keys.count(MessagingKeys.all(MessagingKeys.PREPARED));
     }
 }

@@ -41,6 +41,7 @@ public record MessagingRequest(long nowMillis, List<MessagingOperation> operatio
             case MessagingOperation.Acknowledge acknowledge ->
                 acknowledge.handles().size();
             case MessagingOperation.Reject reject -> reject.handles().size();
+            case MessagingOperation.GiveBack back -> back.handles().size();
             case MessagingOperation.GiveUp giveUp -> giveUp.handles().size();
             default -> 1;
         };

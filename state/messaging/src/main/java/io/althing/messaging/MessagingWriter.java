@@ -128,7 +128,7 @@ final class MessagingWriter {
             check(topic, type(publish, message));
         }
         if (!publish.producer().isEmpty() && !topics.isFirst(publish.producer(), publish.sequence(), nowMillis)) {
-            return new Published(List.of(), 0, true);
+            return new Published(List.of(), topics.scheduledBy(publish.producer(), publish.sequence()), true);
         }
         topics.checkQuota(topic, publish.messages());
         if (publish.deliverAtMillis() <= nowMillis) {
@@ -141,6 +141,9 @@ final class MessagingWriter {
             keys.put(
                     MessagingKeys.scheduled(publish.deliverAtMillis(), number),
                     RecordCodec.encode(topic.name(), message));
+        }
+        if (!publish.producer().isEmpty()) {
+            topics.rememberScheduled(publish.producer(), publish.sequence(), first);
         }
         return new Published(List.of(), first, false);
     }
@@ -208,6 +211,7 @@ final class MessagingWriter {
                 new Acknowledged(deliveries.acknowledge(acknowledge.handles()));
             case MessagingOperation.Reject reject ->
                 new Acknowledged(deliveries.reject(reject.handles(), reject.delayMillis()));
+            case MessagingOperation.GiveBack back -> new Acknowledged(deliveries.giveBack(back.handles()));
             case MessagingOperation.GiveUp giveUp -> new Acknowledged(deliveries.giveUp(giveUp.handles()));
             case MessagingOperation.Extend extend ->
                 new Extended(deliveries.extend(extend.handle(), extend.expiresAfterMillis(), number()));

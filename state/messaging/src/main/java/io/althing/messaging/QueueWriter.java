@@ -78,9 +78,8 @@ final class QueueWriter {
 
     /// Deletes the oldest messages of a queue that is too large. The latest ones stay, however large they are.
     private QueueEnd trim(Topic topic, int queue, QueueEnd end) {
-        long most = Math.max(1, topic.retentionBytes() / topic.queues());
         var left = end;
-        for (int i = 0; i < TRIMMED_MAX && left.sizeBytes() > most; i++) {
+        for (int i = 0; i < TRIMMED_MAX && left.sizeBytes() > topic.queueBytesMax(); i++) {
             var oldest = keys.rangeWithoutValues(MessagingKeys.messagesFrom(topic.name(), queue, 0), 1)
                     .getFirst()
                     .key();
@@ -94,7 +93,8 @@ final class QueueWriter {
         return left;
     }
 
-    /// Deletes messages that are too old, and looks again when the next ones are.
+    /// Deletes messages that are too old or above a size that was lowered, and looks again when the next ones
+    /// are.
     ///
     /// @return how many keys it has deleted
     int deleteOld(Topic topic, int queue) {
@@ -106,8 +106,11 @@ final class QueueWriter {
         for (KeyValue pair :
                 keys.rangeWithoutValues(MessagingKeys.messagesFrom(topic.name(), queue, 0), DELETED_MAX + 1)) {
             var found = MessagingKeys.messages(pair.key());
-            if (found.millis() > before || deleted == DELETED_MAX) {
-                timerMillis = Delays.end(found.millis(), topic.retentionMillis(), Delays.RETENTION_MAX);
+            boolean isTooLarge = left.sizeBytes() > topic.queueBytesMax() && found.lastOffset() < end.nextOffset() - 1;
+            if (found.millis() > before && !isTooLarge || deleted == DELETED_MAX) {
+                timerMillis = isTooLarge
+                        ? nowMillis
+                        : Delays.end(found.millis(), topic.retentionMillis(), Delays.RETENTION_MAX);
                 break;
             }
             keys.delete(pair.key());

@@ -12,7 +12,7 @@ import io.althing.messaging.model.Message;
 import io.althing.messaging.model.Topic;
 import io.althing.messaging.model.TopicType;
 import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyValue;
+import io.althing.store.data.KeyRange;
 import io.althing.store.module.Workspace;
 import java.util.List;
 
@@ -42,7 +42,9 @@ final class TopicWriter {
         keys.put(
                 MessagingKeys.named(MessagingKeys.TOPIC, topic.name()),
                 RecordCodec.encode(new TopicEntry(topic, false)));
-        if (existing != null && existing.topic().retentionMillis() != topic.retentionMillis()) {
+        if (existing != null
+                && (existing.topic().retentionMillis() != topic.retentionMillis()
+                        || existing.topic().queueBytesMax() > topic.queueBytesMax())) {
             for (int queue = 0; queue < topic.queues(); queue++) {
                 keys.put(QueueWriter.timer(topic.name(), queue, 0), Bytes.EMPTY);
             }
@@ -135,7 +137,7 @@ final class TopicWriter {
         if (subscription != null) {
             forgetDeliveries(topic, group, subscription);
         }
-        deleteAll(MessagingKeys.WAITER, topic, group);
+        deleteAll(MessagingKeys.allOf(MessagingKeys.WAITER, topic, group));
         keys.delete(MessagingKeys.named(MessagingKeys.SUBSCRIPTION, topic, group));
         keys.delete(MessagingKeys.named(MessagingKeys.TOPIC_OF_GROUP, group, topic));
     }
@@ -143,15 +145,16 @@ final class TopicWriter {
     /// Forgets what was delivered to a group or has to be repeated. There is a bound for deliveries, and
     /// the rest is deleted later: the group has to go on with another generation.
     void forgetDeliveries(String topic, String group, Subscription subscription) {
-        deleteAll(MessagingKeys.DELIVERY, topic, group);
+        deleteAll(MessagingKeys.allOf(MessagingKeys.DELIVERY, topic, group));
         String generation = MessagingKeys.generation(group, subscription.generation);
         keys.put(MessagingKeys.timer(0, new DueTask(DueTask.Kind.DELETE_ALL, topic, generation, 0)), Bytes.EMPTY);
     }
 
-    private void deleteAll(char kind, String topic, String group) {
-        for (KeyValue pair : keys.rangeWithoutValues(MessagingKeys.allOf(kind, topic, group), Integer.MAX_VALUE)) {
-            keys.delete(pair.key());
-        }
+    /// Returns how many keys it has deleted.
+    private int deleteAll(KeyRange range) {
+        var pairs = keys.rangeWithoutValues(range, Integer.MAX_VALUE);
+        pairs.forEach(pair -> keys.delete(pair.key()));
+        return pairs.size();
     }
 
     /// Remembers a request of a producer.
@@ -171,23 +174,42 @@ final class TopicWriter {
         return true;
     }
 
+    /// Keeps the number of a message for later, so that a repeated request returns it, too.
+    void rememberScheduled(String producer, long sequence, long number) {
+        keys.put(MessagingKeys.scheduledBy(producer, sequence), Bytes.utf8(Long.toString(number)));
+        // Each request adds one and deletes one, so a producer has no more than its window.
+        var all = MessagingKeys.allOf(MessagingKeys.SCHEDULED_BY, producer);
+        if (keys.count(all) > ProducerWindow.SIZE_MAX) {
+            keys.delete(keys.rangeWithoutValues(all, 1).getFirst().key());
+        }
+    }
+
+    /// Returns what [#rememberScheduled] has kept; 0 for nothing.
+    long scheduledBy(String producer, long sequence) {
+        var pair = keys.get(MessagingKeys.scheduledBy(producer, sequence));
+        return pair == null ? 0 : Long.parseLong(pair.value().toString());
+    }
+
     private void remindOf(String producer, long seenMillis) {
         var task = new DueTask(DueTask.Kind.FORGET_PRODUCER, producer, "", 0);
         keys.put(MessagingKeys.timer(seenMillis + PRODUCER_MILLIS, task), Bytes.EMPTY);
     }
 
     /// Forgets a producer that was not seen for an hour.
-    void forgetProducer(String producer, long nowMillis) {
+    ///
+    /// @return how many keys it has looked at
+    int forgetProducer(String producer, long nowMillis) {
         var key = MessagingKeys.named(MessagingKeys.PRODUCER, producer);
         var pair = keys.get(key);
         if (pair == null) {
-            return;
+            return 1;
         }
         long seenMillis = RecordCodec.producer(pair).seenMillis();
-        if (seenMillis + PRODUCER_MILLIS <= nowMillis) {
-            keys.delete(key);
-        } else {
+        if (seenMillis + PRODUCER_MILLIS > nowMillis) {
             remindOf(producer, seenMillis);
+            return 1;
         }
+        keys.delete(key);
+        return 1 + deleteAll(MessagingKeys.allOf(MessagingKeys.SCHEDULED_BY, producer));
     }
 }

@@ -192,4 +192,24 @@ final class ConsumeTest {
                 .isEqualTo(Reason.HANDLE_EXPIRED);
         assertThat(messaging.acknowledge(List.of(extended.handle()))).containsExactly(true);
     }
+
+    @Test
+    void aMessageThatIsGivenBackKeepsItsAttempts() {
+        var once = MessagingFixture.of(TopicType.ANY);
+        once.group(false, 1);
+        once.publish("a");
+
+        once.done(new MessagingOperation.GiveBack(TOPIC, GROUP, handles(once.take(1))));
+
+        assertThat(once.take(1).messages().getFirst().attempt()).isEqualTo(1);
+    }
+
+    @Test
+    void anOrderedTopicKeepsItsOrderInAnyGroup() {
+        var ordered = MessagingFixture.of(TopicType.ORDERED);
+        ordered.group(false, 1);
+        ordered.publish(message("a", "key"), message("b", "key"));
+
+        assertThat(texts(ordered.take(2))).containsExactly("a");
+    }
 }

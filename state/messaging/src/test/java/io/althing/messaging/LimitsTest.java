@@ -187,4 +187,32 @@ final class LimitsTest {
         messaging.apply(new Command.RevokeLease(lease));
         assertThat(messaging.refusal(MessagingFixture.take(1, "", lease, true))).isEqualTo(Reason.NO_SUCH_LEASE);
     }
+
+    @Test
+    void aQuotaLosesNothingOfAQueueWithMoreThanItsShare() {
+        messaging.done(
+                new MessagingOperation.SaveTopic(new Topic("hot", TopicType.ANY, 4, 10_000, 4_000, 0, 4_000), true));
+        var publish = new Publish("hot", List.of(message("x".repeat(900), "key")), "", 0, 0);
+        for (int i = 0; i < 4; i++) {
+            messaging.done(publish);
+        }
+
+        assertThat(messaging.refusal(publish)).isEqualTo(Reason.TOPIC_FULL);
+    }
+
+    @Test
+    void aLowerSizeFreesSpaceWithoutNewMessages() {
+        messaging.checkEvery = 200;
+        for (int i = 0; i < 600; i++) {
+            messaging.publish("m" + i);
+        }
+        var smaller = new MessagingOperation.SaveTopic(
+                new Topic(TOPIC, TopicType.ANY, 1, Topic.RETENTION_MILLIS_DEFAULT, 1), false);
+
+        assertThat(MessagingRequest.of(1, smaller).command().takesSpace()).isFalse();
+        messaging.done(smaller);
+        messaging.runDue();
+
+        assertThat(messaging.drain()).containsExactly("m599");
+    }
 }

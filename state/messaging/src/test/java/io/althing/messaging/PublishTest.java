@@ -10,6 +10,7 @@ import io.althing.messaging.MessagingOperation.Prepare;
 import io.althing.messaging.MessagingOperation.Publish;
 import io.althing.messaging.MessagingResponse.Published;
 import io.althing.messaging.MessagingResponse.Reason;
+import io.althing.messaging.entry.MessagingKeys;
 import io.althing.messaging.model.Topic;
 import io.althing.messaging.model.TopicType;
 import io.althing.store.data.Bytes;
@@ -97,7 +98,10 @@ final class PublishTest {
         messaging.done(new Prepare("t1", TOPIC, message("a", ""), 6_000));
         assertThat(messaging.reader().dueChecks(messaging.nowMillis, 10)).isEmpty();
         messaging.nowMillis += 6_000;
-        assertThat(messaging.reader().dueChecks(messaging.nowMillis, topic -> !topic.equals(TOPIC), 10))
+        assertThat(messaging
+                        .reader()
+                        .dueChecks(messaging.nowMillis, topic -> !topic.equals(TOPIC), Bytes.EMPTY, 10)
+                        .messages())
                 .isEmpty();
         for (int i = 0; i <= 15; i++) {
             var due = messaging.reader().dueChecks(messaging.nowMillis, 10).getFirst();
@@ -110,7 +114,8 @@ final class PublishTest {
         assertThat(messaging.reader().dueChecks(messaging.nowMillis, 10)).isEmpty();
         assertThat(messaging.refusal(new EndPrepared("t1", true))).isEqualTo(Reason.DECIDED);
         messaging.pass(86_400_000);
-        assertThat(messaging.reader().prepared()).isZero();
+        assertThat(messaging.store.keys(MessagingModule.NUMBER).count(MessagingKeys.all(MessagingKeys.PREPARED)))
+                .isZero();
     }
 
     @Test
@@ -165,5 +170,38 @@ final class PublishTest {
         messaging.done(new Publish("fifo", List.of(message("a", "key")), "", 0, 0));
         assertThat(messaging.refusal(new Publish("mail.dead-letters", List.of(message("a", "")), "", 0, 0)))
                 .isEqualTo(Reason.NO_SUCH_TOPIC);
+    }
+
+    @Test
+    void sendersThatCannotBeAskedHideNoOthers() {
+        messaging.checkEvery = 1_000;
+        messaging.done(new MessagingOperation.SaveTopic(Topic.of("orphaned", TopicType.ANY), true));
+        for (int i = 0; i < 1_001; i++) {
+            messaging.done(new Prepare("orphan" + i, "orphaned", message("a", ""), 1_000));
+        }
+        messaging.done(new Prepare("t1", TOPIC, message("a", ""), 2_000));
+        messaging.nowMillis += 2_000;
+
+        var first = messaging.reader().dueChecks(messaging.nowMillis, TOPIC::equals, Bytes.EMPTY, 10);
+        var second = messaging.reader().dueChecks(messaging.nowMillis, TOPIC::equals, first.next(), 10);
+
+        assertThat(first.messages()).isEmpty();
+        assertThat(second.messages()).extracting(each -> each.id()).containsExactly("t1");
+        assertThat(second.next()).isEqualTo(Bytes.EMPTY);
+    }
+
+    @Test
+    void aRepeatedRequestForLaterReturnsTheNumberThatCancelsIt() {
+        long dueMillis = messaging.nowMillis + 50;
+        var publish = new MessagingOperation.Publish(TOPIC, List.of(message("a", "")), "p", 1, dueMillis);
+        messaging.done(publish);
+
+        var repeated = (MessagingResponse.Published) messaging.done(publish).getFirst();
+        messaging.done(new MessagingOperation.CancelScheduled(dueMillis, repeated.scheduled()));
+
+        messaging.pass(3_600_000);
+        assertThat(messaging.drain()).isEmpty();
+        assertThat(messaging.store.keys(MessagingModule.NUMBER).count(MessagingKeys.all(MessagingKeys.SCHEDULED_BY)))
+                .isZero();
     }
 }

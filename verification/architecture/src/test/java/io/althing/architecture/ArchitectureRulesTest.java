@@ -111,7 +111,8 @@ class ArchitectureRulesTest {
                 Map.entry("protocol.rocketmq", "protocol.common protocol.messaging raft store node messaging"),
                 Map.entry(
                         "server",
-                        "protocol.common protocol.etcd agent format.snapshot backup raft journal store node coordination cli client api"),
+                        "protocol.common protocol.etcd agent format.snapshot backup raft journal store node"
+ + " coordination cli client api"),
                 Map.entry("api", ""),
                 Map.entry("client", "api"),
                 Map.entry("cli", "client"),

@@ -8,6 +8,7 @@ import io.althing.bench.coordination.SessionTrial;
 import io.althing.bench.message.ConsumerModelTrial;
 import io.althing.bench.message.DelayedMessageTrial;
 import io.althing.bench.message.MessageTrial;
+import io.althing.bench.message.StalledConsumerTrial;
 import io.althing.bench.subscription.ConfigReleaseTrial;
 import io.althing.bench.subscription.DeadInstanceTrial;
 import io.althing.bench.subscription.OutageTrial;
@@ -49,6 +50,7 @@ public final class Trials {
             new NodeWatchTrial(false),
             new MessageTrial(),
             new ConsumerModelTrial(),
+            new StalledConsumerTrial(),
             new DelayedMessageTrial(),
             new TccTrial(),
             new ConfigReleaseTrial(),

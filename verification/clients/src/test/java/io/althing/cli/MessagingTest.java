@@ -67,4 +67,18 @@ class MessagingTest {
                 .contains("is not a time");
         ran("group", "delete", "sender", "--yes");
     }
+
+    @Test
+    void theRetentionIsChanged(Althing althing) {
+        ran("topic", "create", "logs");
+        assertThat(cliRunner.run("topic", "retention", "logs", "--yes").err()).contains("give --hours or --mib");
+        assertThat(cliRunner.run("topic", "retention", "logs", "--mib", "2").err())
+                .contains("use --yes");
+
+        ran("topic", "retention", "logs", "--mib", "2", "--yes");
+
+        var settings = althing.messagingAdmin().topic("logs").await().settings();
+        assertThat(settings.retentionBytes()).isEqualTo(2 << 20);
+        assertThat(settings.retention()).isEqualTo(Duration.ofDays(3));
+    }
 }

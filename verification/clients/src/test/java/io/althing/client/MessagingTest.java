@@ -20,6 +20,7 @@ import io.althing.client.messaging.TopicSettings;
 import io.althing.client.transaction.Message;
 import io.althing.client.transaction.Target;
 import io.althing.testkit.AlthingTest;
+import io.althing.testkit.process.Polling;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -304,5 +305,75 @@ class MessagingTest {
         List<String> texts = new ArrayList<>();
         topic.take(GROUP, 1, Duration.ZERO).await().forEach(each -> texts.add(each.text()));
         assertThat(texts).isEmpty();
+    }
+
+    @Test
+    void anAcknowledgementForAnUnknownGroupIsAnError(TestInfo test) {
+        Topic topic = topic(test);
+        topic.publish(NewMessage.of("a")).await();
+        var taken = topic.take(GROUP, 1, LONG).await();
+
+        assertThatThrownBy(() -> topic.acknowledge("unknown", taken).await())
+                .isInstanceOf(NotFoundException.class)
+                .hasMessageContaining("there is no consumer group unknown");
+    }
+
+    @Test
+    void aMessageIsRenewedAndRejectedWithADelay(TestInfo test) {
+        Topic topic = topic(test);
+        topic.publish(NewMessage.of("a"), NewMessage.of("b")).await();
+        var taken = topic.take(GROUP, 2, LONG).await();
+
+        var renewed = topic.renew(GROUP, taken.getFirst(), Duration.ofHours(1)).await();
+        assertThat(renewed.expiresAt()).isAfter(taken.getFirst().expiresAt().plus(Duration.ofMinutes(50)));
+        assertThatThrownBy(() -> topic.renew(GROUP, taken.getFirst(), LONG).await())
+                .isInstanceOf(RefusedException.class);
+
+        topic.reject(GROUP, List.of(renewed), Duration.ofHours(1)).await();
+        topic.reject(GROUP, List.of(taken.getLast()), Duration.ZERO).await();
+        assertThat(topic.take(GROUP, 2, Duration.ZERO).await())
+                .extracting(ReceivedMessage::text)
+                .containsExactly("b");
+    }
+
+    @Test
+    void aFullResponseDoesNotWaitForMoreBytes(TestInfo test) {
+        Topic topic = topic(test);
+        topic.publish(NewMessage.of("a"), NewMessage.of("b")).await();
+
+        assertThat(topic.fetch(0, 0, 2, 65_536, Duration.ofMinutes(1)).future()).succeedsWithin(Duration.ofSeconds(40));
+    }
+
+    @Test
+    void aConsumerThatStopsGivesBackWhatComesMeanwhile(TestInfo test) throws Exception {
+        Topic topic = topic(test);
+        var running = new CountDownLatch(1);
+        var end = new CountDownLatch(1);
+        var consumer = topic.subscribe(ConsumerOptions.of(GROUP).concurrency(2), _ -> {
+            running.countDown();
+            end.await();
+        });
+        topic.publish(NewMessage.of("a")).await();
+        running.await();
+        Thread closing = Thread.ofPlatform().start(consumer::close);
+        Polling.await("close waits for the handler", LONG, () -> closing.getState() == Thread.State.TIMED_WAITING);
+        Polling.await(
+                "the consumer waits for a message",
+                LONG,
+                () -> client.messagingAdmin()
+                                .topic(topic.name())
+                                .await()
+                                .groups()
+                                .getFirst()
+                                .consumers()
+                        == 1);
+
+        topic.publish(NewMessage.of("b")).await();
+
+        assertThat(topic.take(GROUP, 1, LONG).await())
+                .extracting(each -> each.text() + each.attempt())
+                .containsExactly("b1");
+        end.countDown();
+        closing.join();
     }
 }

@@ -40,6 +40,7 @@ public final class TopicCommands {
         return CommandGroup.of(
                 new Create(terminal),
                 new QuotaCommand(terminal),
+                new RetentionCommand(terminal),
                 new ListTopics(terminal),
                 new Delete(terminal),
                 new PublishCommand(terminal),

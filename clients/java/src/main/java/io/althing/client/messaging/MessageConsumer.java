@@ -43,7 +43,7 @@ public final class MessageConsumer implements AutoCloseable {
         lock.lock();
         try {
             if (isStopping) {
-                // The cluster delivers it to another consumer when the stream ends.
+                stream.giveBack(message, connection);
                 return;
             }
             running++;

@@ -47,7 +47,9 @@ final class MessagePublisher implements Flow.Publisher<ReceivedMessage> {
         private void received(ReceivedMessage message) {
             long connection = stream.connection();
             executor.execute(() -> {
-                if (!isCancelled) {
+                if (isCancelled) {
+                    stream.giveBack(message, connection);
+                } else {
                     process(message, connection);
                 }
             });

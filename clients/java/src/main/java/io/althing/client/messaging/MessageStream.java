@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /// continues at another member; the cluster has delivered what was left to others then.
 final class MessageStream implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(MessageStream.class.getName());
-    private static final long DELAY_OF_GROUP = -1;
+    static final long DELAY_OF_GROUP = -1;
 
     private final CallMeter meter;
     private final String topic;
@@ -91,6 +91,17 @@ final class MessageStream implements AutoCloseable {
         CallMeter.Result result =
                 outcome == Settlement.Outcome.ACKNOWLEDGED ? CallMeter.Result.OK : CallMeter.Result.FAILED;
         meter.processed(topic, options.group(), result, System.nanoTime() - startNanos);
+        settle(message, from, outcome, moreMessages);
+    }
+
+    /// Returns a message that was not processed, so that another consumer gets it at once.
+    ///
+    /// @param from [#connection] when it came
+    void giveBack(ReceivedMessage message, long from) {
+        settle(message, from, Settlement.Outcome.GIVEN_BACK, 0);
+    }
+
+    private void settle(ReceivedMessage message, long from, Settlement.Outcome outcome, int moreMessages) {
         ConsumeRequest.Builder request = ConsumeRequest.newBuilder();
         lock.lock();
         try {

@@ -1,5 +1,6 @@
 package io.althing.client.messaging;
 
+import io.althing.api.v1.ExtendResponse;
 import io.althing.api.v1.TopicMessage;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -85,6 +86,15 @@ public final class ReceivedMessage {
     /// Without acknowledgement it is delivered again then, by the clock of the cluster.
     public Instant expiresAt() {
         return Instant.ofEpochMilli(wire.getExpiresMillis());
+    }
+
+    ReceivedMessage renewed(ExtendResponse response) {
+        return new ReceivedMessage(
+                topic,
+                wire.toBuilder()
+                        .setHandle(response.getHandle())
+                        .setExpiresMillis(response.getExpiresMillis())
+                        .build());
     }
 
     String handle() {

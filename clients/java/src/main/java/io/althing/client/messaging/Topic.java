@@ -1,6 +1,7 @@
 package io.althing.client.messaging;
 
 import io.althing.api.v1.CancelScheduledRequest;
+import io.althing.api.v1.ExtendRequest;
 import io.althing.api.v1.FetchRequest;
 import io.althing.api.v1.MessagingGrpc;
 import io.althing.api.v1.PublishRequest;
@@ -109,7 +110,8 @@ public final class Topic {
         return new MessagePublisher(rpc(), name, options);
     }
 
-    /// Takes messages for a group, and waits for some if there are none. Acknowledge them within 30 s.
+    /// Takes messages for a group, and waits for some if there are none. Acknowledge or [#renew] them
+    /// within 30 s.
     ///
     /// @param maxMessages 1 to 1,000
     /// @param wait at most a minute
@@ -134,19 +136,46 @@ public final class Topic {
     ///
     /// @return how many of them had been taken from this consumer, because it took too long
     public Answer<Integer> acknowledge(String group, List<ReceivedMessage> messages) {
-        return settle(group, messages, Settlement.Outcome.ACKNOWLEDGED);
+        return settle(group, messages, Settlement.Outcome.ACKNOWLEDGED, MessageStream.DELAY_OF_GROUP);
     }
 
     /// Gives messages from [#take] back, to be delivered again after the delay of the group.
     public Answer<Integer> reject(String group, List<ReceivedMessage> messages) {
-        return settle(group, messages, Settlement.Outcome.REJECTED);
+        return settle(group, messages, Settlement.Outcome.REJECTED, MessageStream.DELAY_OF_GROUP);
     }
 
-    private Answer<Integer> settle(String group, List<ReceivedMessage> messages, Settlement.Outcome outcome) {
+    /// Gives messages from [#take] back, to be delivered again after a time.
+    ///
+    /// @param delay from 0 to a year
+    /// @throws IllegalArgumentException if it is negative
+    public Answer<Integer> reject(String group, List<ReceivedMessage> messages, Duration delay) {
+        if (delay.isNegative()) {
+            throw new IllegalArgumentException("a delay cannot be negative: " + delay);
+        }
+        return settle(group, messages, Settlement.Outcome.REJECTED, delay.toMillis());
+    }
+
+    /// Keeps a message from [#take] for longer. Fails with [io.althing.client.error.RefusedException] if its
+    /// time was up before. After an unknown outcome, the message may be delivered again after that time.
+    ///
+    /// @param time from now, from 1 ms to a day
+    /// @return the message to acknowledge; the old one cannot be used any more
+    public Answer<ReceivedMessage> renew(String group, ReceivedMessage message, Duration time) {
+        ExtendRequest request = ExtendRequest.newBuilder()
+                .setTopic(name)
+                .setGroup(group)
+                .setHandle(message.handle())
+                .setExpiresAfterMillis(Math.max(1, time.toMillis()))
+                .build();
+        return rpc().ask(MessagingGrpc.getExtendMethod(), request, RetryMode.DEDUPLICATED, message::renewed);
+    }
+
+    private Answer<Integer> settle(
+            String group, List<ReceivedMessage> messages, Settlement.Outcome outcome, long delayMillis) {
         Settlement settlement = Settlement.newBuilder()
                 .addAllHandles(messages.stream().map(ReceivedMessage::handle).toList())
                 .setOutcome(outcome)
-                .setDelayMillis(-1)
+                .setDelayMillis(delayMillis)
                 .build();
         SettleRequest request = SettleRequest.newBuilder()
                 .setTopic(name)
@@ -163,7 +192,7 @@ public final class Topic {
     /// Reads a queue from an offset on, without taking the messages from any group.
     ///
     /// @param offset if it was deleted, the result begins with the oldest message that is kept
-    /// @param minBytes waits for so many bytes of bodies; 0 for one message
+    /// @param minBytes waits for so many bytes of bodies, or for `maxMessages`; 0 for one message
     /// @param wait at most a minute; returns what there is then
     public Answer<List<ReceivedMessage>> fetch(int queue, long offset, int maxMessages, int minBytes, Duration wait) {
         FetchRequest request = FetchRequest.newBuilder()

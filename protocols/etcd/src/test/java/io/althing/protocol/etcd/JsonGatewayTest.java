@@ -263,17 +263,23 @@ class JsonGatewayTest {
 
     @Test
     void everyPathIsServed() {
-        assertThat(gateway.paths()).hasSize(2 * 51).allSatisfy(path -> {
-            Recorder recorder = new Recorder();
-            JsonGateway.Exchange exchange = gateway.open(path, null, "{}", recorder);
-            // The lock waits behind the candidate of the election, which has the same empty name.
-            boolean mayWait = List.of("/v3/watch", "/v3/election/observe", "/v3/lock/lock")
-                    .contains(path);
-            if (!mayWait) {
-                assertThat(recorder.next()).doesNotStartWith("500 {\"code\":13").isNotEqualTo("nothing");
-            }
-            exchange.cancel();
-        });
+        assertThat(gateway.paths())
+                .hasSize(2 * 51)
+                .filteredOn(path -> path.startsWith("/v3/"))
+                .hasSize(51)
+                .allSatisfy(path -> {
+                    Recorder recorder = new Recorder();
+                    JsonGateway.Exchange exchange = gateway.open(path, null, "{}", recorder);
+                    // The lock waits behind the candidate of the election, which has the same empty name.
+                    boolean mayWait = List.of("/v3/watch", "/v3/election/observe", "/v3/lock/lock")
+                            .contains(path);
+                    if (!mayWait) {
+                        assertThat(recorder.next())
+                                .doesNotStartWith("500 {\"code\":13")
+                                .isNotEqualTo("nothing");
+                    }
+                    exchange.cancel();
+                });
         assertThat(gateway.serves("/v3/kv/nothing")).isFalse();
         assertThatThrownBy(() -> gateway.open("/v3/kv/nothing", null, "{}", new Recorder()))
                 .hasMessage("the gateway does not serve /v3/kv/nothing");

@@ -43,6 +43,9 @@ import org.jspecify.annotations.Nullable;
 public final class MessagingAccess implements AutoCloseable {
     private static final int READERS = 2;
 
+    /// Of the quota of the cluster: the rest is for all other data.
+    private static final int QUOTA_PERCENT = 80;
+
     /// Of the id of a delivery, after the time: consumers are served in the order of their requests.
     private static final int RANDOM_BITS = 21;
 
@@ -84,10 +87,27 @@ public final class MessagingAccess implements AutoCloseable {
         MessagingRequest request;
         try {
             request = MessagingRequest.of(clock.millis(), operations);
-        } catch (IllegalArgumentException e) {
+            checkSpace(request);
+        } catch (IllegalArgumentException | StatusRuntimeException e) {
             return CompletableFuture.failedFuture(GrpcErrors.of(e));
         }
         return send(member, request.onBehalfOf(caller));
+    }
+
+    /// Refuses new messages before they exhaust the quota of the cluster, whose alarm would refuse keys, leases
+    /// and consumers, too. [#send] calls it.
+    ///
+    /// @throws StatusRuntimeException with the reason `TOPIC_FULL`
+    public void checkSpace(MessagingRequest request) {
+        long quotaBytes = context.options().quotaBytes();
+        long usedBytes = member.store().liveBytes();
+        if (quotaBytes > 0
+                && usedBytes > quotaBytes / 100 * QUOTA_PERCENT
+                && request.operations().stream()
+                        .anyMatch(each -> each instanceof MessagingOperation.Publish
+                                || each instanceof MessagingOperation.Prepare)) {
+            throw MessagingErrors.clusterFull(usedBytes, quotaBytes, QUOTA_PERCENT);
+        }
     }
 
     /// As [#send], for one operation.

@@ -10,6 +10,14 @@ import io.grpc.StatusRuntimeException;
 public final class MessagingErrors {
     private MessagingErrors() {}
 
+    static StatusRuntimeException clusterFull(long usedBytes, long quotaBytes, int percent) {
+        return GrpcErrors.withReason(
+                Status.RESOURCE_EXHAUSTED.withDescription("the cluster accepts messages up to " + percent
+                        + " % of its quota of " + quotaBytes + " bytes, and keeps " + usedBytes
+                        + ": free space with ctl topic retention, or raise --quota-backend-bytes"),
+                MessagingResponse.Reason.TOPIC_FULL.name());
+    }
+
     public static StatusRuntimeException of(MessagingResponse.Reason reason, String name) {
         Status status = switch (reason) {
             case NO_SUCH_TOPIC ->

@@ -156,4 +156,22 @@ class MessagingAccessTest {
                         error -> assertThat(GrpcErrors.reason(error)).isEqualTo("NO_SUCH_TOPIC"))
                 .hasMessageContaining("ctl topic create other");
     }
+
+    @Test
+    void messagesLeaveAPartOfTheQuotaToOtherData() throws Exception {
+        publish("x".repeat(9_000), 0);
+        try (var small = new ProtocolContext(member, TestOptions.withQuota(10_000))) {
+            var message = new Message("", "", "", List.of(), Collections.emptySortedMap(), Bytes.utf8("b"), 0);
+            var publish = new MessagingOperation.Publish("orders", List.of(message), "", 0, 0);
+            var take = new Take("orders", "mail", "", 10, 1 << 20, LONG_MILLIS, false, 0, false);
+
+            assertThat(MessagingAccess.of(small).send(Caller.ANONYMOUS, publish))
+                    .failsWithin(Duration.ofSeconds(60))
+                    .withThrowableThat()
+                    .withMessageContaining("accepts messages up to 80 % of its quota of 10000 bytes");
+            assertThat(get(MessagingAccess.of(small).take(Caller.ANONYMOUS, take, LONG_MILLIS, abandoned))
+                            .messages())
+                    .hasSize(1);
+        }
+    }
 }

@@ -60,6 +60,9 @@ public final class MessagingKeys {
     /// `PRODUCER`: which of its requests were applied.
     public static final char PRODUCER = 'u';
 
+    /// `PRODUCER`, sequence: the number of the first message for later of that request.
+    public static final char SCHEDULED_BY = 'v';
+
     private MessagingKeys() {}
 
     private static ByteWriter begin(char kind) {
@@ -192,6 +195,10 @@ public final class MessagingKeys {
 
     public static Bytes scheduled(long dueMillis, long id) {
         return key(begin(SCHEDULED).writeLong(dueMillis).writeLong(id));
+    }
+
+    public static Bytes scheduledBy(String producer, long sequence) {
+        return key(name(begin(SCHEDULED_BY), producer).writeLong(sequence));
     }
 
     public static Bytes check(long dueMillis, String id) {

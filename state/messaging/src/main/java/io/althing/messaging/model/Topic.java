@@ -46,6 +46,12 @@ public record Topic(
         this(name, type, queues, retentionMillis, retentionBytes, 0, 0);
     }
 
+    /// The size above which a queue deletes its oldest messages. With a quota of bytes, a queue may take
+    /// more than its share: senders are refused before the topic is too large.
+    public long queueBytesMax() {
+        return quotaBytes != 0 ? retentionBytes : Math.max(1, retentionBytes / queues);
+    }
+
     public boolean hasQuota() {
         return quotaMessages != 0 || quotaBytes != 0;
     }

@@ -2,6 +2,7 @@ package io.althing.bench.coordination;
 
 import io.althing.bench.client.BackgroundWriter;
 import io.althing.bench.client.ClosedLoop;
+import io.althing.bench.client.MemberMetrics;
 import io.althing.bench.client.SdkClients;
 import io.althing.bench.client.Timing;
 import io.althing.bench.system.BenchCluster;

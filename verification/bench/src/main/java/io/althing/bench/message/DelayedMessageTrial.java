@@ -68,6 +68,8 @@ public final class DelayedMessageTrial implements Trial {
                 EtcdClient client = new EtcdClient(first)) {
             SdkMessages.createTopic(althing, "calibration");
             SdkMessages.createTopic(althing, TOPIC);
+            // The first requests of new JVMs are several times slower.
+            fill(client, "calibration", few, System.currentTimeMillis() + YEAR_MILLIS);
             double fewSeconds = fill(client, "calibration", few, System.currentTimeMillis() + YEAR_MILLIS);
             // Twice the measured time, as for the leases that expire at once.
             long dueMillis = System.currentTimeMillis() + LEAST_MILLIS + (long) (2e3 * fewSeconds * batches / few);

@@ -17,8 +17,10 @@ import java.util.function.Consumer;
 final class SdkMessages implements MessageClient {
     private static final double SERVE_SECONDS = 60;
 
-    /// How many messages a consumer may have before it acknowledges one, as Kafka's by default.
-    private static final int CONCURRENCY = 500;
+    /// How many messages the consumer may have before it acknowledges one. Credit needs three round trips to
+    /// return, so it is more than three times the number of producers. Kafka's consumer fetches 1 MiB for each
+    /// partition ahead.
+    private static final int CONCURRENCY = 4_000;
 
     /// As Kafka's: on a busy machine new JVMs respond slowly.
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

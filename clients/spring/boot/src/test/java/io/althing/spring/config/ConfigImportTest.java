@@ -11,7 +11,9 @@ import io.althing.client.config.ConfigFile.Format;
 import io.althing.client.config.ConfigName;
 import io.althing.spring.boot.Contexts;
 import io.althing.testkit.AlthingTest;
+import io.althing.testkit.FreePorts;
 import io.althing.testkit.TestCluster;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -19,6 +21,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.context.config.ConfigDataResourceNotFoundException;
@@ -55,8 +58,18 @@ class ConfigImportTest {
         }
     }
 
+    /// Counts how often it is bound.
+    @ConfigurationProperties("cache")
+    public static class Cache {
+        private int bindings;
+
+        public void setSize(int size) {
+            bindings++;
+        }
+    }
+
     @Configuration(proxyBeanMethods = false)
-    @EnableConfigurationProperties(Pool.class)
+    @EnableConfigurationProperties({Pool.class, Cache.class})
     static class Application {
         final BlockingQueue<AlthingConfigChanged> changes = new LinkedBlockingQueue<>();
 
@@ -67,10 +80,14 @@ class ConfigImportTest {
     }
 
     private static ConfigurableApplicationContext run(TestCluster cluster, String... arguments) {
+        return run(Contexts.endpoints(cluster), arguments);
+    }
+
+    private static ConfigurableApplicationContext run(String endpoints, String... arguments) {
         SpringApplication application = new SpringApplication(Application.class);
         application.setWebApplicationType(WebApplicationType.NONE);
         List<String> all = new ArrayList<>(List.of(arguments));
-        all.add("--althing.endpoints=" + Contexts.endpoints(cluster));
+        all.add("--althing.endpoints=" + endpoints);
         return application.run(all.toArray(String[]::new));
     }
 
@@ -83,7 +100,7 @@ class ConfigImportTest {
     @Test
     void importedValuesAreBoundAgainWhenTheyChange(TestCluster cluster, Althing althing) throws Exception {
         ConfigName name = ConfigName.of("shop", "application");
-        publish(althing, name, Format.PROPERTIES, "pool.size=5\npool.name=a\nother=1");
+        publish(althing, name, Format.PROPERTIES, "pool.size=5\npool.name=a\nother=1\ncache.size=3");
         publish(althing, name.environment("test"), Format.YAML, "pool:\n  size: 7\n");
         try (ConfigurableApplicationContext context = run(
                 cluster,
@@ -91,6 +108,7 @@ class ConfigImportTest {
                 "--spring.profiles.active=test",
                 "--spring.config.import=althing:")) {
             Pool pool = context.getBean(Pool.class);
+            int bindings = context.getBean(Cache.class).bindings;
             assertThat(pool.getSize()).isEqualTo(7);
             assertThat(pool.getName()).isEqualTo("a");
 
@@ -100,12 +118,37 @@ class ConfigImportTest {
             assertThat(pool.getSize()).isEqualTo(8);
 
             publish(althing, name.environment("test"), Format.YAML, "pool:\n  size: many\n");
-            publish(althing, name, Format.PROPERTIES, "pool.size=5\nother=2");
+            publish(althing, name, Format.PROPERTIES, "pool.size=5\nother=2\ncache.size=3");
             assertThat(changes.poll(WAIT_SECONDS, TimeUnit.SECONDS).keys())
                     .containsExactlyInAnyOrder("pool.name", "other");
             assertThat(pool.getSize()).isEqualTo(8);
             assertThat(pool.getName()).isEqualTo("none");
             assertThat(context.getEnvironment().getProperty("other")).isEqualTo("2");
+            assertThat(context.getBean(Cache.class).bindings)
+                    .as("a bean that no change touches")
+                    .isEqualTo(bindings);
+        }
+    }
+
+    @Test
+    void anApplicationStartsOnItsSnapshotWithoutTheCluster(TestCluster cluster, Althing althing, @TempDir Path folder)
+            throws Exception {
+        publish(althing, ConfigName.of("offline", "application"), Format.PROPERTIES, "pool.size=9");
+        String[] arguments = {
+            "--spring.application.name=offline",
+            "--spring.config.import=althing:",
+            "--althing.config.snapshots=" + folder
+        };
+        try (ConfigurableApplicationContext context = run(cluster, arguments)) {
+            // The snapshot of a release is written before the next one is applied.
+            publish(althing, ConfigName.of("offline", "application"), Format.PROPERTIES, "pool.size=9\nother=1");
+            assertThat(context.getBean(Application.class).changes.poll(WAIT_SECONDS, TimeUnit.SECONDS))
+                    .isNotNull();
+        }
+
+        try (ConfigurableApplicationContext context =
+                run("127.0.0.1:" + FreePorts.take(1).get(0), arguments)) {
+            assertThat(context.getBean(Pool.class).getSize()).isEqualTo(9);
         }
     }
 

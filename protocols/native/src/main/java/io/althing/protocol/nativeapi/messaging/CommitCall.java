@@ -36,7 +36,8 @@ import java.util.concurrent.CompletableFuture;
 final class CommitCall {
     private CommitCall() {}
 
-    static CompletableFuture<CommitResponse> send(Member member, Caller caller, CommitRequest request, long nowMillis) {
+    static CompletableFuture<CommitResponse> send(
+            Member member, MessagingAccess access, Caller caller, CommitRequest request, long nowMillis) {
         var commands = new ArrayList<Command>();
         if (request.getKeysCount() > 0) {
             commands.add(keys(request.getKeysList()));
@@ -48,7 +49,9 @@ final class CommitCall {
             var messages = request.getMessagesList().stream()
                     .map(each -> MessagingMessages.publish(each, nowMillis))
                     .toArray(MessagingOperation[]::new);
-            commands.add(MessagingRequest.of(nowMillis, messages).command());
+            var publish = MessagingRequest.of(nowMillis, messages);
+            access.checkSpace(publish);
+            commands.add(publish.command());
         }
         if (commands.isEmpty()) {
             throw new IllegalArgumentException("the request has no messages, no keys and no lock: add some");

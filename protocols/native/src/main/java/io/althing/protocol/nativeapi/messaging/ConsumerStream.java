@@ -7,9 +7,11 @@ import io.althing.messaging.MessagingOperation;
 import io.althing.messaging.MessagingOperation.Take;
 import io.althing.messaging.model.Delivery;
 import io.althing.protocol.common.grpc.GrpcErrors;
+import io.althing.protocol.common.grpc.ResponseBudget;
 import io.althing.protocol.messaging.ConsumerLease;
 import io.althing.protocol.messaging.MessagingAccess;
 import io.althing.store.auth.Caller;
+import io.althing.store.command.MemoryBudget;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -19,7 +21,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One call of `Messaging.Consume`. It asks for messages while the client has credit for them, and keeps
-/// none: a slow consumer costs no memory here.
+/// none: a slow consumer costs the memory of one response here, which counts against the budget.
 ///
 /// Its lock guards the fields that change, and the sending side of the stream.
 final class ConsumerStream implements StreamObserver<ConsumeRequest> {
@@ -32,7 +34,11 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
     /// The body of a message that is larger than the credit has been granted, too.
     private static final int BYTES_MAX = 4 << 20;
 
+    /// Of a response while the budget has no space for larger ones.
+    private static final int SMALL_BYTES = 64 << 10;
+
     private final MessagingAccess access;
+    private final ResponseBudget.Reservation unsent;
     private final Caller caller;
     private final ServerCallStreamObserver<ConsumeResponse> out;
     private final Consumer<ConsumerStream> ended;
@@ -51,10 +57,12 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
 
     ConsumerStream(
             MessagingAccess access,
+            ResponseBudget.Reservation unsent,
             Caller caller,
             ServerCallStreamObserver<ConsumeResponse> out,
             Consumer<ConsumerStream> ended) {
         this.access = access;
+        this.unsent = unsent;
         this.caller = caller;
         this.out = out;
         this.ended = ended;
@@ -137,14 +145,18 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
     }
 
     private synchronized void take(ConsumeRequest subscription) {
-        if (isOver || isTaking || messages <= 0 || bytes <= 0 || !out.isReady()) {
+        if (isOver || isTaking || !out.isReady()) {
+            return;
+        }
+        unsent.resize(0);
+        if (messages <= 0 || bytes <= 0) {
             return;
         }
         isTaking = true;
         var whenAbandoned = new CompletableFuture<Void>();
         abandoned = whenAbandoned;
         int messagesMax = (int) Math.min(messages, Take.MESSAGES_MAX);
-        int bytesMax = (int) Math.min(bytes, BYTES_MAX);
+        int bytesMax = withinBudget((int) Math.min(bytes, BYTES_MAX));
         long expiresAfter = MessagingMessages.orDefault(subscription.getExpiresAfterMillis(), EXPIRES_MILLIS);
         lease.id()
                 .thenCompose(id -> access.take(
@@ -170,6 +182,17 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
                 });
     }
 
+    /// Keeps no reservation: most requests wait for long, and then get a few messages.
+    private int withinBudget(int wantedBytes) {
+        try {
+            unsent.reserve(wantedBytes);
+            unsent.resize(0);
+            return wantedBytes;
+        } catch (MemoryBudget.Refused _) {
+            return Math.min(wantedBytes, SMALL_BYTES);
+        }
+    }
+
     private synchronized void taken(ConsumeRequest subscription, @Nullable Delivery delivery) {
         isTaking = false;
         if (isOver) {
@@ -182,9 +205,11 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
                 bytes -= each.message().message().body().length();
             }
             isIdle = false;
-            out.onNext(ConsumeResponse.newBuilder()
+            var response = ConsumeResponse.newBuilder()
                     .addAllMessages(MessagingMessages.wire(delivery))
-                    .build());
+                    .build();
+            unsent.resize(response.getSerializedSize());
+            out.onNext(response);
         }
         take(subscription);
     }
@@ -227,6 +252,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
             sendUnsettled();
             waiting = abandoned;
         }
+        unsent.close();
         lease.close();
         waiting.complete(null);
         ended.accept(this);

@@ -41,13 +41,8 @@ final class FetchCall {
         this.call = call;
     }
 
-    private record Found(List<StoredMessage> messages, long revision) {
-        long bytes() {
-            return messages.stream()
-                    .mapToLong(each -> each.message().body().length())
-                    .sum();
-        }
-    }
+    /// @param isEnough whether the client need not wait for more
+    private record Found(List<StoredMessage> messages, boolean isEnough, long revision) {}
 
     void start() {
         access.read(caller, reader -> {
@@ -64,7 +59,7 @@ final class FetchCall {
                 .whenComplete((found, failure) -> {
                     if (failure != null) {
                         call.onError(GrpcErrors.of(failure));
-                    } else if (isEnough(found) || request.getWaitMillis() <= 0) {
+                    } else if (found.isEnough() || request.getWaitMillis() <= 0) {
                         respond(found);
                     } else {
                         call.follow(
@@ -81,7 +76,7 @@ final class FetchCall {
         access.readOwnState(this::find).whenComplete((found, failure) -> {
             if (failure != null) {
                 call.onError(GrpcErrors.of(failure));
-            } else if (isLast || isEnough(found)) {
+            } else if (isLast || found.isEnough()) {
                 respond(found);
             }
         });
@@ -91,12 +86,25 @@ final class FetchCall {
         int countMax = request.getMaxMessages() == 0 ? MESSAGES : Math.clamp(request.getMaxMessages(), 1, MESSAGES_MAX);
         int bytesMax = request.getMaxBytes() == 0 ? BYTES : Math.clamp(request.getMaxBytes(), 1, BYTES_MAX);
         long offset = Math.max(0, request.getOffset());
-        return new Found(
-                reader.messages(request.getTopic(), request.getQueue(), offset, countMax, bytesMax), reader.revision());
+        var messages = reader.messages(request.getTopic(), request.getQueue(), offset, countMax, bytesMax);
+        boolean isEnough = !messages.isEmpty()
+                && (messages.size() == countMax
+                        || bodyBytes(messages) >= request.getMinBytes()
+                        || hasMore(reader, messages.getLast()));
+        return new Found(messages, isEnough, reader.revision());
     }
 
-    private boolean isEnough(Found found) {
-        return !found.messages().isEmpty() && found.bytes() >= Math.min(request.getMinBytes(), BYTES_MAX);
+    private static long bodyBytes(List<StoredMessage> messages) {
+        return messages.stream()
+                .mapToLong(each -> each.message().body().length())
+                .sum();
+    }
+
+    /// Whether there is a further message, which does not fit into the response.
+    private boolean hasMore(MessagingReader reader, StoredMessage last) {
+        long next = last.position().offset() + 1;
+        return !reader.messages(request.getTopic(), request.getQueue(), next, 1, 1)
+                .isEmpty();
     }
 
     private void respond(Found found) {

@@ -143,6 +143,7 @@ final class MessagingMessages {
         return switch (outcome) {
             case ACKNOWLEDGED -> new MessagingOperation.Acknowledge(topic, group, handles);
             case REJECTED -> new MessagingOperation.Reject(topic, group, handles, delayMillis);
+            case GIVEN_BACK -> new MessagingOperation.GiveBack(topic, group, handles);
             case GIVEN_UP -> new MessagingOperation.GiveUp(topic, group, handles);
             case UNRECOGNIZED -> throw new IllegalArgumentException("unknown outcome: upgrade the server");
         };

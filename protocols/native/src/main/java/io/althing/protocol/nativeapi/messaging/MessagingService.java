@@ -175,13 +175,14 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
 
     @Override
     public void commit(CommitRequest request, StreamObserver<CommitResponse> call) {
-        respond(call, caller -> CommitCall.send(context.member(), caller, request, System.currentTimeMillis()));
+        respond(call, caller -> CommitCall.send(context.member(), access, caller, request, System.currentTimeMillis()));
     }
 
     @Override
     public StreamObserver<ConsumeRequest> consume(StreamObserver<ConsumeResponse> call) {
         var stream = new ConsumerStream(
                 access,
+                context.responseBudget().open(),
                 AuthenticationInterceptor.currentCaller(),
                 (ServerCallStreamObserver<ConsumeResponse>) call,
                 consumers::remove);

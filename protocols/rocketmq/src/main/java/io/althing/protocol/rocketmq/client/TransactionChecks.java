@@ -8,8 +8,8 @@ import io.althing.messaging.MessagingOperation;
 import io.althing.messaging.model.PreparedMessage;
 import io.althing.protocol.messaging.MessagingAccess;
 import io.althing.protocol.rocketmq.wire.MessageCodec;
+import io.althing.store.data.Bytes;
 import java.time.InstantSource;
-import java.util.List;
 
 /// Asks producers about transactional messages whose sender has not decided. Any producer of the same
 /// topic can know the outcome; the member that it is connected to asks it.
@@ -19,6 +19,9 @@ public final class TransactionChecks {
     private final MessagingAccess access;
     private final ClientSessions sessions;
     private final InstantSource clock;
+
+    /// Where the next run continues: messages of topics without a producer must not hide the others.
+    private volatile Bytes next = Bytes.EMPTY;
 
     public TransactionChecks(MessagingAccess access, ClientSessions sessions, InstantSource clock) {
         this.access = access;
@@ -31,13 +34,12 @@ public final class TransactionChecks {
         if (!sessions.hasProducers()) {
             return;
         }
-        access.readOwnState(reader -> reader.nextCheckMillis() > clock.millis()
-                        ? List.<PreparedMessage>of()
-                        : reader.dueChecks(
-                                clock.millis(),
-                                topic -> !sessions.producers(topic).isEmpty(),
-                                CHECKS_MAX))
-                .thenAccept(due -> due.forEach(this::ask));
+        access.readOwnState(reader -> reader.dueChecks(
+                        clock.millis(), topic -> !sessions.producers(topic).isEmpty(), next, CHECKS_MAX))
+                .thenAccept(due -> {
+                    next = due.next();
+                    due.messages().forEach(this::ask);
+                });
     }
 
     /// Each time another producer, as some of them may have no program for checks.

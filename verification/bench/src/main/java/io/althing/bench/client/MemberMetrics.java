@@ -1,4 +1,4 @@
-package io.althing.bench.coordination;
+package io.althing.bench.client;
 
 import java.io.IOException;
 import java.net.URI;
@@ -8,11 +8,12 @@ import java.net.http.HttpResponse;
 import java.util.List;
 
 /// Reads metrics of members.
-final class MemberMetrics {
+public final class MemberMetrics {
     private MemberMetrics() {}
 
-    /// @return the sum of a counter without labels over all members
-    static double sum(List<String> endpoints, String counter) throws IOException {
+    /// @param counter with its labels, if it has some
+    /// @return its sum over all members
+    public static double sum(List<String> endpoints, String counter) throws IOException {
         double sum = 0;
         try (HttpClient http = HttpClient.newHttpClient()) {
             for (String endpoint : endpoints) {
