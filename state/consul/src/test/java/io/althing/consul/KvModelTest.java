@@ -24,7 +24,7 @@ class KvModelTest {
 
     @Test
     void randomOperationsBehaveLikeTheModel() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("althing.seed", 1);
         var random = new Random(seed);
         var sessions = new ArrayList<ConsulSession>();
         for (int i = 0; i < 3_000; i++) {

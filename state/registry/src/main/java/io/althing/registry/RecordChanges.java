@@ -47,6 +47,24 @@ final class RecordChanges {
         }
     }
 
+    /// Call it before an instance is registered. If it was in another service, that one forgets what is
+    /// overdue, so these checks need timers again: without, they would never become critical.
+    void restartOverdueChecks(InstanceId id, String newService) {
+        var index = keys.get(RegistryKeys.serviceOf(id));
+        String service = index == null ? newService : index.value().toString();
+        if (service.equals(newService)) {
+            return;
+        }
+        for (KeyValue overdue : keys.range(ExpiryBrake.overdue(service, id), ALL)) {
+            String name = ExpiryBrake.check(overdue.key());
+            var pair = name.equals(ExpiryBrake.OWNER) ? null : CheckRecord.find(new CheckId(id.node(), name), keys);
+            if (pair != null) {
+                var record = CheckRecord.decode(pair);
+                report(pair, record.reported(), record.check().output());
+            }
+        }
+    }
+
     /// Follows a change of the checks of an instance, or of what is overdue.
     void updateInstance(InstanceId id) {
         var pair = InstanceRecord.find(id, keys);

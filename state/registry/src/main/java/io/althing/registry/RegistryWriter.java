@@ -121,6 +121,7 @@ final class RegistryWriter {
         if (put.lease() != 0) {
             checkLease(put.lease(), id.name());
         }
+        changes.restartOverdueChecks(id, put.instance().service());
         changes.brake.returned(put.instance().service(), id, ExpiryBrake.OWNER);
         changes.instances.put(put.instance(), put.state(), put.lease(), node.value());
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class RandomOperationsTest {
     private static final int RUNS = 40 * Integer.getInteger("althing.effort", 1);
 
-    private Random random = new Random();
+    private Random random = new Random(1);
 
     @Test
     void invariantsHoldAfterEachRequest() {
@@ -32,6 +32,11 @@ class RandomOperationsTest {
             long seed = random.nextLong();
             assertThatCode(() -> run(seed)).as("seed " + seed).doesNotThrowAnyException();
         }
+    }
+
+    @Test
+    void anOverdueCheckGetsATimerWhenItsInstanceMovesToAnotherService() {
+        run(-4466218465093922794L);
     }
 
     private void run(long seed) {

@@ -213,7 +213,7 @@ class DnsResponderTest {
 
     @Test
     void damagedQueriesNeverThrow() throws IOException {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("althing.seed", 1);
         var random = new Random(seed);
         List<byte[]> queries = Stream.of("_web._tcp.service.consul.", "1.0.0.10.in-addr.arpa.", "0a000009.addr.consul.")
                 .map(name -> Name.fromConstantString(name))
