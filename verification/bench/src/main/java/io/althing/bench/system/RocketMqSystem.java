@@ -8,7 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// A name server, and a broker in one process with the proxy for clients of RocketMQ 5. Messages are
-/// synced to disk before the acknowledgement.
+/// synced to disk before the acknowledgement. They are not written through a mapped file: where the kernel
+/// uses large pages for files, each sync would write megabytes.
 public final class RocketMqSystem extends Broker {
     /// What its start scripts open, of which JDK 25 needs these.
     private static final List<String> OPTIONS = List.of(
@@ -65,6 +66,7 @@ public final class RocketMqSystem extends Broker {
             haListenPort=%d
             storePathRootDir=%s
             flushDiskType=SYNC_FLUSH
+            writeWithoutMmap=true
             """.formatted(ports.get(1), ports.get(4), folder.resolve("store")));
         Path proxy = folder.resolve("proxy.json");
         Files.writeString(proxy, """
