@@ -44,7 +44,7 @@ final class TopicWriter {
                 RecordCodec.encode(new TopicEntry(topic, false)));
         if (existing != null
                 && (existing.topic().retentionMillis() != topic.retentionMillis()
-                        || existing.topic().queueBytesMax() > topic.queueBytesMax())) {
+                        || existing.topic().retentionBytes() > topic.retentionBytes())) {
             for (int queue = 0; queue < topic.queues(); queue++) {
                 keys.put(QueueWriter.timer(topic.name(), queue, 0), Bytes.EMPTY);
             }

@@ -112,7 +112,7 @@ class ArchitectureRulesTest {
                 Map.entry(
                         "server",
                         "protocol.common protocol.etcd agent format.snapshot backup raft journal store node"
- + " coordination cli client api"),
+                                + " coordination cli client api"),
                 Map.entry("api", ""),
                 Map.entry("client", "api"),
                 Map.entry("cli", "client"),

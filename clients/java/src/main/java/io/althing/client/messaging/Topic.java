@@ -167,7 +167,7 @@ public final class Topic {
                 .setHandle(message.handle())
                 .setExpiresAfterMillis(Math.max(1, time.toMillis()))
                 .build();
-        return rpc().ask(MessagingGrpc.getExtendMethod(), request, RetryMode.DEDUPLICATED, message::renewed);
+        return rpc().ask(MessagingGrpc.getExtendMethod(), request, RetryMode.WRITE, message::renewed);
     }
 
     private Answer<Integer> settle(

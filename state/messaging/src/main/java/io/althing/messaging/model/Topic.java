@@ -36,8 +36,9 @@ public record Topic(
             throw new IllegalArgumentException("the quota of a topic cannot be negative");
         }
         if (quotaBytes > retentionBytes) {
-            throw new IllegalArgumentException("the quota of " + quotaBytes + " bytes is never reached, as messages"
-                    + " above the retention of " + retentionBytes + " bytes are deleted: raise the retention first");
+            throw new IllegalArgumentException(
+                    "the quota of " + quotaBytes + " bytes is never reached, as messages" + " above the retention of "
+                            + retentionBytes + " bytes are deleted: the retention must be at least the quota");
         }
     }
 

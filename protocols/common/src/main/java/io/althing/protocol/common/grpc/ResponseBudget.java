@@ -102,6 +102,11 @@ public final class ResponseBudget {
             hold(bytes);
         }
 
+        /// Whether so many bytes could be reserved now. Reserves nothing, and counts no refusal.
+        public boolean fits(long bytes) {
+            return bytes <= answerBytesMax && nodeMetrics.answerBytes.get() + bytes <= largeBytesMax;
+        }
+
         /// Sets the reserved bytes to the actual size. This cannot be refused.
         public void resize(long bytes) {
             long before = held.get();

@@ -11,7 +11,6 @@ import io.althing.protocol.common.grpc.ResponseBudget;
 import io.althing.protocol.messaging.ConsumerLease;
 import io.althing.protocol.messaging.MessagingAccess;
 import io.althing.store.auth.Caller;
-import io.althing.store.command.MemoryBudget;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -184,13 +183,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
 
     /// Keeps no reservation: most requests wait for long, and then get a few messages.
     private int withinBudget(int wantedBytes) {
-        try {
-            unsent.reserve(wantedBytes);
-            unsent.resize(0);
-            return wantedBytes;
-        } catch (MemoryBudget.Refused _) {
-            return Math.min(wantedBytes, SMALL_BYTES);
-        }
+        return unsent.fits(wantedBytes) ? wantedBytes : Math.min(wantedBytes, SMALL_BYTES);
     }
 
     private synchronized void taken(ConsumeRequest subscription, @Nullable Delivery delivery) {
