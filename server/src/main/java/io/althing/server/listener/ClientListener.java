@@ -158,7 +158,7 @@ public final class ClientListener implements AutoCloseable {
         for (String url : config.clients().metricsUrls()) {
             Peer.Endpoint endpoint = Peer.Endpoint.of(url);
             ClientTls shown = endpoint.isEncrypted() ? tls : null;
-            metrics.add(MetricsListener.open(loops, endpoint, http.pages(), config.clients(), shown));
+            metrics.add(MetricsListener.open(loops, endpoint, http.onlyPages(), config.clients(), shown));
         }
         for (RunningProtocols.RunningProtocol protocol : protocols.all()) {
             protocolListener.open(protocol);

@@ -27,8 +27,9 @@ record HttpServices(
         routes = List.copyOf(routes);
     }
 
-    static HttpServices onlyPages(HttpPages pages) {
-        return new HttpServices(pages, null, _ -> false, null, List.of(), () -> false);
+    /// For a port of monitoring: the same pages, and no access to data.
+    HttpServices onlyPages() {
+        return new HttpServices(pages, null, isGatewayPath, null, List.of(), () -> false);
     }
 
     /// Returns the route that serves a path; null for none.

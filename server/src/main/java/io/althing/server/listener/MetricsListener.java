@@ -32,7 +32,7 @@ final class MetricsListener implements AutoCloseable {
     static MetricsListener open(
             EventLoopGroup loops,
             Peer.Endpoint endpoint,
-            HttpPages pages,
+            HttpServices services,
             ClientListenerOptions options,
             @Nullable ClientTls tls)
             throws IOException {
@@ -51,7 +51,7 @@ final class MetricsListener implements AutoCloseable {
                                         new ReadTimeoutHandler(IDLE_SECONDS_MAX, TimeUnit.SECONDS),
                                         new HttpServerCodec(),
                                         new HttpObjectAggregator(BODY_BYTES_MAX, true),
-                                        new HttpHandler(HttpServices.onlyPages(pages), options, "", () -> false));
+                                        new HttpHandler(services, options, "", () -> false));
                     }
                 })
                 .bind(address)
