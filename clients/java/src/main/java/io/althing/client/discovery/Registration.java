@@ -47,6 +47,9 @@ public final class Registration implements AutoCloseable {
     private final CompletableFuture<Registration> started = new CompletableFuture<>();
     private final AtomicInteger failuresInRow = new AtomicInteger();
 
+    /// Whether a request to register has no response yet.
+    private volatile boolean isUnderWay;
+
     /// Guards the fields below. No code waits while it holds this lock.
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -82,16 +85,19 @@ public final class Registration implements AutoCloseable {
         // Already now: a busy cluster can need longer than the TTL for the registration.
         granted.keepAlive(why -> lost(granted));
         ServiceInstance.State registered = state();
+        isUnderWay = true;
         rpc.ask(
                         ServicesGrpc.getRegisterMethod(),
                         options.toWire(registered, granted.id()),
                         RetryMode.DEDUPLICATED,
                         answer -> answer.getId())
                 .directly((registeredId, failure) -> {
+                    boolean isKept = registeredId != null && keep(granted, registeredId);
+                    isUnderWay = false;
                     if (registeredId == null) {
                         granted.revoke();
                         failed(failure);
-                    } else if (keep(granted, registeredId)) {
+                    } else if (isKept) {
                         failuresInRow.set(0);
                         repeatChanges(registered);
                         started.complete(this);
@@ -175,6 +181,11 @@ public final class Registration implements AutoCloseable {
     public boolean isRegistered() {
         Lease held = lease();
         return held != null && held.isSafe();
+    }
+
+    /// Returns whether callers may know the instance: it is registered, or only the response is missing.
+    public boolean mayBeRegistered() {
+        return isUnderWay || isRegistered();
     }
 
     public String service() {

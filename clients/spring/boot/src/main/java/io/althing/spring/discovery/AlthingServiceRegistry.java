@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 
@@ -53,7 +54,7 @@ public final class AlthingServiceRegistry implements ServiceRegistry<AlthingRegi
         if (registration == null) {
             return;
         }
-        if (registration.isRegistered() && !drainTimeout.isZero()) {
+        if (registration.mayBeRegistered() && !drainTimeout.isZero()) {
             drain(registration);
         }
         registration.close();
@@ -61,6 +62,7 @@ public final class AlthingServiceRegistry implements ServiceRegistry<AlthingRegi
 
     private void drain(Registration registration) {
         try {
+            registration.started().await(drainTimeout);
             boolean isConfirmed = registration.drain(drainTimeout).await();
             if (!isConfirmed) {
                 LOG.log(
@@ -68,7 +70,7 @@ public final class AlthingServiceRegistry implements ServiceRegistry<AlthingRegi
                         "not all callers of " + registration + " have confirmed within " + drainTimeout
                                 + " that it stops");
             }
-        } catch (AlthingException e) {
+        } catch (AlthingException | TimeoutException e) {
             LOG.log(System.Logger.Level.WARNING, "cannot tell the callers of " + registration + " that it stops", e);
         }
     }
