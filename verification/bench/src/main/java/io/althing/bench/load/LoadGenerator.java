@@ -49,11 +49,15 @@ public final class LoadGenerator {
         void ask(BenchOperation benchOperation, long key, long dueNanos, Runnable next) {
             benchConnection.send(benchOperation, key, isGood -> {
                 long nowNanos = System.nanoTime();
-                if (isCounting && isGood) {
+                boolean isCounted = isCounting;
+                if (isCounted && isGood) {
                     answers++;
                     micros.recordValue(Math.max(0, nowNanos - dueNanos) / 1_000);
-                } else if (isCounting) {
+                } else if (isCounted) {
                     errors++;
+                }
+                if (isCounted && !hasResponses) {
+                    hasResponses = true;
                 }
                 next.run();
             });
@@ -64,6 +68,7 @@ public final class LoadGenerator {
     private final List<ConnectionLoad> connectionLoads = new ArrayList<>();
     private final Phaser underWay = new Phaser(1);
     private volatile boolean isCounting;
+    private volatile boolean hasResponses;
     private volatile boolean isOver;
 
     private LoadGenerator(LoadProfile loadProfile, List<BenchConnection> benchConnections) {
@@ -133,7 +138,8 @@ public final class LoadGenerator {
         isCounting = true;
         do {
             await(loadProfile.seconds());
-        } while (!measurementListener.hasResults() && System.nanoTime() - fromNanos < RESULTS_LIMIT_NANOS);
+        } while (!(hasResponses && measurementListener.hasResults())
+                && System.nanoTime() - fromNanos < RESULTS_LIMIT_NANOS);
         isCounting = false;
         double seconds = (System.nanoTime() - fromNanos) / (double) SECOND;
         measurementListener.ends();
