@@ -26,7 +26,7 @@ public record TopicSettings(
         ANY,
         /// Without order key, delivered at once.
         NORMAL,
-        /// With an order key. New groups are ordered.
+        /// With an order key. All groups keep the order.
         ORDERED,
         /// With a delivery time.
         DELAYED,
