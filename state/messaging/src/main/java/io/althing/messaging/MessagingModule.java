@@ -106,8 +106,7 @@ public final class MessagingModule implements StateMachineModule {
                 Stream.of(write(MessagingReader.permissionOfTopic(publish.topic())));
             case MessagingOperation.Prepare prepare ->
                 Stream.of(write(MessagingReader.permissionOfTopic(prepare.topic())));
-            case MessagingOperation.EndPrepared(var id, var _) ->
-                writeExisting(new MessagingReader(keys).topicOfPrepared(id));
+            case MessagingOperation.EndPrepared(var id, var _) -> writeExisting(new PreparedReader(keys).topic(id));
             case MessagingOperation.CancelScheduled(var dueMillis, var number) -> {
                 var pair = keys.get(MessagingKeys.scheduled(dueMillis, number));
                 yield writeExisting(

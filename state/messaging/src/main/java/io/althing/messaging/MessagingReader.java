@@ -1,7 +1,6 @@
 package io.althing.messaging;
 
 import io.althing.messaging.entry.MessagingKeys;
-import io.althing.messaging.entry.PreparedEntry;
 import io.althing.messaging.entry.QueueEnd;
 import io.althing.messaging.entry.RecordCodec;
 import io.althing.messaging.entry.RecordCodec.TopicEntry;
@@ -9,10 +8,8 @@ import io.althing.messaging.entry.StoredDelivery;
 import io.althing.messaging.entry.Subscription;
 import io.althing.messaging.model.ConsumerGroup;
 import io.althing.messaging.model.Delivery;
-import io.althing.messaging.model.DueChecks;
 import io.althing.messaging.model.GroupState;
 import io.althing.messaging.model.Position;
-import io.althing.messaging.model.PreparedMessage;
 import io.althing.messaging.model.QueueState;
 import io.althing.messaging.model.StoredMessage;
 import io.althing.messaging.model.Topic;
@@ -24,15 +21,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads topics, groups and messages of one state. Messages are read from the disk, all else too if
 /// it was not used lately.
 public final class MessagingReader {
-    private static final int CHECKS_SCANNED_MAX = 1_000;
-
     private final KeyspaceView keys;
 
     /// @param keys of [MessagingModule#NUMBER]
@@ -318,64 +312,17 @@ public final class MessagingReader {
         return keys.count(MessagingKeys.allOf(MessagingKeys.MESSAGES, ConsumerGroup.deadLetters(group)));
     }
 
-    @Nullable
-    PreparedEntry prepared(String id) {
-        var pair = keys.get(MessagingKeys.named(MessagingKeys.PREPARED, id));
-        return pair == null ? null : RecordCodec.prepared(pair);
-    }
-
-    /// When a message was prepared; 0 if there is none.
-    long preparedRevision(String id) {
-        var pair = keys.get(MessagingKeys.named(MessagingKeys.PREPARED, id));
-        return pair == null ? 0 : pair.createRevision();
-    }
-
-    /// Returns the topic of a prepared message, decided or not; null if there is none.
-    public @Nullable String topicOfPrepared(String id) {
-        var entry = prepared(id);
-        return entry == null ? null : entry.topic();
-    }
-
-    /// Returns prepared messages whose senders have to be asked by now, the first ones first. It looks at a
-    /// limited number of them.
-    ///
-    /// @param topics those whose senders can be asked. Messages of others stay due, so continue behind them
-    /// @param from [DueChecks#next] of the last call; empty for the beginning
-    public DueChecks dueChecks(long nowMillis, Predicate<String> topics, Bytes from, int limit) {
-        var all = MessagingKeys.until(MessagingKeys.CHECK, nowMillis);
-        var rest = all.contains(from) ? new KeyRange(from, all.to()) : all;
-        var due = new ArrayList<PreparedMessage>();
-        int scanned = 0;
-        for (KeyValue pair : keys.rangeWithoutValues(rest, CHECKS_SCANNED_MAX + 1)) {
-            if (due.size() == limit || scanned++ == CHECKS_SCANNED_MAX) {
-                return new DueChecks(due, pair.key());
-            }
-            String id = MessagingKeys.idOfCheck(pair.key());
-            var entry = prepared(id);
-            var message = entry == null ? null : entry.message();
-            if (entry != null && message != null && topics.test(entry.topic())) {
-                due.add(new PreparedMessage(id, entry.topic(), message, entry.checks(), entry.checkMillis()));
-            }
-        }
-        return new DueChecks(due, Bytes.EMPTY);
-    }
-
-    /// The same for all topics, from the beginning.
-    public List<PreparedMessage> dueChecks(long nowMillis, int limit) {
-        return dueChecks(nowMillis, _ -> true, Bytes.EMPTY, limit).messages();
+    public PreparedReader prepared() {
+        return new PreparedReader(keys);
     }
 
     /// When [MessagingOperation.RunDue] has something to do; [Long#MAX_VALUE] if never. Costs little.
     public long nextDueMillis() {
-        return Math.min(first(MessagingKeys.TIMER), first(MessagingKeys.SCHEDULED));
+        return Math.min(firstMillis(keys, MessagingKeys.TIMER), firstMillis(keys, MessagingKeys.SCHEDULED));
     }
 
-    /// When the next sender has to be asked; [Long#MAX_VALUE] if never.
-    public long nextCheckMillis() {
-        return first(MessagingKeys.CHECK);
-    }
-
-    private long first(char kind) {
+    /// Returns the time of the first key of a kind; [Long#MAX_VALUE] if there is none.
+    static long firstMillis(KeyspaceView keys, char kind) {
         var first = keys.rangeWithoutValues(MessagingKeys.all(kind), 1);
         return first.isEmpty()
                 ? Long.MAX_VALUE

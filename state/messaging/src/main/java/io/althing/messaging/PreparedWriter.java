@@ -33,7 +33,7 @@ final class PreparedWriter {
     }
 
     void prepare(MessagingOperation.Prepare prepare) throws RefusalException {
-        var existing = reader.prepared(prepare.id());
+        var existing = reader.prepared().entry(prepare.id());
         if (existing != null) {
             if (existing.state() == State.OPEN
                     && prepare.topic().equals(existing.topic())
@@ -60,13 +60,13 @@ final class PreparedWriter {
     /// @return what has to be delivered now; null for nothing
     @Nullable
     Scheduled end(String id, boolean isCommit) throws RefusalException {
-        var entry = reader.prepared(id);
+        var entry = reader.prepared().entry(id);
         if (entry == null) {
             throw new RefusalException(Reason.NO_SUCH_TRANSACTION, id);
         }
         var message = entry.message();
         if (message != null) {
-            if (isCommit && reader.topic(entry.topic(), reader.preparedRevision(id)) == null) {
+            if (isCommit && reader.topic(entry.topic(), reader.prepared().revision(id)) == null) {
                 throw new RefusalException(Reason.NO_SUCH_TOPIC, entry.topic());
             }
             keys.delete(MessagingKeys.check(entry.checkMillis(), id));
@@ -81,7 +81,7 @@ final class PreparedWriter {
 
     /// Lets one member ask a sender. After too many questions without answer the message is rolled back.
     void takeCheck(String id, int checks) throws RefusalException {
-        var entry = reader.prepared(id);
+        var entry = reader.prepared().entry(id);
         if (entry == null || entry.message() == null || entry.checks() != checks) {
             throw new RefusalException(Reason.DECIDED, id);
         }
@@ -101,7 +101,7 @@ final class PreparedWriter {
 
     /// Deletes a message whose sender did not decide for a day, or the outcome of one.
     void forget(String id) {
-        var entry = reader.prepared(id);
+        var entry = reader.prepared().entry(id);
         if (entry != null) {
             keys.delete(MessagingKeys.check(entry.checkMillis(), id));
             keys.delete(MessagingKeys.named(MessagingKeys.PREPARED, id));

@@ -107,7 +107,7 @@ final class LimitsTest {
                 new MessagingOperation.Reject(TOPIC, GROUP, handles(others).subList(2, 3), -1));
 
         assertThat(messaging.reader().nextDueMillis()).isGreaterThan(messaging.nowMillis);
-        assertThat(messaging.reader().nextCheckMillis()).isGreaterThan(messaging.nowMillis);
+        assertThat(messaging.reader().prepared().nextCheckMillis()).isGreaterThan(messaging.nowMillis);
         messaging.pass(YEAR_MILLIS);
         assertThat(messaging.reader().nextDueMillis()).isGreaterThan(messaging.nowMillis);
         var state = Objects.requireNonNull(messaging.reader().state(TOPIC, GROUP));

@@ -96,22 +96,29 @@ final class PublishTest {
     @Test
     void aSenderThatDoesNotDecideIsAskedAndItsMessageIsRolledBackInTheEnd() {
         messaging.done(new Prepare("t1", TOPIC, message("a", ""), 6_000));
-        assertThat(messaging.reader().dueChecks(messaging.nowMillis, 10)).isEmpty();
+        assertThat(messaging.reader().prepared().dueChecks(messaging.nowMillis, 10))
+                .isEmpty();
         messaging.nowMillis += 6_000;
         assertThat(messaging
                         .reader()
+                        .prepared()
                         .dueChecks(messaging.nowMillis, topic -> !topic.equals(TOPIC), Bytes.EMPTY, 10)
                         .messages())
                 .isEmpty();
         for (int i = 0; i <= 15; i++) {
-            var due = messaging.reader().dueChecks(messaging.nowMillis, 10).getFirst();
+            var due = messaging
+                    .reader()
+                    .prepared()
+                    .dueChecks(messaging.nowMillis, 10)
+                    .getFirst();
             var check = new MessagingOperation.TakeCheck(due.id(), due.checks());
             messaging.done(check);
             assertThat(messaging.refusal(check)).isEqualTo(Reason.DECIDED);
             messaging.nowMillis += 30_000;
         }
 
-        assertThat(messaging.reader().dueChecks(messaging.nowMillis, 10)).isEmpty();
+        assertThat(messaging.reader().prepared().dueChecks(messaging.nowMillis, 10))
+                .isEmpty();
         assertThat(messaging.refusal(new EndPrepared("t1", true))).isEqualTo(Reason.DECIDED);
         messaging.pass(86_400_000);
         assertThat(messaging.store.keys(MessagingModule.NUMBER).count(MessagingKeys.all(MessagingKeys.PREPARED)))
@@ -182,8 +189,8 @@ final class PublishTest {
         messaging.done(new Prepare("t1", TOPIC, message("a", ""), 2_000));
         messaging.nowMillis += 2_000;
 
-        var first = messaging.reader().dueChecks(messaging.nowMillis, TOPIC::equals, Bytes.EMPTY, 10);
-        var second = messaging.reader().dueChecks(messaging.nowMillis, TOPIC::equals, first.next(), 10);
+        var first = messaging.reader().prepared().dueChecks(messaging.nowMillis, TOPIC::equals, Bytes.EMPTY, 10);
+        var second = messaging.reader().prepared().dueChecks(messaging.nowMillis, TOPIC::equals, first.next(), 10);
 
         assertThat(first.messages()).isEmpty();
         assertThat(second.messages()).extracting(each -> each.id()).containsExactly("t1");

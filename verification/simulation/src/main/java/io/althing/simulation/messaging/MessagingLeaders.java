@@ -55,7 +55,7 @@ final class MessagingLeaders {
                 isRunningDue = true;
                 members.write(CLIENT, member, new MessagingOperation.RunDue(), _ -> isRunningDue = false);
             }
-            reader.dueChecks(nowMillis, CHECKS_MAX).forEach(this::check);
+            reader.prepared().dueChecks(nowMillis, CHECKS_MAX).forEach(this::check);
         }
 
         private void check(PreparedMessage prepared) {

@@ -99,7 +99,7 @@ public final class MessagingWorkload {
         }
         boolean isOver = producers.isIdle()
                 && reader.scheduled() == 0
-                && reader.nextCheckMillis() == Long.MAX_VALUE
+                && reader.prepared().nextCheckMillis() == Long.MAX_VALUE
                 && groups.stream().allMatch(each -> isConsumed(reader, each.group.name()));
         consumers.isStopped |= isOver;
         return isOver;

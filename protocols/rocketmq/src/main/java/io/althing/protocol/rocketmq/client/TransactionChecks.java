@@ -34,8 +34,12 @@ public final class TransactionChecks {
         if (!sessions.hasProducers()) {
             return;
         }
-        access.readOwnState(reader -> reader.dueChecks(
-                        clock.millis(), topic -> !sessions.producers(topic).isEmpty(), next, CHECKS_MAX))
+        access.readOwnState(reader -> reader.prepared()
+                        .dueChecks(
+                                clock.millis(),
+                                topic -> !sessions.producers(topic).isEmpty(),
+                                next,
+                                CHECKS_MAX))
                 .thenAccept(due -> {
                     next = due.next();
                     due.messages().forEach(this::ask);
