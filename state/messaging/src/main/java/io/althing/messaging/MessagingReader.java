@@ -312,6 +312,14 @@ public final class MessagingReader {
         return keys.count(MessagingKeys.allOf(MessagingKeys.MESSAGES, ConsumerGroup.deadLetters(group)));
     }
 
+    /// Whether this request of a producer was applied, so that a repetition adds no messages.
+    public boolean isRepeated(MessagingOperation.Publish publish) {
+        var pair = publish.producer().isEmpty()
+                ? null
+                : keys.get(MessagingKeys.named(MessagingKeys.PRODUCER, publish.producer()));
+        return pair != null && RecordCodec.producer(pair).contains(publish.sequence());
+    }
+
     public PreparedReader prepared() {
         return new PreparedReader(keys);
     }

@@ -103,11 +103,18 @@ public final class MessagingAccess implements AutoCloseable {
         long usedBytes = member.store().liveBytes();
         if (quotaBytes > 0
                 && usedBytes > quotaBytes / 100 * QUOTA_PERCENT
-                && request.operations().stream()
-                        .anyMatch(each -> each instanceof MessagingOperation.Publish
-                                || each instanceof MessagingOperation.Prepare)) {
+                && request.operations().stream().anyMatch(this::addsMessages)) {
             throw MessagingErrors.clusterFull(usedBytes, quotaBytes, QUOTA_PERCENT);
         }
+    }
+
+    /// A repeated request is not refused: its sender would conclude that the messages are not stored.
+    private boolean addsMessages(MessagingOperation operation) {
+        return switch (operation) {
+            case MessagingOperation.Publish publish -> !read(member, reader -> reader.isRepeated(publish));
+            case MessagingOperation.Prepare _ -> true;
+            default -> false;
+        };
     }
 
     /// As [#send], for one operation.

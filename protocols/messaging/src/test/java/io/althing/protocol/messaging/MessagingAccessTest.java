@@ -174,4 +174,22 @@ class MessagingAccessTest {
                     .hasSize(1);
         }
     }
+
+    @Test
+    void aRepeatedRequestIsNotRefusedForTheQuotaThatItHasFilled() throws Exception {
+        var body = Bytes.utf8("x".repeat(9_000));
+        var messages = List.of(new Message("", "", "", List.of(), Collections.emptySortedMap(), body, 0));
+        var first = new MessagingOperation.Publish("orders", messages, "shop", 0, 0);
+        var second = new MessagingOperation.Publish("orders", messages, "shop", 1, 0);
+        send(first);
+
+        try (var small = new ProtocolContext(member, TestOptions.withQuota(10_000))) {
+            assertThat(get(MessagingAccess.of(small).send(Caller.ANONYMOUS, first)))
+                    .containsExactly(new Published(List.of(), 0, true));
+            assertThat(MessagingAccess.of(small).send(Caller.ANONYMOUS, first, second))
+                    .failsWithin(Duration.ofSeconds(60))
+                    .withThrowableThat()
+                    .withMessageContaining("80 % of its quota");
+        }
+    }
 }
