@@ -11,12 +11,15 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -27,6 +30,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 final class FromKafka implements KafkaBridge.Connection {
     private static final Duration WAIT = Duration.ofMillis(500);
     private static final long PARTITIONS_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int DESCRIBE_MILLIS = 10_000;
     private static final int BYTES_MAX = 900_000;
     private static final int MESSAGES_MAX = 500;
     private static final int KEY_LENGTH_MAX = 128;
@@ -42,10 +46,8 @@ final class FromKafka implements KafkaBridge.Connection {
     private final String key;
     private final RefusedRecords refused;
     private final KafkaConsumer<byte[], byte[]> consumer;
-
-    /// By partition.
-    private TreeMap<Integer, Long> next = new TreeMap<>();
-
+    private final Admin admin;
+    private CopiedOffsets copied;
     private long revision;
     private long assignedNanos;
 
@@ -62,21 +64,39 @@ final class FromKafka implements KafkaBridge.Connection {
         settings.put("enable.auto.commit", "false");
         this.consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
         try {
-            begin();
+            this.admin = Admin.create(kafka);
         } catch (RuntimeException e) {
+            consumer.close(Duration.ZERO);
+            throw e;
+        }
+        try {
+            this.copied = stored();
+            assign();
+        } catch (RuntimeException e) {
+            admin.close(Duration.ZERO);
             consumer.close(Duration.ZERO);
             throw e;
         }
     }
 
-    private void begin() {
-        Optional<KeyValue> copied = althing.kv().get(key).await();
-        revision = copied.map(KeyValue::modRevision).orElse(0L);
-        copied.map(pair -> pair.value().utf8()).stream()
-                .flatMap(text -> List.of(text.split(",")).stream())
-                .map(each -> each.split(":"))
-                .forEach(each -> next.put(Integer.parseInt(each[0]), Long.parseLong(each[1])));
-        assign();
+    private CopiedOffsets stored() {
+        Optional<KeyValue> stored = althing.kv().get(key).await();
+        revision = stored.map(KeyValue::modRevision).orElse(0L);
+        String topicId = topicId();
+        return stored.map(pair -> CopiedOffsets.parse(pair.value().utf8(), topicId))
+                .orElse(CopiedOffsets.none(topicId))
+                .in(kafkaTopic, topicId);
+    }
+
+    /// Brokers before Kafka 2.8 return the same one for all topics.
+    private String topicId() {
+        return admin.describeTopics(List.of(kafkaTopic), new DescribeTopicsOptions().timeoutMs(DESCRIBE_MILLIS))
+                .allTopicNames()
+                .thenApply(all ->
+                        Objects.requireNonNull(all.get(kafkaTopic)).topicId().toString())
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join();
     }
 
     /// Continues after what was copied, also in partitions that were added meanwhile.
@@ -87,7 +107,7 @@ final class FromKafka implements KafkaBridge.Connection {
                 .toList();
         consumer.assign(partitions);
         for (TopicPartition each : partitions) {
-            Long offset = next.get(each.partition());
+            Long offset = copied.next().get(each.partition());
             if (offset == null) {
                 consumer.seekToBeginning(List.of(each));
             } else {
@@ -101,9 +121,15 @@ final class FromKafka implements KafkaBridge.Connection {
         if (System.nanoTime() - assignedNanos > PARTITIONS_NANOS) {
             assign();
         }
+        ConsumerRecords<byte[], byte[]> polled = consumer.poll(WAIT);
+        // Also without records: the consumer may wait for an offset of the old topic.
+        if (!topicId().equals(copied.topicId())) {
+            // The next connection has a consumer that knows nothing of the old one.
+            throw new KafkaException("topic " + kafkaTopic + " was deleted and created again");
+        }
         List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
         int bytes = 0;
-        for (ConsumerRecord<byte[], byte[]> each : consumer.poll(WAIT)) {
+        for (ConsumerRecord<byte[], byte[]> each : polled) {
             int size = size(each);
             if (bytes + size > BYTES_MAX && !records.isEmpty()) {
                 copy(records);
@@ -157,17 +183,15 @@ final class FromKafka implements KafkaBridge.Connection {
 
     /// If the outcome is unknown, the exception ends this connection, and the next one reads the key.
     private void commit(List<ConsumerRecord<byte[], byte[]>> records, String to, List<NewMessage> messages) {
-        TreeMap<Integer, Long> copied = new TreeMap<>(next);
-        records.forEach(each -> copied.put(each.partition(), each.offset() + 1));
-        String text = copied.entrySet().stream()
-                .map(each -> each.getKey() + ":" + each.getValue())
-                .collect(Collectors.joining(","));
+        Map<Integer, Long> next = new HashMap<>();
+        records.forEach(each -> next.put(each.partition(), each.offset() + 1));
+        CopiedOffsets after = copied.with(next);
         revision = althing.changes()
-                .putIfUnchanged(key, text.getBytes(StandardCharsets.UTF_8), revision)
+                .putIfUnchanged(key, after.text().getBytes(StandardCharsets.UTF_8), revision)
                 .publish(to, messages.toArray(NewMessage[]::new))
                 .commit()
                 .await();
-        next = copied;
+        copied = after;
     }
 
     /// The cluster accepts only short texts. Other keys keep their order, too.
@@ -193,6 +217,7 @@ final class FromKafka implements KafkaBridge.Connection {
 
     @Override
     public void close() {
+        admin.close(Duration.ZERO);
         consumer.close();
     }
 }

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// It continues where the last one stopped. If several programs run the same bridge, only one of them can
-/// commit at a time, and they may take turns. After a failure of either side it tries again.
+/// commit at a time, and they may take turns. After a failure of either side it tries again. If the source
+/// topic is deleted and created again, the new one is copied from its beginning.
 ///
 /// If the other side refuses a record for good, such as for its size, the bridge ends before it: see
 /// [#ended]. With a topic for refused records, that topic gets a message without a body instead, in the same

@@ -1,17 +1,17 @@
 package io.althing.kafka;
 
 import io.althing.client.Althing;
+import io.althing.client.messaging.MessagingAdmin;
+import io.althing.client.messaging.MessagingAdmin.TopicState;
 import io.althing.client.messaging.ReceivedMessage;
 import io.althing.client.messaging.Topic;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -43,7 +43,9 @@ final class ToKafka implements KafkaBridge.Connection {
     private final TopicPartition offsetsPartition;
     private final KafkaProducer<byte[], byte[]> producer;
     private final int batchBytes;
-    private final long[] next;
+    private final MessagingAdmin admin;
+    private CopiedOffsets copied;
+    private int queues;
     private int queue;
 
     ToKafka(Althing althing, String topic, Map<String, Object> kafka, String kafkaTopic, RefusedRecords refused) {
@@ -53,7 +55,10 @@ final class ToKafka implements KafkaBridge.Connection {
         this.kafkaTopic = kafkaTopic;
         this.name = "althing-bridge/" + topic + "/" + kafkaTopic;
         this.offsetsPartition = new TopicPartition(kafkaTopic, 0);
-        int queues = althing.messagingAdmin().topic(topic).await().settings().queues();
+        this.admin = althing.messagingAdmin();
+        TopicState state = admin.topic(topic).await();
+        String topicId = Long.toString(state.createRevision());
+        this.queues = state.settings().queues();
         Map<String, Object> settings = new HashMap<>(kafka);
         this.batchBytes = Integer.parseInt(String.valueOf(settings.getOrDefault("batch.size", BATCH_BYTES_DEFAULT)));
         // Another program with this id cannot send any more, so none copies a message twice.
@@ -61,14 +66,14 @@ final class ToKafka implements KafkaBridge.Connection {
         this.producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
         try {
             producer.initTransactions();
-            this.next = Arrays.copyOf(copied(kafka), queues);
+            this.copied = stored(kafka, topicId).in(topic, topicId);
         } catch (RuntimeException e) {
             producer.close(Duration.ZERO);
             throw e;
         }
     }
 
-    private long[] copied(Map<String, Object> kafka) {
+    private CopiedOffsets stored(Map<String, Object> kafka, String topicId) {
         Map<String, Object> settings = new HashMap<>(kafka);
         settings.put("group.id", name);
         settings.put("isolation.level", "read_committed");
@@ -76,31 +81,45 @@ final class ToKafka implements KafkaBridge.Connection {
                 new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             OffsetAndMetadata committed =
                     consumer.committed(Set.of(offsetsPartition)).get(offsetsPartition);
-            return committed == null
-                    ? new long[0]
-                    : Arrays.stream(committed.metadata().split(","))
-                            .mapToLong(Long::parseLong)
-                            .toArray();
+            return committed == null ? CopiedOffsets.none(topicId) : CopiedOffsets.parse(committed.metadata(), topicId);
         }
     }
 
     @Override
     public void copy() {
         // With one queue the request waits for messages; with several, each is asked in turn.
-        Duration wait = next.length == 1 ? WAIT : WAIT.dividedBy(next.length);
+        Duration wait = WAIT.dividedBy(queues);
+        long next = copied.next().getOrDefault(queue, 0L);
         List<ReceivedMessage> messages =
-                topic.fetch(queue, next[queue], MESSAGES_MAX, 0, wait).await();
+                topic.fetch(queue, next, MESSAGES_MAX, 0, wait).await();
+        // After the request, whose offset may have been one of the old topic. Once a round without messages.
+        if ((!messages.isEmpty() || queue == 0) && restartIfReplaced()) {
+            return;
+        }
         if (!messages.isEmpty()) {
             long first = messages.get(0).offset();
-            if (next[queue] > 0 && first > next[queue]) {
+            if (next > 0 && first > next) {
                 LOG.log(
                         System.Logger.Level.ERROR,
-                        "the messages " + next[queue] + " to " + (first - 1) + " in queue " + queue + " of " + from
+                        "the messages " + next + " to " + (first - 1) + " in queue " + queue + " of " + from
                                 + " were deleted before they were copied to Kafka: raise its retention");
             }
             copy(messages);
         }
-        queue = (queue + 1) % next.length;
+        queue = (queue + 1) % queues;
+    }
+
+    /// Returns whether the topic was deleted and created again. The copy begins anew then.
+    private boolean restartIfReplaced() {
+        TopicState state = admin.topic(from).await();
+        CopiedOffsets current = copied.in(from, Long.toString(state.createRevision()));
+        if (current.equals(copied)) {
+            return false;
+        }
+        copied = current;
+        queues = state.settings().queues();
+        queue = 0;
+        return true;
     }
 
     /// Kafka refuses a whole transaction for one record, and does not always say for which one. So a refused
@@ -130,9 +149,7 @@ final class ToKafka implements KafkaBridge.Connection {
     /// @return null, or why Kafka will always refuse one of them
     private @Nullable Exception send(List<ProducerRecord<byte[], byte[]>> records, long offset) {
         AtomicReference<@Nullable Exception> refusal = new AtomicReference<>();
-        long[] copied = next.clone();
-        copied[queue] = offset + 1;
-        String text = Arrays.stream(copied).mapToObj(Long::toString).collect(Collectors.joining(","));
+        CopiedOffsets after = copied.with(Map.of(queue, offset + 1));
         producer.beginTransaction();
         try {
             for (ProducerRecord<byte[], byte[]> each : records) {
@@ -148,7 +165,7 @@ final class ToKafka implements KafkaBridge.Connection {
                 }
             }
             producer.sendOffsetsToTransaction(
-                    Map.of(offsetsPartition, new OffsetAndMetadata(0, text)), new ConsumerGroupMetadata(name));
+                    Map.of(offsetsPartition, new OffsetAndMetadata(0, after.text())), new ConsumerGroupMetadata(name));
             producer.commitTransaction();
         } catch (KafkaException e) {
             if (refusal.get() == null) {
@@ -157,7 +174,7 @@ final class ToKafka implements KafkaBridge.Connection {
             producer.abortTransaction();
             return refusal.get();
         }
-        next[queue] = copied[queue];
+        copied = after;
         return null;
     }
 

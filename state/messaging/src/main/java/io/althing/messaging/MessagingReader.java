@@ -69,6 +69,12 @@ public final class MessagingReader {
         return entry.isDeleted() ? null : entry.topic();
     }
 
+    /// Returns the revision that created a topic; 0 if there is none.
+    public long createRevision(String topic) {
+        var pair = keys.get(MessagingKeys.named(MessagingKeys.TOPIC, topic));
+        return pair == null ? 0 : pair.createRevision();
+    }
+
     @Nullable
     TopicEntry topicEntry(String name) {
         var pair = keys.get(MessagingKeys.named(MessagingKeys.TOPIC, name));

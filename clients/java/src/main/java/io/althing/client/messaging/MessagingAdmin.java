@@ -33,7 +33,13 @@ public final class MessagingAdmin {
 
     /// @param messages that are kept
     /// @param groups that have read the topic
-    public record TopicState(TopicSettings settings, long messages, long sizeBytes, List<SubscriptionState> groups) {
+    /// @param createRevision changes if the topic is deleted and created again: its offsets begin at 0 then
+    public record TopicState(
+            TopicSettings settings,
+            long messages,
+            long sizeBytes,
+            List<SubscriptionState> groups,
+            long createRevision) {
         static TopicState of(TopicDescription wire) {
             return new TopicState(
                     TopicSettings.of(wire.getTopic()),
@@ -43,7 +49,8 @@ public final class MessagingAdmin {
                     wire.getQueuesList().stream()
                             .mapToLong(QueueDescription::getSizeBytes)
                             .sum(),
-                    wire.getGroupsList().stream().map(SubscriptionState::of).toList());
+                    wire.getGroupsList().stream().map(SubscriptionState::of).toList(),
+                    wire.getCreateRevision());
         }
     }
 

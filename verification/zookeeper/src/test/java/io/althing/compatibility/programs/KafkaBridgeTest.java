@@ -3,6 +3,7 @@ package io.althing.compatibility.programs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.client.Althing;
+import io.althing.client.error.AlthingException;
 import io.althing.client.messaging.NewMessage;
 import io.althing.client.messaging.ReceivedMessage;
 import io.althing.client.messaging.TopicSettings;
@@ -34,6 +35,8 @@ class KafkaBridgeTest {
             eachMessageIsCopiedOnce(broker, althing);
             recordsThatTheClusterRefusesAreNamed(broker, althing);
             messagesThatKafkaRefusesAreNamed(broker, althing);
+            aNewTopicOfTheClusterIsCopiedFromItsBeginning(broker, althing);
+            aNewTopicOfKafkaIsCopiedFromItsBeginning(broker, althing);
         }
     }
 
@@ -111,6 +114,64 @@ class KafkaBridgeTest {
             assertThat(broker.receive("small", 2, LIMIT)).containsExactly("first", "last");
             assertThat(broker.receive("too-large", 1, LIMIT)).containsExactly("");
             assertThat(continues.ended()).isNotDone();
+        }
+    }
+
+    private static void aNewTopicOfTheClusterIsCopiedFromItsBeginning(KafkaBroker broker, Althing althing)
+            throws Exception {
+        Map<String, Object> kafka = Map.of("bootstrap.servers", broker.address());
+        broker.createTopic("kept", 1);
+        createAgain(althing, "replaced", "a");
+        try (var _ = KafkaBridge.toKafka(althing, "replaced", kafka, "kept")) {
+            assertThat(broker.receive("kept", 1, LIMIT)).containsExactly("a");
+        }
+
+        createAgain(althing, "replaced", "b", "c");
+        try (var _ = KafkaBridge.toKafka(althing, "replaced", kafka, "kept")) {
+            assertThat(broker.receive("kept", 2, LIMIT)).containsExactly("b", "c");
+            createAgain(althing, "replaced", "d");
+            assertThat(broker.receive("kept", 1, LIMIT)).containsExactly("d");
+        }
+    }
+
+    private static void aNewTopicOfKafkaIsCopiedFromItsBeginning(KafkaBroker broker, Althing althing) throws Exception {
+        Map<String, Object> kafka = Map.of("bootstrap.servers", broker.address());
+        althing.messagingAdmin().create(TopicSettings.of("collected")).await();
+        broker.createTopic("exchanged", 1);
+        broker.send("exchanged", List.of("a"));
+        try (var _ = KafkaBridge.fromKafka(althing, kafka, "exchanged", "collected")) {
+            await(althing, "collected", 1);
+        }
+
+        broker.createAgain("exchanged", LIMIT);
+        broker.send("exchanged", List.of("b", "c"));
+        try (var _ = KafkaBridge.fromKafka(althing, kafka, "exchanged", "collected")) {
+            await(althing, "collected", 3);
+            broker.createAgain("exchanged", LIMIT);
+            broker.send("exchanged", List.of("d", "e", "f"));
+            await(althing, "collected", 6);
+        }
+        assertThat(texts(althing, "collected")).containsExactly("a", "b", "c", "d", "e", "f");
+    }
+
+    /// Replaces a topic of the cluster by a new one with these messages.
+    private static void createAgain(Althing althing, String topic, String... texts) {
+        var admin = althing.messagingAdmin();
+        admin.save(TopicSettings.of(topic)).await();
+        admin.deleteTopic(topic).await();
+        long endNanos = System.nanoTime() + LIMIT.toNanos();
+        while (true) {
+            try {
+                admin.create(TopicSettings.of(topic)).await();
+                break;
+            } catch (AlthingException stillBeingDeleted) {
+                if (System.nanoTime() - endNanos > 0) {
+                    throw stillBeingDeleted;
+                }
+            }
+        }
+        for (String text : texts) {
+            althing.topic(topic).publish(NewMessage.of(text)).await();
         }
     }
 

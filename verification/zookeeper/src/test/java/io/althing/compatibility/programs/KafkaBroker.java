@@ -18,6 +18,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Time;
@@ -70,6 +71,24 @@ final class KafkaBroker implements AutoCloseable {
                             List.of(new NewTopic(topic, Optional.of(partitions), Optional.empty()).configs(settings)))
                     .all()
                     .get();
+        }
+    }
+
+    /// Replaces a topic by an empty one with one partition.
+    void createAgain(String topic, Duration limit) throws ExecutionException, InterruptedException {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", address))) {
+            admin.deleteTopics(List.of(topic)).all().get();
+        }
+        long endNanos = System.nanoTime() + limit.toNanos();
+        while (true) {
+            try {
+                createTopic(topic, 1);
+                return;
+            } catch (ExecutionException e) {
+                if (!(e.getCause() instanceof TopicExistsException) || System.nanoTime() - endNanos > 0) {
+                    throw e;
+                }
+            }
         }
     }
 

@@ -59,7 +59,9 @@ final class MessagingListing {
     }
 
     private TopicDescription describe(Topic topic) {
-        var description = TopicDescription.newBuilder().setTopic(MessagingMessages.wire(topic));
+        var description = TopicDescription.newBuilder()
+                .setTopic(MessagingMessages.wire(topic))
+                .setCreateRevision(reader.createRevision(topic.name()));
         for (QueueState queue : reader.queues(topic)) {
             description.addQueues(QueueDescription.newBuilder()
                     .setQueue(queue.queue())

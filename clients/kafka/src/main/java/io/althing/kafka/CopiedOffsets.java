@@ -1,0 +1,62 @@
+package io.althing.kafka;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/// How far a topic was copied. It is stored as text, such as `17/0:120,1:98`, in one commit with the copies.
+///
+/// @param topicId distinguishes the topic from earlier ones with the same name
+/// @param next the offset of the first record that was not copied, by partition or queue
+record CopiedOffsets(String topicId, SortedMap<Integer, Long> next) {
+    private static final System.Logger LOG = System.getLogger(KafkaBridge.class.getName());
+
+    CopiedOffsets {
+        next = Collections.unmodifiableSortedMap(new TreeMap<>(next));
+    }
+
+    static CopiedOffsets none(String topicId) {
+        return new CopiedOffsets(topicId, new TreeMap<>());
+    }
+
+    /// Reads [#text]. Earlier versions wrote no id, and for queues only the offsets in their order.
+    ///
+    /// @param topicId for a text without one
+    static CopiedOffsets parse(String text, String topicId) {
+        int slash = text.indexOf('/');
+        SortedMap<Integer, Long> next = new TreeMap<>();
+        for (String each : text.substring(slash + 1).split(",")) {
+            int colon = each.indexOf(':');
+            int partition = colon < 0 ? next.size() : Integer.parseInt(each.substring(0, colon));
+            next.put(partition, Long.parseLong(each.substring(colon + 1)));
+        }
+        return new CopiedOffsets(slash < 0 ? topicId : text.substring(0, slash), next);
+    }
+
+    String text() {
+        return next.entrySet().stream()
+                .map(each -> each.getKey() + ":" + each.getValue())
+                .collect(Collectors.joining(",", topicId + "/", ""));
+    }
+
+    /// @param more offsets that replace those of the same partitions
+    CopiedOffsets with(Map<Integer, Long> more) {
+        SortedMap<Integer, Long> all = new TreeMap<>(next);
+        all.putAll(more);
+        return new CopiedOffsets(topicId, all);
+    }
+
+    /// Returns these offsets if the topic is still the same one. Otherwise logs that, and returns none.
+    CopiedOffsets in(String topic, String currentId) {
+        if (currentId.equals(topicId)) {
+            return this;
+        }
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "topic {0} was deleted and created again: the new one is copied from its beginning",
+                topic);
+        return none(currentId);
+    }
+}
