@@ -33,6 +33,7 @@ public final class CheckRunner implements AutoCloseable {
     static final Duration TIMEOUT_MAX = Duration.ofMinutes(1);
 
     private static final int LOOKUPS_MAX = 64;
+    private static final long CLOSE_SECONDS = 5;
 
     private final TargetNetworks networks;
     private final Function<String, List<String>> commands;
@@ -165,11 +166,17 @@ public final class CheckRunner implements AutoCloseable {
         return runs.sum();
     }
 
-    /// Ends all runs without a reply.
+    /// Ends all runs without a reply, and waits up to five seconds for that: the process of a script shares the
+    /// sockets of this one while it starts, so a port that is closed meanwhile would not be free.
     @Override
     public void close() {
         threads.shutdownNow();
         lookups.shutdownNow();
         connections.close();
+        try {
+            threads.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

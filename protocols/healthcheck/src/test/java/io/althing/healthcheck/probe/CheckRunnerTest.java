@@ -299,4 +299,26 @@ class CheckRunnerTest {
             server.stop(0);
         }
     }
+
+    /// A process that is being started shares all sockets of this one, so their ports are not free.
+    @Test
+    void closeWaitsForAScriptThatIsBeingStarted() throws Exception {
+        var starting = new CompletableFuture<Thread>();
+        var scripts = new CheckRunner(
+                TargetNetworks.parse("127.0.0.0/8"),
+                _ -> {
+                    starting.complete(Thread.currentThread());
+                    while (!Thread.currentThread().isInterrupted()) {
+                        LockSupport.park();
+                    }
+                    return List.of("true");
+                },
+                1);
+        scripts.run(definition(CheckKind.SCRIPT, "any", Map.of()), _ -> {});
+        Thread run = starting.get(60, TimeUnit.SECONDS);
+
+        scripts.close();
+
+        assertThat(run.getStackTrace()).noneMatch(frame -> frame.getMethodName().equals("result"));
+    }
 }
