@@ -193,7 +193,7 @@ class CtlSnapshotTest {
 
     @Test
     void unknownCommandsAreRefused() {
-        assertThatThrownBy(() -> run("snapshot", "eat")).hasMessageContaining("Unmatched argument at index 1: 'eat'");
+        assertThatThrownBy(() -> run("snapshot", "eat")).hasMessageContaining("unknown command 'eat'");
         assertThatThrownBy(() -> run("snapshot", "status", file.toString(), "-w", "xml"))
                 .hasMessage("-w is simple, table, json or yaml, not xml");
         assertThatThrownBy(() -> run("snapshot", "save", "x", "--endpoints", "a:1,b:2"))

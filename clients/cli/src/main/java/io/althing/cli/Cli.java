@@ -51,6 +51,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /// Finds the command and runs it.
 ///
@@ -312,10 +313,24 @@ public final class Cli {
 
     private int misused(ParameterException e, String[] arguments) {
         CommandSpec command = e.getCommandLine().getCommandSpec();
+        if (e instanceof UnmatchedArgumentException unmatched && isUnknownCommand(command, unmatched)) {
+            List<String> similar = unmatched.getSuggestions().stream().limit(2).toList();
+            printError("unknown command '" + unmatched.getUnmatched().getFirst() + "'; "
+                    + (similar.isEmpty() ? "see" : "did you mean " + String.join(" or ", similar) + "? See")
+                    + " `" + command.qualifiedName() + " --help`");
+            return CommandFailure.MISUSED;
+        }
         boolean isDash = Arrays.stream(arguments).anyMatch(each -> isUnknownOption(command, each));
         String hint = isDash ? "; put values that begin with a dash after `--`" : "";
         printError(e.getMessage() + hint + "; see `" + command.qualifiedName() + " --help`");
         return CommandFailure.MISUSED;
+    }
+
+    private static boolean isUnknownCommand(CommandSpec command, UnmatchedArgumentException e) {
+        return !command.subcommands().isEmpty()
+                && command.positionalParameters().isEmpty()
+                && !e.getUnmatched().isEmpty()
+                && !e.isUnknownOption();
     }
 
     private static boolean isUnknownOption(CommandSpec command, String argument) {

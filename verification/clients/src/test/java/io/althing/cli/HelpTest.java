@@ -54,6 +54,16 @@ class HelpTest {
     }
 
     @Test
+    void aMistypedCommandGetsASuggestion() {
+        assertThat(cliRunner.run("topc", "list").err())
+                .contains("unknown command 'topc'; did you mean top or topic? See `althing ctl --help`");
+        assertThat(cliRunner.run("topic", "lst").err())
+                .contains("unknown command 'lst'; did you mean list? See `althing ctl topic --help`");
+        assertThat(cliRunner.run("topic", "xyz").err())
+                .contains("unknown command 'xyz'; see `althing ctl topic --help`");
+    }
+
+    @Test
     void commonOptionsMayPrecedeTheCommand() {
         String free = "127.0.0.1:1";
         for (String[] each : new String[][] {

@@ -64,7 +64,7 @@ public final class CheckCommands {
             arguments.name(
                     "perf",
                     "Write at the rate of a load for a minute, and check whether the cluster keeps up:",
-                    "at least 90 % of the writes, none slower than 500 ms, and a standard deviation of at most 100 ms.",
+                    "at least 9 of 10 writes, none slower than 500 ms, and a standard deviation of at most 100 ms.",
                     "Exit code: 0 if it passes, 1 if not.");
             arguments.option(
                     "--load",
