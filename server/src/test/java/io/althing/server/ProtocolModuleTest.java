@@ -1,7 +1,9 @@
 package io.althing.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.althing.node.MemberStartException;
 import io.althing.server.tls.TestAuthority;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -73,6 +75,24 @@ class ProtocolModuleTest {
             assertThat(get(http, server, "/lines/a").statusCode()).isEqualTo(404);
             assertThat(get(http, server, "/metrics").body()).doesNotContain("althing_lines");
         }
+    }
+
+    @Test
+    void aRouteThatTheGatewayWouldHideKeepsTheMemberFromStarting() throws Exception {
+        List<String> flags = List.of(
+                "--protocols=lines",
+                "--lines-listen-urls=tcp://127.0.0.1:0",
+                "--lines-listen-udp=",
+                "--lines-listen-http=",
+                "--lines-path=/v3/lines");
+
+        assertThatThrownBy(() -> TlsTestServer.start(directory, "http", flags))
+                .isInstanceOf(MemberStartException.class)
+                .hasMessageStartingWith(
+                        "protocol lines cannot start: its path /v3/lines is below a path of JSON routes");
+
+        // The data directory is not locked any more.
+        TlsTestServer.start(directory, "http", List.of()).close();
     }
 
     @Test

@@ -72,7 +72,26 @@ public final class RunningProtocols implements AutoCloseable {
                         each.listenUrls());
             }
         }
-        return new RunningProtocols(context, List.copyOf(started));
+        var protocols = new RunningProtocols(context, List.copyOf(started));
+        try {
+            protocols.checkRoutes();
+        } catch (MemberStartException e) {
+            protocols.close();
+            throw e;
+        }
+        return protocols;
+    }
+
+    /// The gateway gets all requests below the first part of its paths, so such a route would get none.
+    private void checkRoutes() throws MemberStartException {
+        for (RunningProtocol each : all) {
+            for (HttpRoute route : each.protocol().httpRoutes()) {
+                if (gateway.isResponsibleFor(route.path())) {
+                    throw new MemberStartException("protocol " + each.name() + " cannot start: its path " + route.path()
+                            + " is below a path of JSON routes; give it one with another first part");
+                }
+            }
+        }
     }
 
     private Stream<Protocol> protocols() {
@@ -105,17 +124,11 @@ public final class RunningProtocols implements AutoCloseable {
 
     /// Longer paths come first: the first route that serves a path is the right one.
     List<HttpRoute> httpRoutes() {
-        List<HttpRoute> routes = protocols()
+        return protocols()
                 .flatMap(protocol -> protocol.httpRoutes().stream())
                 .sorted(Comparator.comparingInt(
                         (HttpRoute route) -> -route.path().length()))
                 .toList();
-        for (HttpRoute route : routes) {
-            if (gateway.isResponsibleFor(route.path())) {
-                throw new IllegalStateException("path " + route.path() + " of an HTTP route belongs to JSON routes");
-            }
-        }
-        return routes;
     }
 
     List<MetricsSource> metrics() {

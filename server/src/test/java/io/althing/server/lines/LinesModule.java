@@ -18,6 +18,8 @@ public final class LinesModule implements ProtocolModule {
             ProtocolSetting.tcp("listen-http", 7080, "where lines are read with HTTP");
     public static final ProtocolSetting<Integer> LENGTH_MAX =
             ProtocolSetting.number("length-max", 80, 10, 1000, "most characters of a line");
+    public static final ProtocolSetting<String> PATH =
+            new ProtocolSetting<>("path", "/lines", "where the client port serves lines", path -> path);
 
     @Override
     public String name() {
@@ -26,11 +28,11 @@ public final class LinesModule implements ProtocolModule {
 
     @Override
     public List<ProtocolSetting<?>> settings() {
-        return List.of(LISTEN_URLS, LISTEN_UDP, LISTEN_HTTP, LENGTH_MAX);
+        return List.of(LISTEN_URLS, LISTEN_UDP, LISTEN_HTTP, LENGTH_MAX, PATH);
     }
 
     @Override
     public Protocol start(ProtocolContext context, ProtocolSettings settings) {
-        return new LinesProtocol(context, settings.get(LENGTH_MAX));
+        return new LinesProtocol(context, settings.get(LENGTH_MAX), settings.get(PATH));
     }
 }

@@ -34,18 +34,19 @@ import java.util.function.Consumer;
 /// `PUT key value`, `GET key`, `WAIT key` (until it changes) and `WHO`, each on a line; and
 /// `GET /lines/key` over HTTP.
 final class LinesProtocol implements Protocol {
-    private static final String PATH = "/lines";
 
     private final ProtocolContext context;
     private final Member member;
     private final int lengthMax;
+    private final String path;
     private final LongAdder requests = new LongAdder();
     private final WaitingCallMetrics waits = new WaitingCallMetrics();
 
-    LinesProtocol(ProtocolContext context, int lengthMax) {
+    LinesProtocol(ProtocolContext context, int lengthMax, String path) {
         this.context = context;
         this.member = context.member();
         this.lengthMax = lengthMax;
+        this.path = path;
         context.waitingCalls().register("lines", waits);
     }
 
@@ -66,7 +67,7 @@ final class LinesProtocol implements Protocol {
 
     @Override
     public List<HttpRoute> httpRoutes() {
-        return List.of(new HttpRoute(PATH, this::respond));
+        return List.of(new HttpRoute(path, this::respond));
     }
 
     @Override
