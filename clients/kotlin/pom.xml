@@ -11,6 +11,11 @@
   <artifactId>althing-client-kotlin</artifactId>
   <name>Althing: the Java SDK for coroutines</name>
 
+  <properties>
+    <!-- Files outside this module that its tests read. -->
+    <tests.read>docs/client.md</tests.read>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.althing</groupId>

@@ -1,10 +1,12 @@
 package io.althing.suite;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// Measures the time of a build from Maven's output.
 final class BuildTimes {
@@ -18,6 +20,11 @@ final class BuildTimes {
 
     /// The acceptance tests print this line for each cluster of processes.
     private static final Pattern CLUSTER = Pattern.compile("^cluster of \\d+ serves after ([\\d.]+) s$");
+
+    /// The check of the formatting is the last goal of a module. It prints this line at its end.
+    private static final String FORMATTED = "Spotless.Java is keeping";
+
+    private static final String FORMATTING = "spotless:check";
 
     private record Running(String goal, long startNanos) {}
 
@@ -35,14 +42,33 @@ final class BuildTimes {
         if (goal.find()) {
             boolean isDefault = goal.group(3).startsWith("default");
             String name = goal.group(1) + ":" + goal.group(2) + (isDefault ? "" : " (" + goal.group(3) + ")");
-            Running ended = running.put(goal.group(4), new Running(name, nowNanos));
-            if (ended != null) {
-                goals.merge(ended.goal(), Duration.ofNanos(nowNanos - ended.startNanos()), Duration::plus);
-            }
+            end(goal.group(4), nowNanos);
+            running.put(goal.group(4), new Running(name, nowNanos));
         } else if (testClass.find()) {
-            classes.merge(testClass.group(2).replaceFirst(".*\\.", ""), seconds(testClass.group(1)), Duration::plus);
+            // The time of a nested class is part of that of its outer class.
+            if (!testClass.group(2).contains("$")) {
+                classes.merge(testClass.group(2), seconds(testClass.group(1)), Duration::plus);
+            }
         } else if (cluster.find()) {
             clusters = clusters.plus(seconds(cluster.group(1)));
+        } else if (line.contains(FORMATTED)) {
+            endFormatting(nowNanos);
+        }
+    }
+
+    /// The line names no module. Modules without Java files do not print it, so the latest start is the most
+    /// likely one; among the others the sum is the same for every choice.
+    private void endFormatting(long nowNanos) {
+        running.entrySet().stream()
+                .filter(each -> each.getValue().goal().equals(FORMATTING))
+                .max(Comparator.comparingLong(each -> each.getValue().startNanos()))
+                .ifPresent(latest -> end(latest.getKey(), nowNanos));
+    }
+
+    private void end(String module, long nowNanos) {
+        Running ended = running.remove(module);
+        if (ended != null) {
+            goals.merge(ended.goal(), Duration.ofNanos(nowNanos - ended.startNanos()), Duration::plus);
         }
     }
 
@@ -51,18 +77,27 @@ final class BuildTimes {
     }
 
     /// Returns the time of each goal, such as `compiler:testCompile`, summed over all modules. A
-    /// goal ends when the next one of its module begins. The last goal of a module is not counted,
-    /// as Maven does not print its end in a parallel build.
+    /// goal ends when the next one of its module begins. Maven does not print the end of a module
+    /// in a parallel build, so its last goal is counted only if that checks the formatting.
     Map<String, Duration> goals() {
         return goals;
     }
 
-    /// Returns the time of each test class, by simple name.
+    /// Returns the time of each test class, by its simple name, or with its package if several have that.
     Map<String, Duration> classes() {
-        return classes;
+        Map<String, Long> counts =
+                classes.keySet().stream().collect(Collectors.groupingBy(BuildTimes::simpleName, Collectors.counting()));
+        Map<String, Duration> named = new HashMap<>();
+        classes.forEach((name, time) ->
+                named.put(counts.getOrDefault(simpleName(name), 0L) == 1 ? simpleName(name) : name, time));
+        return named;
     }
 
-    /// Returns how long tests waited until clusters of processes served.
+    private static String simpleName(String name) {
+        return name.substring(name.lastIndexOf('.') + 1);
+    }
+
+    /// Returns how long the acceptance tests waited until their clusters of processes served.
     Duration clusters() {
         return clusters;
     }

@@ -6,12 +6,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /// Reports build times: the slowest classes in a few lines, everything as a Markdown page.
 final class BuildTimesReport {
     private static final int SLOWEST = 10;
-    private static final double LISTED_SECONDS_MIN = 2;
 
     private final BuildTimes buildTimes;
     private final Duration total;
@@ -59,7 +59,7 @@ final class BuildTimesReport {
                 Map.of(
                         "whole run", total,
                         "test classes, one after the other", sumOfClasses(),
-                        "of that waiting for clusters of processes", buildTimes.clusters()));
+                        "of that starting the clusters of processes of `acceptance`", buildTimes.clusters()));
         appendTable(page, "goal of Maven", buildTimes.goals());
         appendTable(page, "test class", buildTimes.classes());
         Files.createDirectories(file.getParent());
@@ -68,19 +68,8 @@ final class BuildTimesReport {
 
     private static void appendTable(StringBuilder page, String title, Map<String, Duration> durations) {
         page.append("| %s | s |%n|---|--:|%n".formatted(title));
-        int few = 0;
-        double rest = 0;
         for (Map.Entry<String, Duration> each : slowestFirst(durations)) {
-            double seconds = seconds(each.getValue());
-            if (seconds >= LISTED_SECONDS_MIN) {
-                page.append("| %s | %.0f |%n".formatted(each.getKey(), seconds));
-            } else {
-                few++;
-                rest += seconds;
-            }
-        }
-        if (few > 0) {
-            page.append("| %d others | %.0f |%n".formatted(few, rest));
+            page.append(String.format(Locale.ROOT, "| %s | %.1f |%n", each.getKey(), seconds(each.getValue())));
         }
         page.append("%n".formatted());
     }

@@ -29,6 +29,7 @@ final class TestRun {
     int run(List<String> arguments) throws IOException, InterruptedException {
         List<String> maven = new ArrayList<>(List.of("mvn", "-B", "-ntp", "-T", "3", "verify"));
         TestSelection testSelection = TestSelection.ALL;
+        String only = "";
         for (int i = 0; i < arguments.size(); i++) {
             boolean hasValue = i + 1 < arguments.size() && !arguments.get(i + 1).startsWith("-");
             switch (arguments.get(i)) {
@@ -37,7 +38,8 @@ final class TestRun {
                     if (!hasValue) {
                         throw new IllegalArgumentException("--only needs the name of a test class, such as QuorumTest");
                     }
-                    testSelection = TestSelection.of(arguments.get(++i), MavenModules.of(checkout), checkout);
+                    only = arguments.get(++i);
+                    testSelection = TestSelection.of(only, MavenModules.of(checkout), checkout);
                 }
                 default -> maven.add(arguments.get(i));
             }
@@ -53,6 +55,9 @@ final class TestRun {
         out.print(page.slowest());
         out.print(CrashReports.since(start, checkout));
         printLeftOut(testSelection);
+        if (exitCode == 0 && !only.isEmpty() && buildTimes.classes().isEmpty()) {
+            throw new IllegalArgumentException("no test ran for " + only + ": check the package and the method");
+        }
         return exitCode;
     }
 

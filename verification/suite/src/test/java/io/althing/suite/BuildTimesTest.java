@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,29 @@ class BuildTimesTest {
     }
 
     @Test
+    void formattingIsMeasuredAlthoughNoGoalFollows() {
+        BuildTimes buildTimes = new BuildTimes();
+        buildTimes.read("[INFO] --- spotless-maven-plugin:3.11.0:check (default) @ althing ---", 0);
+        buildTimes.read("[INFO] --- spotless-maven-plugin:3.11.0:check (default) @ althing-raft ---", 10 * SECOND);
+        buildTimes.read("[INFO] --- spotless-maven-plugin:3.11.0:check (default) @ althing-api ---", 11 * SECOND);
+        buildTimes.read("[INFO] Spotless.Java is keeping 21 files clean", 13 * SECOND);
+        buildTimes.read("[INFO] Spotless.Java is keeping 12 files clean", 15 * SECOND);
+
+        assertThat(buildTimes.goals()).isEqualTo(Map.of("spotless:check", Duration.ofSeconds(7)));
+    }
+
+    @Test
+    void eachClassIsCountedOnceAndByItself() {
+        BuildTimes buildTimes = new BuildTimes();
+        for (String name : List.of("a.TlsTest", "b.TlsTest", "b.StorageTest$InS3", "b.StorageTest")) {
+            buildTimes.read("[INFO] Tests run: 1, Skipped: 0, Time elapsed: 1 s -- in " + name, 0);
+        }
+
+        assertThat(buildTimes.classes()).containsOnlyKeys("a.TlsTest", "b.TlsTest", "StorageTest");
+        assertThat(buildTimes.classes().values()).containsOnly(Duration.ofSeconds(1));
+    }
+
+    @Test
     void theSlowestClassesAreListedWithTheirShare(@TempDir Path folder) throws IOException {
         BuildTimesReport page = new BuildTimesReport(read(), 50 * SECOND);
         assertThat(page.slowest()).isEqualToNormalizingNewlines("""
@@ -56,7 +80,7 @@ class BuildTimesTest {
         page.writeTo(folder.resolve("new/times.md"));
         assertThat(folder.resolve("new/times.md"))
                 .content()
-                .contains("| whole run | 50 |", "| compiler:compile | 6 |", "| QuorumTest | 30 |");
+                .contains("| whole run | 50.0 |", "| compiler:compile | 6.0 |", "| QuorumTest | 30.3 |");
         assertThat(new BuildTimesReport(new BuildTimes(), SECOND).slowest()).isEmpty();
     }
 }

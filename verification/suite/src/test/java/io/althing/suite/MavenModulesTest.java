@@ -3,8 +3,11 @@ package io.althing.suite;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,5 +66,29 @@ class MavenModulesTest {
                         .containsAll(mavenModule.dependencies().stream()
                                 .map(each -> each.replaceFirst(":.*", ""))
                                 .toList()));
+    }
+
+    @Test
+    void theModulesOfThisCheckoutDeclareThePagesThatTheirTestsRead() throws IOException {
+        Path checkout = Path.of("../..").toAbsolutePath().normalize();
+        Pattern page = Pattern.compile("(?:resolve|Path[.]of)[(]\"(?:[.][.]/)*(docs/[^\"]+)\"");
+        for (MavenModule mavenModule : MavenModules.of(checkout).all()) {
+            for (Path file : testSources(checkout.resolve(mavenModule.folder()))) {
+                assertThat(page.matcher(Files.readString(file)).results().map(found -> found.group(1)))
+                        .as("pages that %s reads must be in the property tests.read of its pom.xml", file)
+                        .allMatch(mavenModule::reads);
+            }
+        }
+    }
+
+    private static List<Path> testSources(Path module) throws IOException {
+        Path folder = module.resolve("src/test");
+        if (!Files.isDirectory(folder)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.filter(file -> file.toString().matches(".*[.](java|kt)"))
+                    .toList();
+        }
     }
 }
