@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 @AlthingTest(members = 3)
 @Timeout(300)
 class WaitersTest {
-    private static final int WAITERS = 100;
+    private static final int WAITERS = 100 * Math.min(10, Integer.getInteger("althing.effort", 1));
     private static final SessionOptions LASTING = SessionOptions.defaults().ttl(Duration.ofMinutes(2));
 
     private static void awaitWaiting(Althing althing, String lock, int waiting) {

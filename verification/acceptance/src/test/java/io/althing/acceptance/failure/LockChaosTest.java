@@ -17,6 +17,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A short run of `./althing chaos --load locks`: processes that hold locks of the SDK are killed,
@@ -70,5 +71,18 @@ class LockChaosTest {
         assertThat(figure(chaosResult, "stale reads and writes that fencing refused, at the register and at keys"))
                 .as(String.join("\n", progress))
                 .isPositive();
+    }
+
+    /// Shows that the test above can fail. It takes half a minute.
+    @Test
+    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    void theSameWithoutFencingLosesUpdates() throws Exception {
+        ChaosResult chaosResult = run(LoadKind.UNFENCED_LOCKS, FaultKind.HANDOVER, FaultKind.HANDOVER);
+
+        assertThat(chaosResult.timeline().findings())
+                .as(String.join("\n", progress))
+                .singleElement()
+                .asString()
+                .contains("updates of resources under locks were lost");
     }
 }

@@ -13,6 +13,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,6 +23,8 @@ import org.junit.jupiter.api.Timeout;
 /// `./althing example` as described in examples/README.md, with a cluster of processes.
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class ExampleTest {
+    private static final Path JAR = LauncherTest.CHECKOUT.resolve("examples/target/examples/examples.jar");
+
     private Cluster cluster;
 
     private record Ended(int code, String output) {}
@@ -28,8 +32,7 @@ class ExampleTest {
     @BeforeEach
     void start() throws IOException {
         // The build that runs this test has built them; the launcher need not do it again.
-        Path jar = LauncherTest.CHECKOUT.resolve("examples/target/examples/examples.jar");
-        Files.setLastModifiedTime(jar, FileTime.from(Instant.now()));
+        Files.setLastModifiedTime(JAR, FileTime.from(Instant.now()));
         cluster = new LocalCluster(1);
     }
 
@@ -57,6 +60,19 @@ class ExampleTest {
         Ended ended = example("numbers", cluster.endpoint(0).replaceFirst("^http://", ""));
         assertThat(ended.code()).as(ended.output()).isZero();
         assertThat(ended.output()).containsPattern("(?s)1000 different ones.*1000 different ones");
+    }
+
+    @Test
+    void eachNameOfTheLauncherHasItsClass() throws IOException {
+        List<String> classes = Pattern.compile("[)] example=(\\w+) ;;")
+                .matcher(Files.readString(LauncherTest.CHECKOUT.resolve("build/checkout.sh")))
+                .results()
+                .map(found -> "io/althing/examples/" + found.group(1) + ".class")
+                .toList();
+
+        try (JarFile jar = new JarFile(JAR.toFile())) {
+            assertThat(classes).hasSizeGreaterThan(4).allMatch(name -> jar.getEntry(name) != null);
+        }
     }
 
     @Test
