@@ -33,6 +33,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// One run on an empty cluster: faults are injected while clients work, and at intervals all
 /// responses are checked.
@@ -42,6 +43,8 @@ public final class Chaos implements AutoCloseable {
     private static final double MINUTE_NANOS = 60e9;
     private static final ChaosCluster.CurrentLeader NO_LEADER = new ChaosCluster.CurrentLeader(-1, 0);
     private static final Duration WARM_UP = Duration.ofSeconds(2);
+    private static final Duration CONTINUE_STEP = Duration.ofSeconds(10);
+    private static final Duration CONTINUE_LIMIT = Duration.ofMinutes(3);
 
     private final ChaosOptions chaosOptions;
     private final Path root;
@@ -99,11 +102,14 @@ public final class Chaos implements AutoCloseable {
 
     /// Runs the plan that the options describe, writes the report and returns the result.
     public ChaosResult run() throws IOException {
-        return run(plan());
+        return run(plan(), _ -> true);
     }
 
     /// Runs another plan.
-    public ChaosResult run(FaultPlan faultPlan) throws IOException {
+    ///
+    /// @param isEnough whether the clients have done enough. On a busy machine they do little during a short plan,
+    ///     so they continue after it until this holds, for at most three minutes
+    public ChaosResult run(FaultPlan faultPlan, Predicate<ChaosResult> isEnough) throws IOException {
         out.accept(String.format(
                 Locale.ROOT,
                 "%d members, seed %d, %s; logs in %s",
@@ -125,6 +131,7 @@ public final class Chaos implements AutoCloseable {
             LockSupport.parkNanos(WARM_UP.toNanos());
             inject(faultPlan);
             endEpoch();
+            continueUntil(isEnough);
         } catch (AssertionError wrong) {
             found(String.valueOf(wrong.getMessage()));
         } catch (IOException | RuntimeException wrong) {
@@ -165,6 +172,15 @@ public final class Chaos implements AutoCloseable {
                 clientLoad.resume();
                 epochBeganNanos = System.nanoTime();
             }
+        }
+    }
+
+    private void continueUntil(Predicate<ChaosResult> isEnough) throws IOException {
+        long endNanos = System.nanoTime() + CONTINUE_LIMIT.toNanos();
+        while (runTimeline.findings().isEmpty() && !isEnough.test(verdict()) && System.nanoTime() - endNanos < 0) {
+            clientLoad.resume();
+            LockSupport.parkNanos(CONTINUE_STEP.toNanos());
+            endEpoch();
         }
     }
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A short run of `./althing chaos` with each of these faults once and all checks.
 class ChaosTest {
     private static final long SECOND = 1_000_000_000L;
+    private static final long CHECKS_MIN = 1_000;
     private static final List<FaultKind> KINDS = List.of(FaultKind.KILL_LEADER, FaultKind.PAUSE, FaultKind.ONE_WAY);
 
     @TempDir
@@ -36,14 +37,14 @@ class ChaosTest {
                 LoadKind.KEYS, 1, KINDS, 3, 1, 1_000, 0, Optional.empty(), Optional.of(report), "./althing chaos");
         try (Chaos chaos =
                 new Chaos(chaosOptions, root, ServerProgram.ofProperty().forShortRuns(), progress::add)) {
-            ChaosResult chaosResult = chaos.run(oneAfterTheOther());
+            ChaosResult chaosResult = chaos.run(oneAfterTheOther(), each -> each.checks() > CHECKS_MIN);
             assertThat(chaosResult.timeline().findings())
                     .as(String.join("\n", progress))
                     .isEmpty();
             assertThat(chaosResult.timeline().faults())
                     .extracting(RunTimeline.FaultRecord::kind)
                     .containsExactlyElementsOf(KINDS);
-            assertThat(chaosResult.checks()).isGreaterThan(1_000);
+            assertThat(chaosResult.checks()).isGreaterThan(CHECKS_MIN);
             assertThat(chaosResult.failed()).isZero();
         }
         assertThat(Files.readString(report)).contains("Passed");

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,13 +33,13 @@ class LockChaosTest {
 
     private final List<String> progress = new ArrayList<>();
 
-    private ChaosResult run(LoadKind load, FaultKind... kinds) throws Exception {
+    private ChaosResult run(LoadKind load, Predicate<ChaosResult> isEnough, FaultKind... kinds) throws Exception {
         ChaosOptions chaosOptions = new ChaosOptions(
                 load, 1, List.of(kinds), 3, 1, 1_000, 0, Optional.empty(), Optional.empty(), "./althing chaos");
         Path root = Files.createDirectory(folder.resolve("run"));
         try (Chaos chaos =
                 new Chaos(chaosOptions, root, ServerProgram.ofProperty().forShortRuns(), progress::add)) {
-            return chaos.run(oneAfterTheOther(kinds));
+            return chaos.run(oneAfterTheOther(kinds), isEnough);
         }
     }
 
@@ -59,25 +60,30 @@ class LockChaosTest {
                 .orElseThrow();
     }
 
+    /// Without all of this, a run without findings would prove little.
+    private static boolean hasMetStaleHolders(ChaosResult chaosResult) {
+        return figure(chaosResult, "of these to waiting requests") > 20
+                && figure(chaosResult, "holders paused for longer than their TTL") > 0
+                && figure(chaosResult, "stale reads and writes that fencing refused, at the register and at keys") > 0;
+    }
+
     @Test
     void locksAreExclusiveAndFencingPreventsLostUpdates() throws Exception {
-        ChaosResult chaosResult = run(LoadKind.LOCKS, FaultKind.KILL_LEADER, FaultKind.PAUSE);
+        ChaosResult chaosResult =
+                run(LoadKind.LOCKS, LockChaosTest::hasMetStaleHolders, FaultKind.KILL_LEADER, FaultKind.PAUSE);
         assertThat(chaosResult.timeline().findings())
                 .as(String.join("\n", progress))
                 .isEmpty();
-        assertThat(figure(chaosResult, "of these to waiting requests")).isGreaterThan(20);
-        assertThat(figure(chaosResult, "holders paused for longer than their TTL"))
-                .isPositive();
-        assertThat(figure(chaosResult, "stale reads and writes that fencing refused, at the register and at keys"))
+        assertThat(hasMetStaleHolders(chaosResult))
                 .as(String.join("\n", progress))
-                .isPositive();
+                .isTrue();
     }
 
-    /// Shows that the test above can fail. It takes half a minute.
+    /// Shows that the test above can fail. It runs until an update is lost.
     @Test
     @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
     void theSameWithoutFencingLosesUpdates() throws Exception {
-        ChaosResult chaosResult = run(LoadKind.UNFENCED_LOCKS, FaultKind.HANDOVER, FaultKind.HANDOVER);
+        ChaosResult chaosResult = run(LoadKind.UNFENCED_LOCKS, _ -> false, FaultKind.HANDOVER);
 
         assertThat(chaosResult.timeline().findings())
                 .as(String.join("\n", progress))
