@@ -55,7 +55,9 @@ final class TestRun {
         out.print(page.slowest());
         out.print(CrashReports.since(start, checkout));
         printLeftOut(testSelection);
-        if (exitCode == 0 && !only.isEmpty() && buildTimes.classes().isEmpty()) {
+        // A quiet Maven does not print which tests ran.
+        boolean isQuiet = maven.contains("-q") || maven.contains("--quiet");
+        if (exitCode == 0 && !only.isEmpty() && !isQuiet && buildTimes.classes().isEmpty()) {
             throw new IllegalArgumentException("no test ran for " + only + ": check the package and the method");
         }
         return exitCode;
