@@ -23,7 +23,8 @@ public final class LeaderLossMonitor {
     public static LeaderLossMonitor start(Member member, ScheduledExecutorService timers) {
         LeaderLossMonitor leaderLossMonitor = new LeaderLossMonitor(member);
         long periodMillis = member.status().electionTimeoutMillis();
-        timers.scheduleAtFixedRate(leaderLossMonitor::check, periodMillis, periodMillis, TimeUnit.MILLISECONDS);
+        // At a fixed rate, the checks that a pause has delayed would all run at once.
+        timers.scheduleWithFixedDelay(leaderLossMonitor::check, periodMillis, periodMillis, TimeUnit.MILLISECONDS);
         return leaderLossMonitor;
     }
 
