@@ -32,6 +32,7 @@ public final class AgentProcess implements AutoCloseable {
     private final AgentOptions options;
     private final GossipSockets sockets;
     private final Servers servers;
+    private final CacheFiles files;
     private final GossipLoop gossip;
     private final NodeRegistry registry;
     private final HttpServer http;
@@ -52,7 +53,8 @@ public final class AgentProcess implements AutoCloseable {
         this.options = options;
         this.sockets = listen("--gossip", options.gossip(), address -> new GossipSockets(address, options.keys()));
         this.servers = new Servers(options.servers());
-        QueryCache cache = new QueryCache(servers, new CacheFiles(options.dataDirectory()), InstantSource.system());
+        this.files = new CacheFiles(options.dataDirectory());
+        QueryCache cache = new QueryCache(servers, files, InstantSource.system());
         this.registry = new NodeRegistry(servers, options);
         this.gossip = new GossipLoop(options.node(), options.gossipAddress(), sockets, registry);
         var scripts = new ScriptCommands(servers, options);
@@ -165,6 +167,7 @@ public final class AgentProcess implements AutoCloseable {
         }
         registry.close();
         gossip.close();
+        files.close();
         try {
             dns.close();
             sockets.close();

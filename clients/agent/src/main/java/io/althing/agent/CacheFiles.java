@@ -37,6 +37,9 @@ final class CacheFiles {
     /// Files whose last write failed: they must keep their time. Guarded by this.
     private final Set<Path> outdated = new HashSet<>();
 
+    /// Guarded by this.
+    private boolean isClosed;
+
     /// Removes responses that no member has confirmed for days.
     CacheFiles(Path directory) throws IOException {
         // The responses may be those for clients with a token.
@@ -63,7 +66,15 @@ final class CacheFiles {
         }
     }
 
+    /// Ends all writing: the directory may belong to another agent soon.
+    synchronized void close() {
+        isClosed = true;
+    }
+
     synchronized void write(String uri, String token, CachedResponse cached) {
+        if (isClosed) {
+            return;
+        }
         var bytes = new ByteArrayOutputStream();
         Path file = file(uri, token);
         try (var out = new DataOutputStream(bytes)) {
@@ -88,7 +99,7 @@ final class CacheFiles {
     /// Notes that the last written response was still current at this time.
     synchronized void confirm(String uri, String token, long confirmedMillis) {
         Path file = file(uri, token);
-        if (outdated.contains(file)) {
+        if (isClosed || outdated.contains(file)) {
             return;
         }
         try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {

@@ -26,6 +26,7 @@ class QueryCacheTest {
     private FakeMember first;
     private FakeMember second;
     private Servers servers;
+    private CacheFiles files;
     private QueryCache cache;
 
     @TempDir
@@ -36,13 +37,15 @@ class QueryCacheTest {
         first = new FakeMember();
         second = new FakeMember();
         servers = new Servers(List.of(URI.create(first.url()), URI.create(second.url())));
-        cache = new QueryCache(servers, new CacheFiles(directory), () -> Instant.ofEpochMilli(nowMillis.get()));
+        files = new CacheFiles(directory);
+        cache = new QueryCache(servers, files, () -> Instant.ofEpochMilli(nowMillis.get()));
         assertThat(ageMillis()).isZero();
         AgentProcessTest.await(() -> first.reads.size() == 2);
     }
 
     @AfterEach
     void close() {
+        files.close();
         first.close();
         second.close();
     }
@@ -76,7 +79,7 @@ class QueryCacheTest {
         first.setSilently("/v1/status/leader", "\"\"");
         nowMillis.addAndGet(20_000);
         probeUntilCurrent();
-        assertThat(second.reads).anyMatch(read -> read.startsWith(WEB));
+        AgentProcessTest.await(() -> second.reads.stream().anyMatch(read -> read.startsWith(WEB)));
     }
 
     @Test
@@ -89,5 +92,15 @@ class QueryCacheTest {
         CachedResponse kept = new CacheFiles(directory).read(WEB, "");
         assertThat(kept.confirmedMillis()).isEqualTo(nowMillis.get());
         assertThat(kept.response().text()).isEqualTo("[]");
+    }
+
+    @Test
+    void nothingIsWrittenAfterTheClose() throws Exception {
+        CachedResponse cached = cache.get(WEB, "", 0, PATIENCE);
+
+        files.close();
+        files.write("/v1/other", "", cached);
+
+        assertThat(files.read("/v1/other", "")).isNull();
     }
 }
