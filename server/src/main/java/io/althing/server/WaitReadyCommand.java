@@ -5,6 +5,7 @@ import io.althing.node.MemberStartException;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.RangeRequest;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -20,7 +21,12 @@ final class WaitReadyCommand {
         for (String address : endpointOptions.addresses()) {
             ManagedChannel channel = endpointOptions.channel(address);
             try {
-                for (String why = problem(channel); !why.isEmpty(); why = problem(channel)) {
+                String why = "";
+                for (String latest = problem(channel); !latest.isEmpty(); latest = problem(channel)) {
+                    // One slow attempt must not hide a reason that says more.
+                    if (why.isEmpty() || !latest.equals(Status.Code.DEADLINE_EXCEEDED.name())) {
+                        why = latest;
+                    }
                     if (System.nanoTime() - deadlineNanos >= 0) {
                         throw new MemberStartException(address + " does not serve after "
                                 + endpointOptions.timeout().toSeconds() + " s (" + why + ")");
