@@ -77,6 +77,9 @@ final class ProxyStream {
                 NetworkConditions networkConditions = proxyRoute.conditions();
                 if (networkConditions.delivery() == NetworkConditions.Delivery.LOST) {
                     hasLost = true;
+                } else if (hasLost) {
+                    // The conditions have improved, and the route has not closed this stream yet.
+                    break;
                 } else if (!isOver && !pass(Arrays.copyOf(buffer, length), networkConditions)) {
                     break;
                 }

@@ -131,7 +131,8 @@ class NetworkProxyTest {
     void aStreamThatLostBytesIsClosedWhenConditionsImprove() throws IOException {
         connect();
         networkProxy.setConditions(0, 1, NetworkConditions.LOST);
-        send(dialler, "lost");
+        // More than the sockets' buffers hold: when this returns, the proxy has lost some of it.
+        dialler.getOutputStream().write(new byte[16 << 20]);
         assertSilent(listener);
         networkProxy.setConditions(0, 1, NetworkConditions.NORMAL);
         assertBroken(listener);
