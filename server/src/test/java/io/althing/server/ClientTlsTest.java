@@ -323,6 +323,8 @@ class ClientTlsTest {
         try (TlsTestServer member = start("--listen-metrics-urls=https://127.0.0.1:0");
                 HttpClient http =
                         HttpClient.newBuilder().sslContext(javaContext()).build()) {
+            // Waits for a leader.
+            TlsTestServer.put(member.channel(null), "k");
             String url = "https://127.0.0.1:" + member.metricsPort();
             HttpResponse<String> page = http.send(
                     HttpRequest.newBuilder(URI.create(url + "/metrics")).build(), HttpResponse.BodyHandlers.ofString());

@@ -37,6 +37,8 @@ class WebConsoleTest {
                 (reason, cause) -> {
                     throw new AssertionError(reason, cause);
                 });
+        // Waits for a leader.
+        assertThat(post("/v3/kv/range", "{\"key\":\"a2V5\"}")).startsWith("HTTP/1.1 200");
     }
 
     @AfterAll

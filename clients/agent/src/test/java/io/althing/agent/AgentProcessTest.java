@@ -148,6 +148,16 @@ class AgentProcessTest {
         return resolver.send(Message.newQuery(Record.newRecord(Name.fromString(name), Type.A, DClass.IN)));
     }
 
+    /// An agent reports a failure if a member needs two seconds. Resolvers then ask again.
+    private static Message askUntilServed(Ports agent, String name) throws IOException {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        Message response = ask(agent, name);
+        while (response.getRcode() == Rcode.SERVFAIL && System.nanoTime() < end) {
+            response = ask(agent, name);
+        }
+        return response;
+    }
+
     private static String address(Ports agent) throws IOException {
         return ((ARecord) ask(agent, "web.service.consul.")
                         .getSection(Section.ANSWER)
@@ -166,6 +176,9 @@ class AgentProcessTest {
         assertThat(address(ports)).isEqualTo("10.0.0.9");
         member.close();
         assertThat(send(ports, "GET", "/v1/health/service/web?stale").body()).isEqualTo(WEB);
+        // A response is written to the disk after its clients have got it.
+        var files = new CacheFiles(directory.resolve("n1"));
+        await(() -> files.read("/v1/health/service/web", "") != null);
         agent.close();
         start("n1", ports, ports.gossip());
         HttpResponse<String> old = send(ports, "GET", "/v1/health/service/web");
@@ -201,7 +214,7 @@ class AgentProcessTest {
         member.set(
                 "/v1/query/any-web/execute",
                 "{\"Service\": \"web\", \"Nodes\": " + WEB + ", \"DNS\": {\"TTL\": \"10s\"}, \"Datacenter\": \"dc2\"}");
-        Message response = ask(start("n1", 1), "any-web.query.consul.");
+        Message response = askUntilServed(start("n1", 1), "any-web.query.consul.");
         var record = (ARecord) response.getSection(Section.ANSWER).getFirst();
         assertThat(record.getAddress().getHostAddress()).isEqualTo("10.0.0.9");
         assertThat(record.getTTL()).isEqualTo(10);

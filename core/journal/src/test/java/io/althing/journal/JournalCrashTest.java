@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.junit.jupiter.api.Test;
@@ -120,12 +121,14 @@ class JournalCrashTest {
                 JournalTest.SMALL,
                 JournalTest.INITIAL_POINT);
         AtomicBoolean isDone = new AtomicBoolean();
+        AtomicInteger seen = new AtomicInteger();
         try (ExecutorService threads = Executors.newFixedThreadPool(2)) {
-            Future<Integer> reader = threads.submit(() -> readAll(journal, isDone));
+            Future<Integer> reader = threads.submit(() -> readAll(journal, isDone, seen));
             RandomGenerator random =
                     RandomGeneratorFactory.of("L64X128MixRandom").create(7);
             long last = 0;
-            for (long term = 1; term <= 300; term++) {
+            // On a busy machine the reader may begin late.
+            for (long term = 1; term <= 300 || (seen.get() == 0 && !reader.isDone() && term <= 100_000); term++) {
                 long first = Math.max(journal.start().position().index() + 1, last - random.nextLong(5));
                 for (long index = first; index < first + 10; index++) {
                     journal.append(null, List.of(JournalTest.entry(term, index)));
@@ -142,16 +145,15 @@ class JournalCrashTest {
         journal.close();
     }
 
-    private static int readAll(Journal journal, AtomicBoolean isDone) throws JournalException {
-        int seen = 0;
+    private static int readAll(Journal journal, AtomicBoolean isDone, AtomicInteger seen) throws JournalException {
         while (!isDone.get()) {
             long next = journal.start().position().index() + 1;
             for (LogEntry logEntry : journal.read(next, 4000)) {
                 assertThat(logEntry).isEqualTo(JournalTest.entry(logEntry.term(), logEntry.index()));
                 assertThat(logEntry.index()).isEqualTo(next++);
-                seen++;
+                seen.incrementAndGet();
             }
         }
-        return seen;
+        return seen.get();
     }
 }

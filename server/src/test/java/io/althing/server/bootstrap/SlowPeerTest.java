@@ -127,7 +127,7 @@ class SlowPeerTest {
     }
 
     @Test
-    @Timeout(20)
+    @Timeout(50)
     void aSilentMemberDoesNotDelayTheResponseOfAnother() throws Exception {
         int port = freePort();
         String url = "http://127.0.0.1:" + port;

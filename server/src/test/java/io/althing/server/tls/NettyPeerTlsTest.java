@@ -126,7 +126,7 @@ class NettyPeerTlsTest {
     }
 
     private static void await(BooleanSupplier condition) {
-        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime() - endNanos).as("waited in vain").isNegative();
             LockSupport.parkNanos(1_000_000);

@@ -93,7 +93,7 @@ class TlsHandshakeHandlerTest {
     @Test
     void aConnectionThatGoesSilentAfterItsHelloIsClosed() throws Exception {
         // Long enough for the server's part, also on a busy machine.
-        handshakeTimeout = Duration.ofSeconds(2);
+        handshakeTimeout = Duration.ofSeconds(5);
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(READ_MILLIS_MAX);
             socket.getOutputStream().write(hello());

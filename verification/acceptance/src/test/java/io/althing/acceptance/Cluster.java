@@ -25,6 +25,16 @@ public interface Cluster extends AutoCloseable {
         return MemberClient.page(endpoint(i), path);
     }
 
+    /// Waits for the metrics page of a running member, which may stall for longer than one request.
+    default String metrics(int i) {
+        String[] page = {""};
+        ProcessCluster.await("the metrics of member " + i, () -> {
+            page[0] = get(i, "/metrics");
+            return !page[0].isEmpty();
+        });
+        return page[0];
+    }
+
     /// Waits for a leader.
     int leader();
 

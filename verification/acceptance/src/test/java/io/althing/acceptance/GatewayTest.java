@@ -115,7 +115,7 @@ class GatewayTest {
     }
 
     private static String watchers() {
-        return cluster.get(0, "/metrics")
+        return cluster.metrics(0)
                 .lines()
                 .filter(line -> line.startsWith("etcd_debugging_mvcc_watcher_total "))
                 .map(line -> line.substring(line.indexOf(' ') + 1))

@@ -89,16 +89,20 @@ class MetricsTest {
     }
 
     private static MetricsScrape scrape(Cluster cluster, int i) {
-        return new MetricsScrape(cluster.get(i, "/metrics"));
+        return new MetricsScrape(cluster.metrics(i));
     }
 
     private static int leader(Cluster cluster, int members) {
-        for (int i = 0; i < members; i++) {
-            if (scrape(cluster, i).value("etcd_server_is_leader") == 1) {
-                return i;
+        int[] leader = {-1};
+        ProcessCluster.await("a member reports that it leads", () -> {
+            for (int i = 0; i < members && leader[0] < 0; i++) {
+                if (scrape(cluster, i).value("etcd_server_is_leader") == 1) {
+                    leader[0] = i;
+                }
             }
-        }
-        throw new AssertionError("there is no leader");
+            return leader[0] >= 0;
+        });
+        return leader[0];
     }
 
     @Test

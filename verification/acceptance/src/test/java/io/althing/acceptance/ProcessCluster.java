@@ -180,9 +180,9 @@ public final class ProcessCluster implements Cluster {
         return MemberClient.page(endpoint, path);
     }
 
-    /// Returns a value of the metrics page, or -1.
+    /// Returns a value of a running member's metrics page, or -1.
     public long metric(int i, String name) {
-        return MemberClient.metric(get(i, "/metrics"), name);
+        return MemberClient.metric(metrics(i), name);
     }
 
     /// Needs far less CPU time than the page of all metrics.

@@ -36,6 +36,9 @@ import org.junit.jupiter.api.io.TempDir;
 class TlsTest {
     private static final long WRITE_PAUSE_NANOS = 20_000_000;
 
+    /// For commands whose handshake fails: etcdctl tries again until its timeout.
+    private static final String BRIEFLY = "--command-timeout=3s";
+
     @TempDir
     static Path root;
 
@@ -89,7 +92,7 @@ class TlsTest {
     }
 
     private String etcdctl(Path authorities, Issued shown, String... arguments) throws IOException {
-        List<String> all = new ArrayList<>(List.of("--cacert", authorities.toString(), "--command-timeout", "3s"));
+        List<String> all = new ArrayList<>(List.of("--cacert", authorities.toString()));
         if (shown != null) {
             all.addAll(List.of(
                     "--cert",
@@ -119,11 +122,11 @@ class TlsTest {
         assertThat(etcdctl(client, "endpoint", "health")).doesNotContain("unhealthy");
         assertThat(etcdctl(client, "member", "list")).contains("https://127.0.0.1:");
 
-        assertThat(etcdctl(null, "get", "k")).contains("Error: ").doesNotContain("\nv\n");
-        assertThat(etcdctl(others.issue("client", Wanted.of("client")), "get", "k"))
+        assertThat(etcdctl(null, BRIEFLY, "get", "k")).contains("Error: ").doesNotContain("\nv\n");
+        assertThat(etcdctl(others.issue("client", Wanted.of("client")), BRIEFLY, "get", "k"))
                 .contains("Error: ")
                 .doesNotContain("\nv\n");
-        assertThat(etcdctl(others.certificate(), client, "get", "k"))
+        assertThat(etcdctl(others.certificate(), client, BRIEFLY, "get", "k"))
                 .as("the client's authority did not sign the members' certificates")
                 .contains("Error: ")
                 .doesNotContain("\nv\n");
@@ -177,9 +180,10 @@ class TlsTest {
         cluster.start(2);
         String refusal = "event=tls_refused side=peer";
         ProcessCluster.await("both members refuse it", () -> log(0).contains(refusal) && log(1).contains(refusal));
-        assertThat(log(0)).contains("the certificate of CN=m2 is signed by no authority in " + trusted);
+        String reason = "the certificate of CN=m2 is signed by no authority in " + trusted;
+        ProcessCluster.await(reason, () -> log(0).contains(reason));
         assertThat(cluster.get(2, "/health")).doesNotContain("\"true\"");
-        assertThat(cluster.get(cluster.leader(), "/health")).contains("\"true\"");
+        cluster.awaitServing(cluster.leader());
 
         issueMember(authority, 2);
         cluster.awaitServing(2);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.cli.CliRunner.Ran;
 import io.althing.client.Althing;
+import io.althing.client.Waiting;
 import io.althing.testkit.TestCluster;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +29,11 @@ class BusyTest {
                         .isZero();
             }
             CliRunner cliRunner = CliRunner.of(cluster);
+            // A member records a request after it has responded.
+            Waiting.until(() -> cliRunner.run("slow", "--limit", "200").lines().stream()
+                            .filter(line -> line.contains("KV/Put"))
+                            .count()
+                    >= 3);
             Ran slow = cliRunner.run("slow", "--limit", "200");
             assertThat(slow.code()).as(slow.err()).isZero();
             assertThat(slow.lines().getFirst()).matches("TIME +MEMBER +TOOK +CALL +KEY +USER +WHERE +STATUS");

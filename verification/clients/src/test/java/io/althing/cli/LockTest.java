@@ -65,8 +65,8 @@ class LockTest {
 
     @Test
     void aLostLockEndsTheCommand(TestCluster cluster, Althing althing) {
-        CompletableFuture<Ran> running =
-                CompletableFuture.supplyAsync(() -> cliRunner.run("lock", "frail", "--ttl", "1", "--", "sleep", "600"));
+        CompletableFuture<Ran> running = CompletableFuture.supplyAsync(
+                () -> cliRunner.run("lock", "frail", "--ttl", "10", "--", "sleep", "600"));
         Waiting.until(() -> althing.locks().lockState("frail").await().holdersTotal() == 1);
         cluster.expire(
                 althing.locks().lockState("frail").await().holders().getFirst().session());
@@ -78,7 +78,7 @@ class LockTest {
     @Test
     void aForcedReleaseIsReportedToTheHolder(Althing althing) {
         CompletableFuture<Ran> running = CompletableFuture.supplyAsync(
-                () -> cliRunner.run("lock", "forced", "--ttl", "1", "--", "sleep", "600"));
+                () -> cliRunner.run("lock", "forced", "--ttl", "10", "--", "sleep", "600"));
         Waiting.until(() -> althing.locks().lockState("forced").await().holdersTotal() == 1);
         assertThat(cliRunner
                         .run("lock", "release", "forced", "--force", "--yes")

@@ -25,6 +25,16 @@ class MembersTest {
     void open(TestCluster cluster) {
         cliRunner = CliRunner.of(cluster);
         cluster.leader();
+        awaitApplied(cluster);
+    }
+
+    /// Hashes and lists of members show what the member that is asked has applied.
+    private static void awaitApplied(TestCluster cluster) {
+        for (int member = 0; member < cluster.size(); member++) {
+            try (Althing one = Althing.connect(cluster.endpoint(member).toString())) {
+                one.kv().get("k").await();
+            }
+        }
     }
 
     @Test
@@ -49,8 +59,9 @@ class MembersTest {
     }
 
     @Test
-    void membersWithEqualDataHaveEqualHashes(Althing althing) {
+    void membersWithEqualDataHaveEqualHashes(TestCluster cluster, Althing althing) {
         long revision = althing.kv().put("k", "v").await().revision();
+        awaitApplied(cluster);
         Ran hashes = cliRunner.run("endpoint", "hashkv", "--cluster", "--rev", String.valueOf(revision), "-o", "json");
         assertThat(hashes.code()).isZero();
         assertThat(hashes.lines().stream()
@@ -93,7 +104,9 @@ class MembersTest {
     }
 
     @Test
-    void aMemberIsAddedAsALearnerAndRemovedAgain() {
+    void aMemberIsAddedAsALearnerAndRemovedAgain(TestCluster cluster) {
+        // A follower may not know of the previous change yet.
+        cliRunner.with("ALTHING_ENDPOINTS", cluster.endpoint(cluster.leader()).toString());
         Ran added = cliRunner.run("member", "add", "m9", "--peer-urls", "http://127.0.0.1:1", "--learner");
         assertThat(added.code()).as(added.err()).isZero();
         assertThat(added.out())
@@ -184,7 +197,9 @@ class MembersTest {
             }
         });
         try {
-            assertThat(cliRunner.run("top", "--once", "--hot-prefixes").out()).containsPattern("\\d+\\.\\d  hot/");
+            // Each run counts the writes of one second only.
+            Waiting.until(
+                    () -> cliRunner.run("top", "--once", "--hot-prefixes").out().matches("(?s).*\\d\\.\\d  hot/.*"));
         } finally {
             writer.interrupt();
         }

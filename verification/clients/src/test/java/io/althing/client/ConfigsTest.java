@@ -141,8 +141,7 @@ class ConfigsTest {
             assertThat(other.get()).isEqualTo("a=1");
             assertThat(other.isFromSnapshot()).isFalse();
             publish(program, name, "a=2");
-            Waiting.until(() -> view.get().equals("a=2"));
-            assertThat(view.isFromSnapshot()).isFalse();
+            Waiting.until(() -> view.get().equals("a=2") && !view.isFromSnapshot());
         }
     }
 

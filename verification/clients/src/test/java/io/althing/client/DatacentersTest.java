@@ -203,7 +203,9 @@ class DatacentersTest {
     void theNextLeaderContinues() {
         try (Althing owner = remote.connect()) {
             owner.services().register(InstanceOptions.of("mail", "10.2.0.1", 80));
-            Waiting.until(() -> instances(0, "mail").size() == 1);
+            for (int member : List.of(0, 1, 2)) {
+                Waiting.until(() -> instances(member, "mail").size() == 1);
+            }
             int leader = local.leader();
             local.stop(leader);
             int next = local.leader();

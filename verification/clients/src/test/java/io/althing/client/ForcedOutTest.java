@@ -169,7 +169,11 @@ class ForcedOutTest {
 
     @Test
     void aNewLeaderReportsItToo(TestCluster cluster) {
-        Grant grant = locks.lock("d").acquire().await();
+        // No heartbeat succeeds until there is a new leader.
+        Session session = mine.sessions()
+                .open(SessionOptions.defaults().ttl(Duration.ofSeconds(15)))
+                .await();
+        Grant grant = locks.lock("d").in(session).acquire().await();
         forceRelease(cluster, grant);
         cluster.stop(cluster.leader());
         assertThat(loss(grant).join()).isEqualTo(BY_THE_OPERATOR);

@@ -75,7 +75,7 @@ class LeaseTest {
     @Test
     void itsEndAtTheServerIsReported() throws Exception {
         CompletableFuture<Lease.Loss> heard = new CompletableFuture<>();
-        Lease lease = althing.leases().grant(Duration.ofSeconds(3)).await().keepAlive(heard::complete);
+        Lease lease = althing.leases().grant(Duration.ofSeconds(15)).await().keepAlive(heard::complete);
         althing.leases().revoke(lease.id()).await();
         assertThat(heard.get(WAIT_SECONDS, TimeUnit.SECONDS)).isEqualTo(Lease.Loss.ENDED);
         assertThat(lease.isSafe()).isFalse();

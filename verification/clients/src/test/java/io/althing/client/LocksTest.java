@@ -152,7 +152,7 @@ class LocksTest {
     @Test
     void aHolderLearnsThatItsSessionIsLost(TestCluster cluster) throws Exception {
         Session session = mine.sessions()
-                .open(SessionOptions.defaults().ttl(Duration.ofSeconds(2)))
+                .open(SessionOptions.defaults().ttl(Duration.ofSeconds(15)))
                 .await();
         CompletableFuture<Boolean> lost = new CompletableFuture<>();
         CompletableFuture<Boolean> interrupted = new CompletableFuture<>();

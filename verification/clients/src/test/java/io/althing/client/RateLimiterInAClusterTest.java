@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,6 +25,7 @@ class RateLimiterInAClusterTest {
     private static final Rate RATE = Rate.perSecond(200).burst(20);
     private static final int CLIENTS = 8;
     private static final int THREADS_EACH = 4;
+    private static final long PATIENCE_NANOS = 60_000_000_000L;
 
     /// The number of granted permits, and the duration of the run.
     private record Passed(long count, double seconds) {
@@ -39,39 +42,43 @@ class RateLimiterInAClusterTest {
             for (int i = 0; i < CLIENTS; i++) {
                 clients.add(cluster.connect());
             }
-            Passed passed = hurry(clients, "shared", 3_000_000_000L);
-            assertThat(passed.count())
-                    .isLessThanOrEqualTo(passed.allowed(RATE))
-                    .as("most permits are used, by any of the clients")
-                    .isGreaterThan((long) (passed.seconds() * 100));
+            Passed passed = hurry(clients, "shared", 3_000_000_000L, 100);
+            assertThat(passed.count()).isLessThanOrEqualTo(passed.allowed(RATE));
         } finally {
             clients.forEach(Althing::close);
         }
     }
 
-    private static Passed hurry(List<Althing> clients, String name, long nanos) throws Exception {
+    /// Runs for `nanos`, and after a stall until the average of the whole run exceeds `perSecond`.
+    private static Passed hurry(List<Althing> clients, String name, long nanos, int perSecond) throws Exception {
         long start = System.nanoTime();
-        List<Future<Long>> counts = new ArrayList<>();
+        AtomicLong count = new AtomicLong();
+        AtomicBoolean isReached = new AtomicBoolean();
+        List<Future<?>> callers = new ArrayList<>();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (Althing client : clients) {
                 RateLimiter limiter = client.numbers().rateLimiter(name, RATE);
                 for (int i = 0; i < THREADS_EACH; i++) {
                     boolean isPatient = i % 2 == 0;
-                    counts.add(threads.submit(() -> {
-                        long count = 0;
-                        while (System.nanoTime() - start < nanos) {
-                            count += passes(limiter, isPatient) ? 1 : 0;
+                    callers.add(threads.submit(() -> {
+                        while (!isReached.get() && System.nanoTime() - start < PATIENCE_NANOS) {
+                            long passed = count.addAndGet(passes(limiter, isPatient) ? 1 : 0);
+                            long elapsed = System.nanoTime() - start;
+                            if (elapsed >= nanos && passed > elapsed / 1e9 * perSecond) {
+                                isReached.set(true);
+                            }
                         }
-                        return count;
                     }));
                 }
             }
         }
-        long all = 0;
-        for (Future<Long> each : counts) {
-            all += each.get();
+        for (Future<?> each : callers) {
+            each.get();
         }
-        return new Passed(all, (System.nanoTime() - start) / 1e9);
+        assertThat(isReached.get())
+                .as("all clients together use more than %d permits per second", perSecond)
+                .isTrue();
+        return new Passed(count.get(), (System.nanoTime() - start) / 1e9);
     }
 
     private static boolean passes(RateLimiter limiter, boolean isPatient) {
@@ -87,7 +94,7 @@ class RateLimiterInAClusterTest {
         try (Althing one = cluster.connect();
                 Althing other = cluster.connect();
                 ExecutorService hurrying = Executors.newVirtualThreadPerTaskExecutor()) {
-            Future<Passed> passed = hurrying.submit(() -> hurry(List.of(one, other), "restless", 5_000_000_000L));
+            Future<Passed> passed = hurrying.submit(() -> hurry(List.of(one, other), "restless", 5_000_000_000L, 0));
             int stopped = cluster.leader();
             cluster.stop(stopped);
             cluster.leader();

@@ -165,8 +165,7 @@ class ServicesTest {
     @Test
     void anInstanceIsRegisteredAgainWithItsStateAndHealthWhenItsLeaseWasLost(TestCluster cluster) {
         try (Althing althing = cluster.connect()) {
-            Registration registration = althing.services()
-                    .register(InstanceOptions.of("lost", HOST, 1).ttl(Duration.ofSeconds(1)));
+            Registration registration = althing.services().register(InstanceOptions.of("lost", HOST, 1));
             registration.report(ServiceInstance.Health.WARNING, "slow").await();
             long lease = lease(cluster, "lost");
             cluster.expire(lease);

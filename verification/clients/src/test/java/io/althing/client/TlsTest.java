@@ -43,11 +43,11 @@ class TlsTest {
     void aClientWithACertificateIsAccepted() {
         Issued me = authority.issue("me", Wanted.of("me"));
         Tls tls = Tls.trusting(authority.certificate()).withCertificate(me.certificate(), me.key());
-        try (Althing althing = cluster.connect(HASTY.tls(tls))) {
+        try (Althing althing = cluster.connect(AlthingOptions.defaults().tls(tls))) {
             althing.kv().put("k", "v").await();
             assertThat(althing.kv().get("k").await()).isPresent();
         }
-        try (Althing named = cluster.connect(HASTY.tls(tls.expectHostName("db.internal")))) {
+        try (Althing named = cluster.connect(AlthingOptions.defaults().tls(tls.expectHostName("db.internal")))) {
             assertThat(named.kv().get("k").await()).isPresent();
         }
     }

@@ -11,6 +11,7 @@ import io.althing.client.error.UnknownOutcomeException;
 import io.althing.client.kv.Get;
 import io.althing.client.rpc.Answer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
@@ -85,6 +86,8 @@ class LinkFaultsTest {
     void aWriteWithoutAResponseHasAnUnknownOutcome(TestCluster cluster) {
         try (Althing alone = only(cluster, follower);
                 Althing others = only(cluster, leader)) {
+            // Connects, so that the short timeout of the write is not spent on that.
+            assertThat(value(alone, Get.key("one-way"))).isEmpty();
             cluster.cutOneWay(leader, follower);
             Answer<?> write = alone.kv().withTimeout(SOON).put("one-way", "arrived");
             while (!value(others, Get.key("one-way")).equals("arrived")) {
@@ -105,10 +108,12 @@ class LinkFaultsTest {
             assertThat(Duration.ofNanos(System.nanoTime() - fromNanos))
                     .as("delays in both directions")
                     .isGreaterThanOrEqualTo(Duration.ofMillis(400));
+            List<Answer<?>> writes = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
-                far.kv().put("slow/" + i, "1");
+                writes.add(far.kv().put("slow/" + i, "1"));
             }
             far.kv().put("slow", "2").await();
+            writes.forEach(Answer::await);
             cluster.slow(leader, follower, Duration.ZERO);
             assertThat(far.kv().get(Get.prefix("slow/").countOnly()).await().count())
                     .isEqualTo(100);

@@ -127,11 +127,12 @@ class LocksInAClusterTest {
     @Test
     void aSessionWithoutHeartbeatsLosesItsLockToTheNextWaiter() throws Exception {
         int leader = cluster.leader();
-        long silent = open(leader, 1);
         long alive = open(leader, 30);
-        locks(leader).acquire(acquire(silent, 0));
-        var waiting = waitAt((leader + 1) % 3, alive);
-        assertThat(waiting.get(30, TimeUnit.SECONDS).getAcquired()).isTrue();
+        long silent = open(leader, 1);
+        long token = locks(leader).acquire(acquire(silent, 0)).getTokens(0);
+        AcquireResponse next = locks((leader + 1) % 3).acquire(acquire(alive, -1));
+        assertThat(next.getAcquired()).isTrue();
+        assertThat(next.getTokens(0)).isGreaterThan(token);
         var beat = KeepSessionAliveRequest.newBuilder().setSession(silent).build();
         var error = catchThrowable(
                 () -> SessionsGrpc.newBlockingStub(channels.get(leader)).keepAlive(beat));

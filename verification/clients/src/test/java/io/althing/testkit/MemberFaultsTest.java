@@ -125,10 +125,11 @@ class MemberFaultsTest {
     @Test
     void aPartitionedHolderKnowsOfItsLossBeforeTheNextHolderHasTheLock(TestCluster cluster)
             throws InterruptedException {
-        int away = (cluster.leader() + 1) % 3;
+        int leader = cluster.leader();
+        int away = (leader + 1) % 3;
         CountDownLatch lost = new CountDownLatch(1);
         try (Althing alone = only(cluster, away);
-                Althing others = only(cluster, cluster.leader())) {
+                Althing others = Althing.connect(cluster.endpoint(leader).toString())) {
             Grant held = alone.locks().lock("parted").acquire().await().onLoss(lost::countDown);
             assertThat(held.isSafe()).isTrue();
             cluster.cut(away);

@@ -95,7 +95,7 @@ class SegmentIdsTest {
 
     @Test
     void idsAreUniqueAcrossThreads() throws Exception {
-        SegmentIds ids = ids(this::take, 64);
+        SegmentIds ids = new SegmentIds(this::take, 64, Duration.ofMinutes(1), nanos::get);
         int each = 100_000;
         try (ExecutorService pool = Executors.newFixedThreadPool(4)) {
             List<Future<long[]>> all = IntStream.range(0, 4)

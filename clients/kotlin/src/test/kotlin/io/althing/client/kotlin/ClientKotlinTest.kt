@@ -14,6 +14,7 @@ import io.althing.testkit.AlthingTest
 import io.althing.testkit.TestCluster
 import java.nio.file.Files
 import java.nio.file.Path
+import kotlinx.coroutines.CompletableDeferred
 import kotlinx.coroutines.CoroutineStart
 import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.async
@@ -88,10 +89,14 @@ class ClientKotlinTest {
     @Test
     fun `cancelling a coroutine releases its lock`(althing: Althing): Unit = runBlocking {
         val lock = althing.locks().lock("held")
-        val holds = launch(start = CoroutineStart.UNDISPATCHED) { lock.withLock<Unit> { awaitCancellation() } }
-        while (althing.locks().lockState("held").awaitSuspending().holdersTotal() == 0) {
-            yield()
+        val entered = CompletableDeferred<Unit>()
+        val holds = launch {
+            lock.withLock<Unit> {
+                entered.complete(Unit)
+                awaitCancellation()
+            }
         }
+        entered.await()
         holds.cancelAndJoin()
         assertThat(lock.tryAcquire().awaitSuspending()).isPresent()
     }

@@ -25,6 +25,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -97,6 +98,10 @@ public class GrpcFixture implements BeforeEachCallback, AfterEachCallback {
 
     public void drain() {
         protocols.drain();
+    }
+
+    Executor timers() {
+        return protocols.timers();
     }
 
     int port() {

@@ -18,6 +18,7 @@ import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
@@ -63,14 +64,19 @@ class LeaderRequiredInterceptorTest {
 
     @Test
     void aStreamOpenedDuringAnElectionContinues() {
-        // To load the classes can take longer than such a stream may wait for a leader.
-        try (WatchClient first = WatchClient.open(withLeader())) {
-            first.create(WatchClient.on("a"));
-        }
+        // No election timeout passes while the timer thread is held, however long the steps take.
+        Semaphore held = new Semaphore(0);
+        Semaphore elected = new Semaphore(0);
+        fixture.timers().execute(() -> {
+            held.release();
+            elected.acquireUninterruptibly();
+        });
+        held.acquireUninterruptibly();
         fixture.member().leaderId = 0;
         try (WatchClient watch = WatchClient.open(withLeader())) {
             watch.create(WatchClient.on("a"));
             fixture.member().leaderId = SoloMember.ID;
+            elected.release();
             fixture.put("a", "1");
             assertThat(watch.next().getEventsCount()).isEqualTo(1);
         }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -90,6 +91,11 @@ class WebGatewayTest {
         assertThat(message(response).getHeader().getRevision()).isEqualTo(2);
         assertThat(response.get()).isEqualTo((byte) 0x80);
         assertThat(text(response)).isEqualTo("grpc-status: 0\r\n");
+        // The in-process call ends on another thread.
+        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        while (member.metrics().answerBytes.get() > 0 && System.nanoTime() - endNanos < 0) {
+            LockSupport.parkNanos(100_000);
+        }
         assertThat(member.metrics().answerBytes.get()).isZero();
     }
 

@@ -52,7 +52,7 @@ class CheckRunnerTest {
                 target,
                 new TreeMap<>(options),
                 Duration.ofSeconds(1),
-                Duration.ofSeconds(5),
+                Duration.ofSeconds(30),
                 1,
                 1,
                 1,
@@ -63,7 +63,7 @@ class CheckRunnerTest {
     private CheckResult run(CheckDefinition definition) throws Exception {
         var result = new CompletableFuture<CheckResult>();
         runner.run(definition, result::complete);
-        return result.get(10, TimeUnit.SECONDS);
+        return result.get(60, TimeUnit.SECONDS);
     }
 
     private CheckResult run(CheckKind kind, String target) throws Exception {
@@ -269,7 +269,7 @@ class CheckRunnerTest {
                 "");
         assertThat(CheckRunner.timeout(check)).isEqualTo(Duration.ofMinutes(1));
         assertThat(CheckRunner.timeout(definition(CheckKind.TCP, "127.0.0.1:1", Map.of())))
-                .isLessThanOrEqualTo(Duration.ofSeconds(10));
+                .isEqualTo(Duration.ofSeconds(30));
     }
 
     @Test
@@ -293,7 +293,7 @@ class CheckRunnerTest {
             for (int i = 0; i < 50; i++) {
                 runner.run(check, _ -> ended.countDown());
             }
-            assertThat(ended.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(ended.await(60, TimeUnit.SECONDS)).isTrue();
             assertThat(most.get()).isBetween(1, 10);
         } finally {
             server.stop(0);

@@ -153,7 +153,10 @@ class LocksServiceTest {
         fixture.locks().acquire(acquire(one, "jobs", 0));
         AcquireRequest request = acquire(two, "jobs", 2_000);
         ListenableFuture<AcquireResponse> first = lockFutures().acquire(request);
-        awaitWaiting("jobs", 1);
+        // On a slow machine, the wait can be over before the first look.
+        while (!first.isDone() && fixture.locks().look(lookAt("jobs")).getWaitingTotal() == 0) {
+            LockSupport.parkNanos(1_000_000);
+        }
         ListenableFuture<AcquireResponse> second =
                 lockFutures().acquire(request.toBuilder().setWaitMillis(60_000).build());
         assertThat(first.get(20, TimeUnit.SECONDS).getAcquired()).isFalse();

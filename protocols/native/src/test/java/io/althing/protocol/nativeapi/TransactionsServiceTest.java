@@ -320,7 +320,7 @@ class TransactionsServiceTest {
                             .build());
         }
         transactions().begin(begin("d", TransactionKind.TCC).build());
-        while (stuck().getStuck() == 0) {
+        while (!stuck().getId().equals("a")) {
             LockSupport.parkNanos(1_000_000);
         }
         assertThat(get("a").getBranchesList()).allMatch(BranchDescription::getStuck);

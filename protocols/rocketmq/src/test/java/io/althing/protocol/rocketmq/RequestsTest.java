@@ -94,9 +94,8 @@ class RequestsTest {
     }
 
     private Message receive(Duration invisible) {
-        return receive(ReceiveMessageRequest.newBuilder().setInvisibleDuration(invisible))
-                .get(1)
-                .getMessage();
+        var request = ReceiveMessageRequest.newBuilder().setInvisibleDuration(invisible);
+        return receive(request.setLongPollingTimeout(seconds(50))).get(1).getMessage();
     }
 
     private Code codeOfReceive(ReceiveMessageRequest.Builder request) {

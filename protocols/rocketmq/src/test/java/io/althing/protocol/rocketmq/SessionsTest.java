@@ -192,8 +192,10 @@ class SessionsTest {
     void aProducerIsAskedAboutMessagesOfItsTopics() throws Exception {
         send("a", MessageType.TRANSACTION);
         try (var producer = new TelemetryClient(fixture, PRODUCER)) {
-            producer.next();
-            var asked = producer.next().getRecoverOrphanedTransactionCommand();
+            // The question can overtake the settings.
+            var first = producer.next();
+            var second = producer.next();
+            var asked = (first.hasSettings() ? second : first).getRecoverOrphanedTransactionCommand();
             assertThat(asked.getMessage().getBody().toStringUtf8()).isEqualTo("a");
             assertThat(asked.getMessage().getTopic()).isEqualTo(TOPIC);
             assertThat(asked.getTransactionId())

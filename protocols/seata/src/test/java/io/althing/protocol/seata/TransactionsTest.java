@@ -76,7 +76,8 @@ class TransactionsTest {
 
     private String begin() throws IOException {
         var request = new GlobalBeginRequest();
-        request.setTimeout(60_000);
+        // A transaction that a test leaves open must not be rolled back during a later test.
+        request.setTimeout(3_600_000);
         GlobalBeginResponse response = manager.call(request);
         assertThat(response.getResultCode()).isEqualTo(ResultCode.Success);
         return response.getXid();

@@ -31,9 +31,10 @@ final class RawClient implements AutoCloseable {
         out = new DataOutputStream(socket.getOutputStream());
     }
 
+    /// With the longest session timeout, as this client sends no pings.
     static RawClient connected(int port) throws IOException {
         var client = new RawClient(port);
-        client.connect(0, 0, new byte[16]);
+        client.connect(0, 0, new byte[16], 40_000);
         return client;
     }
 

@@ -94,6 +94,8 @@ class BackupTest {
     /// Waits until the leader has archived all applied entries, and returns the time.
     private static Instant archived(ProcessCluster cluster) {
         int leader = cluster.leader();
+        // A follower may acknowledge a write before the leader applies it; the health check reads it.
+        cluster.awaitServing(leader);
         long applied = cluster.metric(leader, "etcd_server_proposals_applied_total");
         ProcessCluster.await(
                 "entry " + applied + " is archived" + cluster.logs(),

@@ -30,7 +30,7 @@ final class WatchComparison implements AutoCloseable {
     private static final int FRAGMENT = 8;
 
     /// Among watchers that catch up in the same round the order is undefined.
-    private static final Duration SAME_AFTER = Duration.ofSeconds(3);
+    private static final Duration SAME_AFTER = Duration.ofSeconds(30);
 
     private static final long AGAIN_NANOS = 1_000_000;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.acceptance.Cluster;
 import io.althing.acceptance.Etcdctl;
 import io.althing.acceptance.LocalCluster;
+import io.althing.acceptance.ProcessCluster;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -82,6 +83,12 @@ class EtcdctlAccessTest {
         try (Cluster cluster = new LocalCluster(3)) {
             Etcdctl etcdctl = new Etcdctl(cluster);
             assertThat(etcdctl.run("lock", "l", "echo", "held")).isEqualTo("held\n");
+            // A hash is local. The health check is a linearizable read, so the member has caught up.
+            for (String endpoint : cluster.endpoints()) {
+                ProcessCluster.await(
+                        endpoint + " has caught up",
+                        () -> ProcessCluster.page(endpoint, "/health").contains("\"true\""));
+            }
             String[] hashes = etcdctl.run("endpoint", "hashkv").split("\n", -1);
             assertThat(hashes).hasSize(4);
             assertThat(hashes[0].split(", ")[1])

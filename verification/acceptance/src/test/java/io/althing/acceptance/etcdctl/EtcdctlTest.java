@@ -7,6 +7,7 @@ import io.althing.acceptance.Etcdctl;
 import io.althing.acceptance.LocalCluster;
 import io.althing.acceptance.ProcessCluster;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -49,9 +50,11 @@ class EtcdctlTest {
         assertThat(etcdctl("get", "--prefix", "kv/")).isEqualTo("kv/a\n1\nkv/b\n2\nkv/c\n3\n");
         assertThat(etcdctl("get", "--prefix", "--keys-only", "kv/")).isEqualTo("kv/a\n\nkv/b\n\nkv/c\n\n");
         assertThat(etcdctl("get", "kv/a", "kv/c", "--print-value-only")).isEqualTo("1\n2\n");
-        assertThat(etcdctl("get", "--prefix", "kv/", "--order=DESCEND", "--limit=1"))
+        // The linearizable read lets this member catch up for the serializable one.
+        Etcdctl one = new Etcdctl(List.of(cluster.endpoint(0)));
+        assertThat(one.run("get", "--prefix", "kv/", "--order=DESCEND", "--limit=1"))
                 .isEqualTo("kv/c\n3\n");
-        assertThat(etcdctl("get", "--prefix", "kv/", "--consistency=s", "--sort-by=MODIFY"))
+        assertThat(one.run("get", "--prefix", "kv/", "--consistency=s", "--sort-by=MODIFY"))
                 .isEqualTo("kv/a\n1\nkv/b\n2\nkv/c\n3\n");
         assertThat(etcdctl("get", "--from-key", "kv/c", "--limit=1")).isEqualTo("kv/c\n3\n");
         assertThat(etcdctl("put", "--prev-kv", "kv/a", "9")).isEqualTo("OK\nkv/a\n1\n");

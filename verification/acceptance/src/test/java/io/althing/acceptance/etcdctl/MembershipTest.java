@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -126,14 +127,14 @@ class MembershipTest {
             }
             ProcessCluster.await("warnings", () -> {
                 try {
-                    return Files.readString(single.log(0)).contains("event=address_unreachable");
+                    String log = Files.readString(single.log(0));
+                    return log.contains("event=address_unreachable")
+                            && log.contains("event=address_taken url=" + theirs)
+                            && log.contains("event=address_taken url=" + itself);
                 } catch (IOException e) {
                     throw new IllegalStateException(e);
                 }
             });
-            assertThat(Files.readString(single.log(0)))
-                    .contains("event=address_taken url=" + theirs)
-                    .contains("event=address_taken url=" + itself);
             assertThat(etcdctl.run("put", "a", "1")).isEqualTo("OK\n");
         }
     }
@@ -148,16 +149,22 @@ class MembershipTest {
         }
     }
 
-    private static void awaitVoter(ProcessCluster cluster, Etcdctl etcdctl, String name) {
-        ProcessCluster.await(name + " votes", () -> {
+    /// The list is local to the member that responds, which may not have applied a change yet.
+    private static void awaitList(Etcdctl etcdctl, String what, Predicate<String> condition) {
+        ProcessCluster.await(what, () -> {
             try {
-                return etcdctl.run("member", "list")
-                        .lines()
-                        .anyMatch(line -> line.contains(" " + name + ",") && line.endsWith(", false"));
+                return condition.test(etcdctl.run("member", "list"));
             } catch (IOException e) {
                 throw new IllegalStateException(e);
             }
         });
+    }
+
+    private static void awaitVoter(ProcessCluster cluster, Etcdctl etcdctl, String name) {
+        awaitList(
+                etcdctl,
+                name + " votes",
+                list -> list.lines().anyMatch(line -> line.contains(" " + name + ",") && line.endsWith(", false")));
         assertThat(cluster.leader()).isNotNegative();
     }
 
@@ -173,10 +180,13 @@ class MembershipTest {
                     .contains("ETCD_NAME=\"m3\"")
                     .contains("m3=" + fourth.peerUrl())
                     .contains("ETCD_INITIAL_CLUSTER_STATE=\"existing\"");
-            assertThat(etcdctl.run("member", "list")).contains(id + ", unstarted, , " + fourth.peerUrl() + ", , false");
+            String unstarted = id + ", unstarted, , " + fourth.peerUrl() + ", , false";
+            awaitList(etcdctl, unstarted, list -> list.contains(unstarted));
 
             fourth.start();
             awaitVoter(cluster, etcdctl, "m3");
+            // It is listed as a voter while it is still a learner, which refuses requests.
+            ProcessCluster.await("m3 has applied its promotion", () -> !fourth.isLearner());
             Etcdctl atFourth = new Etcdctl(fourth.itself);
             assertThat(atFourth.run("get", "a")).isEqualTo("a\nbefore\n");
             assertThat(atFourth.run("put", "b", "at the new one")).isEqualTo("OK\n");
@@ -192,7 +202,7 @@ class MembershipTest {
             assertThat(etcdctl.run("member", "remove", id)).contains(padded(id) + " removed from cluster");
             assertThat(ProcessCluster.awaitEnd(fourth.process)).isEqualTo(REFUSED);
             assertThat(fourth.log()).contains("was removed from the cluster and stops");
-            assertThat(etcdctl.run("member", "list").lines()).hasSize(3);
+            awaitList(etcdctl, "three members", list -> list.lines().count() == 3);
             assertThat(etcdctl.run("put", "c", "after")).isEqualTo("OK\n");
 
             // It stays removed.
@@ -211,7 +221,7 @@ class MembershipTest {
         assertThat(etcdctl.run("member", "remove", id)).contains("removed from cluster");
         assertThat(ProcessCluster.awaitEnd(cluster.process(leader))).isEqualTo(REFUSED);
         assertThat(etcdctl.run("put", "a", "1")).isEqualTo("OK\n");
-        assertThat(etcdctl.run("member", "list").lines()).hasSize(2);
+        awaitList(etcdctl, "two members", list -> list.lines().count() == 2);
         assertThat(etcdctl.run("member", "remove", id)).contains("etcdserver: member not found");
     }
 
@@ -241,6 +251,7 @@ class MembershipTest {
             assertThat(atSecond.run("put", "a", "2")).contains("rpc not supported for learner");
 
             assertThat(etcdctl.run("member", "promote", id)).contains(padded(id) + " promoted in cluster");
+            ProcessCluster.await("m1 has applied its promotion", () -> !second.isLearner());
 
             assertThat(atSecond.run("put", "a", "2")).isEqualTo("OK\n");
             assertThat(etcdctl.run("member", "promote", id)).contains("can only promote a learner member");

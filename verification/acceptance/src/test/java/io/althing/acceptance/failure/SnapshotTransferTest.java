@@ -63,8 +63,7 @@ class SnapshotTransferTest {
             assertThat(sentBefore).isBetween(COPY_BYTES / 4, COPY_BYTES);
 
             turn(chaosCluster, follower, behind, NetworkConditions.REFUSED);
-            leader.client.transferLeadership(
-                    follower.client.raftView().orElseThrow().memberId());
+            leader.client.transferLeadership(memberId(follower));
             Polling.await(
                     "the sending member leads",
                     PATIENCE,
@@ -82,6 +81,15 @@ class SnapshotTransferTest {
             assertThat(leader.client.metric(SENT)).isZero();
             assertThat(behind.client.metric(RECEIVED)).isLessThan(COPY_BYTES * 3 / 2);
         }
+    }
+
+    private static long memberId(MemberProcess memberProcess) {
+        long[] id = {0};
+        Polling.await("the status of " + memberProcess.name(), PATIENCE, () -> {
+            memberProcess.client.raftView().ifPresent(raftView -> id[0] = raftView.memberId());
+            return id[0] != 0;
+        });
+        return id[0];
     }
 
     private static void awaitReceived(MemberProcess memberProcess, long bytes) {

@@ -93,7 +93,7 @@ class HostileClientTest {
         assertThat(kv.range(Requests.get("good").build()).getKvs(0).getValue().toStringUtf8())
                 .isEqualTo(value);
         assertThat(term()).isEqualTo(term);
-        MetricsScrape page = new MetricsScrape(cluster.get(0, "/metrics"));
+        MetricsScrape page = new MetricsScrape(cluster.metrics(0));
         assertThat(page.value("process_resident_memory_bytes")).isLessThan(MEMORY_BYTES_MAX);
     }
 
@@ -209,7 +209,7 @@ class HostileClientTest {
                     Status.Code.UNIMPLEMENTED,
                     () -> ClientCalls.blockingUnaryCall(client, unknown, CallOptions.DEFAULT, new byte[0]));
         }
-        assertThat(cluster.get(0, "/metrics")).doesNotContain("made.up").contains("grpc_method=\"unknown\"");
+        assertThat(cluster.metrics(0)).doesNotContain("made.up").contains("grpc_method=\"unknown\"");
     }
 
     private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {

@@ -111,7 +111,7 @@ class HostileLoadTest {
     }
 
     private MetricsScrape scrape() {
-        return new MetricsScrape(cluster.get(0, "/metrics"));
+        return new MetricsScrape(cluster.metrics(0));
     }
 
     /// Counts created and refused watchers, the latter by reason.

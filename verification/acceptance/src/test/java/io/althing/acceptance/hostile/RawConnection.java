@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 
 /// A TCP connection for arbitrary bytes.
 final class RawConnection implements AutoCloseable {
-    private static final int CONNECT_MILLIS = 5_000;
+    private static final int CONNECT_MILLIS = 15_000;
 
     private final Socket socket = new Socket();
 

@@ -34,8 +34,11 @@ class ApolloCrashTest {
 
     private final List<Integer> ports = FreePorts.take(MEMBERS);
 
-    /// The numbers of each program, in the order in which it saw them.
+    /// The numbers that each program saw.
     private final Map<String, ConcurrentLinkedQueue<Integer>> seen = new ConcurrentHashMap<>();
+
+    /// The lines of programs that got an older number than they had.
+    private final ConcurrentLinkedQueue<String> stepsBack = new ConcurrentLinkedQueue<>();
 
     ApolloCrashTest() throws IOException {}
 
@@ -91,10 +94,13 @@ class ApolloCrashTest {
                 .start();
         Thread.ofVirtual()
                 .start(() -> process.inputReader().lines().forEach(line -> {
-                    if (line.matches("program-\\d+ \\d+")) {
-                        var parts = line.split(" ", 2);
+                    if (line.matches("program-\\d+ \\d+ \\d+")) {
+                        var parts = line.split(" ", 3);
+                        if (Integer.parseInt(parts[2]) < Integer.parseInt(parts[1])) {
+                            stepsBack.add(line);
+                        }
                         seen.computeIfAbsent(parts[0], _ -> new ConcurrentLinkedQueue<>())
-                                .add(Integer.valueOf(parts[1]));
+                                .add(Integer.valueOf(parts[2]));
                     }
                 }));
         return process;
@@ -134,8 +140,7 @@ class ApolloCrashTest {
                 Polling.await("all programs have the last number", LIMIT, () -> allHave(LAST));
                 System.out.println("the last program had the newest value after "
                         + (System.nanoTime() - releasedNanos) / 1_000_000 + " ms");
-                assertThat(seen.values())
-                        .allSatisfy(each -> assertThat(List.copyOf(each)).isSorted());
+                assertThat(stepsBack).isEmpty();
             } finally {
                 programs.destroyForcibly();
             }

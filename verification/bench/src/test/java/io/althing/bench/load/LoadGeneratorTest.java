@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class LoadGeneratorTest {
     private static final long MILLI = 1_000_000;
+    private static final long STALL_MILLIS = 400;
     private static final LoadGenerator.MeasurementListener NO_LISTENER = new LoadGenerator.MeasurementListener() {
         @Override
         public void begins() {}
@@ -40,14 +42,11 @@ class LoadGeneratorTest {
         final AtomicInteger mostUnderWay = new AtomicInteger();
         final AtomicLong asked = new AtomicLong();
         final Set<Long> keys = new ConcurrentSkipListSet<>();
-        private final long bornNanos = System.nanoTime();
-        private final long stallFromMillis;
-        private final long stallMillis;
+        final AtomicBoolean stallsAtNextRequest = new AtomicBoolean();
         private final int failsEach;
+        private volatile long stallEndNanos = System.nanoTime();
 
-        Server(long stallFromMillis, long stallMillis, int failsEach) {
-            this.stallFromMillis = stallFromMillis;
-            this.stallMillis = stallMillis;
+        Server(int failsEach) {
             this.failsEach = failsEach;
             servers.add(this);
         }
@@ -67,9 +66,10 @@ class LoadGeneratorTest {
         }
 
         private long waitNanos() {
-            long ageMillis = (System.nanoTime() - bornNanos) / MILLI;
-            boolean isStalled = ageMillis >= stallFromMillis && ageMillis < stallFromMillis + stallMillis;
-            return isStalled ? (stallFromMillis + stallMillis - ageMillis) * MILLI : MILLI / 10;
+            if (stallsAtNextRequest.getAndSet(false)) {
+                stallEndNanos = System.nanoTime() + STALL_MILLIS * MILLI;
+            }
+            return Math.max(stallEndNanos - System.nanoTime(), MILLI / 10);
         }
 
         @Override
@@ -84,7 +84,7 @@ class LoadGeneratorTest {
 
     @Test
     void aClosedLoopLimitsOutstandingRequests() {
-        Server server = new Server(0, 0, 0);
+        Server server = new Server(0);
         LoadResult loadResult = LoadGenerator.run(load(7, 0, 0.3), List.of(server), NO_LISTENER);
         assertThat(server.mostUnderWay.get()).isEqualTo(7);
         assertThat(server.underWay.get()).as("no request is left").isZero();
@@ -97,11 +97,32 @@ class LoadGeneratorTest {
     /// request that was due.
     @Test
     void anOpenLoopCountsAllRequestsThatWereDueDuringAStall() {
-        LoadResult closed = LoadGenerator.run(load(1, 0, 1.6), List.of(new Server(200, 400, 0)), NO_LISTENER);
+        Server stalling = new Server(0);
+        stalling.stallsAtNextRequest.set(true);
+        LoadResult closed = LoadGenerator.run(load(1, 0, 1.6), List.of(stalling), NO_LISTENER);
         // However slow this machine is, more than these do not fit into the time.
         assertThat(slow(closed)).isLessThanOrEqualTo(32);
 
-        LoadResult open = LoadGenerator.run(load(10_000, 1_000, 1.6), List.of(new Server(200, 400, 0)), NO_LISTENER);
+        Server server = new Server(0);
+        LoadGenerator.MeasurementListener aroundStall = new LoadGenerator.MeasurementListener() {
+            private long askedBefore;
+
+            @Override
+            public void begins() {
+                server.stallsAtNextRequest.set(true);
+                askedBefore = server.asked.get();
+            }
+
+            @Override
+            public boolean hasResults() {
+                // One request is due in each millisecond of the stall.
+                return server.asked.get() - server.underWay.get() >= askedBefore + STALL_MILLIS;
+            }
+
+            @Override
+            public void ends() {}
+        };
+        LoadResult open = LoadGenerator.run(load(10_000, 1_000, 1.6), List.of(server), aroundStall);
         assertThat(slow(open)).isGreaterThan(100);
     }
 
@@ -111,21 +132,21 @@ class LoadGeneratorTest {
 
     @Test
     void failuresAreNotCountedAsResponses() {
-        LoadResult loadResult = LoadGenerator.run(load(2, 0, 0.3), List.of(new Server(0, 0, 2)), NO_LISTENER);
+        LoadResult loadResult = LoadGenerator.run(load(2, 0, 0.3), List.of(new Server(2)), NO_LISTENER);
         assertThat(loadResult.errors()).isPositive();
         assertThat(loadResult.answers()).isPositive();
     }
 
     @Test
     void fillingFailsIfAKeyIsRefused() {
-        assertThatThrownBy(() -> LoadGenerator.fill(load(8, 0, 0), List.of(new Server(0, 0, 2))))
+        assertThatThrownBy(() -> LoadGenerator.fill(load(8, 0, 0), List.of(new Server(2))))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("50 of 100 keys could not be written");
     }
 
     @Test
     void fillingWritesEveryKeyOnce() throws IOException {
-        Server server = new Server(0, 0, 0);
+        Server server = new Server(0);
         LoadGenerator.fill(load(8, 0, 0), List.of(server));
         assertThat(server.keys).hasSize(100);
         assertThat(server.asked.get()).isEqualTo(100);

@@ -36,6 +36,13 @@ class NullSystemTest {
                         }
 
                         @Override
+                        public boolean hasResults() {
+                            // A few responses may take less than one tick of the processor's clock.
+                            long beforeNanos = usage.getFirst().cpuNanos();
+                            return usage(benchCluster).cpuNanos() > beforeNanos;
+                        }
+
+                        @Override
                         public void ends() {
                             usage.add(usage(benchCluster));
                         }

@@ -114,13 +114,17 @@ final class NacosCluster implements AutoCloseable {
 
     /// Stops the leader. There must be a majority without it.
     void stopLeader() {
-        AlthingServer leader = members.stream()
-                .filter(each -> each.member().status().leaderId()
-                        == each.member().status().memberId())
-                .findFirst()
-                .orElseThrow();
-        members.remove(leader);
-        leader.close();
+        int[] leader = {-1};
+        Polling.await("a member leads", Duration.ofSeconds(60), () -> {
+            for (int i = 0; i < members.size(); i++) {
+                var status = members.get(i).member().status();
+                if (status.leaderId() == status.memberId()) {
+                    leader[0] = i;
+                }
+            }
+            return leader[0] >= 0;
+        });
+        members.remove(leader[0]).close();
     }
 
     @Override

@@ -180,11 +180,11 @@ class RocketMqClientTest {
         cluster.createTopic("later", "DELAYED");
         try (var producer = producer("later");
                 var consumer = consumer("later", "later")) {
-            long now = System.currentTimeMillis();
+            // It must not become due before it is recalled. The second recall shows that it is gone.
             var recalled = producer.send(message("later", "recalled")
-                    .setDeliveryTimestamp(now + 1_000)
+                    .setDeliveryTimestamp(System.currentTimeMillis() + 600_000)
                     .build());
-            long due = now + 1_500;
+            long due = System.currentTimeMillis() + 1_500;
             producer.send(message("later", "b").setDeliveryTimestamp(due).build());
             var receipt = producer.recallMessage("later", recalled.getRecallHandle());
             assertThat(receipt.getMessageId()).isEqualTo(recalled.getMessageId());

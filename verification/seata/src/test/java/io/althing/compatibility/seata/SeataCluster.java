@@ -58,13 +58,17 @@ final class SeataCluster implements AutoCloseable {
     }
 
     private int leader() {
-        for (int i = 0; i < members.size(); i++) {
-            var status = members.get(i).member().status();
-            if (status.leaderId() == status.memberId()) {
-                return i;
+        int[] leader = {-1};
+        Polling.await("a member leads", Duration.ofSeconds(60), () -> {
+            for (int i = 0; i < members.size(); i++) {
+                var status = members.get(i).member().status();
+                if (status.leaderId() == status.memberId()) {
+                    leader[0] = i;
+                }
             }
-        }
-        throw new AssertionError("there is no leader");
+            return leader[0] >= 0;
+        });
+        return leader[0];
     }
 
     /// The leader first.

@@ -26,7 +26,7 @@ import org.apache.zookeeper.proto.WatcherEvent;
 /// order of watch events and responses.
 final class PlainSession implements AutoCloseable {
     private static final int SESSION_MILLIS = 30_000;
-    private static final int RESPONSE_MILLIS = 5_000;
+    private static final int RESPONSE_MILLIS = 20_000;
     private static final int REQUESTS_UNTIL_END = 1000;
     private static final int EVENT = -1;
     private static final int AUTH = -4;

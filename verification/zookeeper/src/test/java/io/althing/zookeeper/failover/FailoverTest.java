@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
@@ -16,6 +17,7 @@ import org.apache.zookeeper.proto.CreateResponse;
 import org.apache.zookeeper.proto.ExistsRequest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// ZooKeeper's clients lose nothing when a member fails: no session, ephemeral node, watch, event
@@ -42,6 +44,17 @@ class FailoverTest {
     @AfterAll
     static void stop() {
         cluster.close();
+    }
+
+    /// The test before may have restarted or reconnected a member just now.
+    @BeforeEach
+    void awaitAllMembers() {
+        Polling.await("all members follow the leader", Duration.ofSeconds(60), () -> {
+            long leader = cluster.member(cluster.leader()).status().memberId();
+            return IntStream.range(0, cluster.size())
+                    .mapToObj(cluster::member)
+                    .allMatch(member -> member.isCaughtUp() && member.status().leaderId() == leader);
+        });
     }
 
     @Test
@@ -114,14 +127,14 @@ class FailoverTest {
             assertThat(client.receive(new CreateResponse()).getErr()).isZero();
             assertThat(observer.exists("/dead", true)).isNotNull();
             // Not long enough for the next renewal of the session.
-            long diedNanos = System.nanoTime();
-            for (long end = diedNanos + TIMEOUT_MILLIS * 1_000_000L / 5;
-                    diedNanos < end;
-                    diedNanos = System.nanoTime()) {
+            long endNanos = System.nanoTime() + TIMEOUT_MILLIS * 1_000_000L / 5;
+            long diedNanos;
+            do {
+                diedNanos = System.nanoTime();
                 client.send(2, ZooDefs.OpCode.exists, new ExistsRequest("/dead", false));
                 client.flush();
                 assertThat(client.receive().getErr()).isZero();
-            }
+            } while (System.nanoTime() - endNanos < 0);
             client.disconnect();
             Long endedNanos = deletions.poll(60, TimeUnit.SECONDS);
             assertThat(endedNanos).isNotNull();

@@ -38,10 +38,16 @@ class ActuatorTest {
         return new AlthingHealthIndicator(althing, Duration.ofSeconds(2), grace);
     }
 
+    private static void awaitUp(AlthingHealthIndicator indicator) {
+        while (!indicator.health().getStatus().equals(Status.UP)) {
+            LockSupport.parkNanos(1_000_000);
+        }
+    }
+
     @Test
     void healthIsUpWhenTheClusterResponds() {
         althing.sessions().own().await();
-        Health health = indicator(Duration.ZERO).health();
+        Health health = new AlthingHealthIndicator(althing, Duration.ofSeconds(30), Duration.ZERO).health();
         assertThat(health.getStatus()).isEqualTo(Status.UP);
         assertThat(health.getDetails().get("members").toString())
                 .contains(cluster.endpoint(0).toString())
@@ -52,7 +58,7 @@ class ActuatorTest {
     @Test
     void healthStaysUpDuringAShortOutage() {
         AlthingHealthIndicator patient = indicator(Duration.ofMinutes(10));
-        assertThat(patient.health().getStatus()).isEqualTo(Status.UP);
+        awaitUp(patient);
         cluster.stop(0);
         Health health = patient.health();
         assertThat(health.getStatus()).isEqualTo(Status.UP);
@@ -69,9 +75,7 @@ class ActuatorTest {
                 .contains(cluster.endpoint(0).toString());
         cluster.restart(0);
         cluster.leader();
-        while (!strict.health().getStatus().equals(Status.UP)) {
-            LockSupport.parkNanos(1_000_000);
-        }
+        awaitUp(strict);
     }
 
     @Test

@@ -538,8 +538,8 @@ class TransactionsTest {
                 .send(Message.to(Target.worker("missing", "").timeout(Duration.ofMillis(20)))
                         .id("stuck"))
                 .await();
-        Waiting.until(
-                () -> !admin.list(null, true, "", 10).await().transactions().isEmpty());
+        Waiting.until(() -> admin.list(null, true, "", 1_000).await().transactions().stream()
+                .anyMatch(each -> each.id().equals("stuck")));
         BranchDescription branch =
                 transactions.describe("stuck").await().branches().getFirst();
         assertThat(branch.isStuck()).isTrue();
