@@ -62,6 +62,8 @@ final class FromKafka implements KafkaBridge.Connection {
         settings.put("max.poll.records", MESSAGES_MAX);
         settings.put("auto.offset.reset", "earliest");
         settings.put("enable.auto.commit", "false");
+        // Else the consumer creates a topic that was deleted again, with the broker's default settings.
+        settings.put("allow.auto.create.topics", "false");
         this.consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
         try {
             this.admin = Admin.create(kafka);
