@@ -22,6 +22,7 @@ public final class FollowerProgress {
     private boolean isFetching;
     private boolean isRecentlyActive;
     private boolean wasActiveBefore;
+    private boolean hasResponded;
     private boolean hasSnapshotFailed;
 
     public FollowerProgress(long nextIndex, int inflightMaxMessages, long inflightMaxBytes) {
@@ -65,6 +66,24 @@ public final class FollowerProgress {
     public void active(boolean isActive) {
         wasActiveBefore = isRecentlyActive;
         isRecentlyActive = isActive;
+    }
+
+    /// The peer has responded to an append or a heartbeat.
+    void responded() {
+        active(true);
+        hasResponded = true;
+    }
+
+    /// The connection to the peer broke.
+    void disconnected() {
+        hasResponded = false;
+        lost();
+    }
+
+    /// Whether a snapshot is likely to arrive. For the check of the quorum, a peer also counts as
+    /// active before its first response, and for a while after its connection broke.
+    boolean canReceiveSnapshot() {
+        return isRecentlyActive && hasResponded;
     }
 
     /// The highest commit index the peer has been sent.

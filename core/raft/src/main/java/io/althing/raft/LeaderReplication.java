@@ -50,7 +50,7 @@ final class LeaderReplication {
         while (!peer.isPaused()) {
             long next = peer.nextIndex();
             if (next <= raftState.log.startIndex()) {
-                if (!peer.isRecentlyActive()) {
+                if (!peer.canReceiveSnapshot()) {
                     // An unreachable peer gets its snapshot once it is back.
                     return;
                 }
@@ -121,7 +121,7 @@ final class LeaderReplication {
         if (peer == null) {
             return;
         }
-        peer.active(true);
+        peer.responded();
         peer.acknowledgeRound(reply.round());
         if (reply.isAccepted()) {
             RaftInvariant.check(
@@ -150,7 +150,7 @@ final class LeaderReplication {
         if (peer == null) {
             return;
         }
-        peer.active(true);
+        peer.responded();
         peer.acknowledgeRound(reply.round());
         send(leaderState, from, peer);
         confirmReads(leaderState);

@@ -329,7 +329,7 @@ public final class Raft {
 
     private void unreachable(MemberId peer) {
         if (raftState.role() instanceof LeaderState leaderState && leaderState.peers.containsKey(peer)) {
-            leaderState.peers.get(peer).lost();
+            leaderState.peers.get(peer).disconnected();
         }
     }
 
