@@ -154,6 +154,7 @@ final class PeerConnection {
             return;
         }
         int doublings = Math.min(attempt.incrementAndGet(), 6);
+        dropQueued();
         long backoffNanos = Math.min(BACKOFF_NANOS_MAX, BACKOFF_NANOS_MIN << doublings);
         var scheduled = network.loops().schedule(this::open, network.jitter(backoffNanos), TimeUnit.NANOSECONDS);
         if (scheduled.isCancelled()) {
@@ -162,6 +163,15 @@ final class PeerConnection {
         // Set only now: an attempt that was cancelled to reconnect sooner must not be taken for the
         // shutdown.
         nextAttempt = scheduled;
+    }
+
+    /// The next connection may be minutes away. By then the sender has given up the transfer that
+    /// these messages begin.
+    private void dropQueued() {
+        for (PeerMessage message = queue.poll(); message != null; message = queue.poll()) {
+            queued.decrementAndGet();
+            countUnsent(message);
+        }
     }
 
     /// The peer is reachable: reconnects without waiting for the next attempt.

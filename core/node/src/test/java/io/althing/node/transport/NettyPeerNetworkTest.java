@@ -192,6 +192,26 @@ class NettyPeerNetworkTest {
         }
     }
 
+    /// Otherwise the receiver would wait for a transfer that its sender has given up, and reject others.
+    @Test
+    void messagesThatWaitedForAFailedAttemptAreNotSentLater() throws Exception {
+        RecordingListener byA = new RecordingListener();
+        NettyPeerNetwork a = network(CLUSTER, A, 0);
+        try (ServerSocket b = new ServerSocket(0, 9, InetAddress.getLoopbackAddress())) {
+            a.knownPeers(knownPeers(at(B, b.getLocalPort())));
+            a.start(DIRECTORY_A, byA);
+            try (Socket control = b.accept()) {
+                acceptHandshake(control);
+                a.send(B, new PeerMessage.SnapshotEnd(7, new byte[32]));
+                b.accept().close();
+                try (Socket _ = b.accept()) {
+                    assertThat(a.connectionStates()).hasSize(2).allMatch(state -> state.queuedMessages() == 0);
+                    assertThat(a.traffic().get(B).unsent.sum()).isEqualTo(1);
+                }
+            }
+        }
+    }
+
     private static HandshakeRequest acceptHandshake(Socket socket) throws IOException {
         ByteBuf in = Unpooled.buffer();
         HandshakeRequest handshakeRequest = null;
