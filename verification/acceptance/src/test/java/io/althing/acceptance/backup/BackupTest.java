@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -243,6 +244,11 @@ class BackupTest {
             put(cluster, 2, 10);
             assertThat(history.lastKey()).as("no revision is used again").isGreaterThan(1_000_000_000);
             archived(cluster);
+            // The archived index rises as soon as a full copy begins.
+            ProcessCluster.await(
+                    "a complete full copy",
+                    () -> IntStream.range(0, cluster.size())
+                            .anyMatch(i -> cluster.metric(i, "althing_backup_fulls_total") > 0));
             assertThat(CtlRunner.output("backup", "list", "--from", vault().toString()))
                     .containsSubsequence("cluster ", "cluster ");
         }

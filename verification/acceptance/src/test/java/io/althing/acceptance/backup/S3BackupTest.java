@@ -108,6 +108,8 @@ class S3BackupTest {
             ProcessCluster.await(
                     "all entries are archived" + cluster.logs(),
                     () -> cluster.metric(0, "althing_backup_archived_index") >= applied);
+            // The archived index rises as soon as a full copy begins.
+            ProcessCluster.await("a complete full copy", () -> cluster.metric(0, "althing_backup_fulls_total") > 0);
             assertThat(Files.readString(cluster.log(0))).doesNotContain(SECRET);
         }
         assertThat(run(command(List.of("ctl", "backup", "verify"), from()))).contains("All hashes match.");

@@ -163,6 +163,8 @@ class ConsoleAuditTest {
     @Test
     void slowRequestsAndHotKeysAreShown() throws Exception {
         gateway.putMany("busy/", 2_000);
+        // Only requests of a millisecond are listed. A small put may be faster.
+        gateway.put("busy/hot", "secret-value".repeat(80_000));
         for (int i = 0; i < 400; i++) {
             gateway.put("busy/hot", "secret-value");
         }
