@@ -15,6 +15,7 @@ import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -96,6 +97,22 @@ class RunningMemberTest {
             assertThat(cluster.member(at).status().revision())
                     .as("seed %d", seed)
                     .isEqualTo(before + 20);
+        }
+    }
+
+    @Test
+    void writesResumeWithinThreeElectionTimeoutsAfterTheLeaderCrashes() {
+        for (long seed = 100; seed < 110; seed++) {
+            VirtualCluster cluster = new VirtualCluster(root.resolve("s" + seed), seed, 3, 1000);
+            MemberId leader = cluster.awaitLeader();
+            MemberId at = cluster.follower(leader);
+            cluster.put(at, "k", "before");
+            long crashNanos = cluster.virtualEnvironment.nowNanos();
+            cluster.crash(leader);
+            assertThat(cluster.put(at, "k", "after")).as("seed %d", seed).isInstanceOf(Outcome.Answered.class);
+            assertThat(Duration.ofNanos(cluster.virtualEnvironment.nowNanos() - crashNanos))
+                    .as("seed %d", seed)
+                    .isLessThan(VirtualCluster.ELECTION_TIMEOUT.multipliedBy(3));
         }
     }
 

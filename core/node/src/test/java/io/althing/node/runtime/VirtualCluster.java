@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// Real members in a [VirtualEnvironment], with journals on disk and stores in memory.
 final class VirtualCluster {
     static final long SECOND = 1_000_000_000L;
+    static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     private record Running(RunningMember node, VirtualEnvironment.MemberRun memberRun) {}
 
@@ -117,7 +118,7 @@ final class VirtualCluster {
                 root.resolve("m" + id),
                 root.resolve("m" + id).resolve("journal"),
                 Duration.ofMillis(100),
-                Duration.ofMillis(1000),
+                ELECTION_TIMEOUT,
                 flushEntries,
                 5,
                 new JournalOptions(1 << 20, 16 << 20),

@@ -12,6 +12,9 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /// An open tab that shows another page each minute must not use more and more memory. The browser's
 /// clock runs faster, so that the tab sends in seconds the requests of minutes.
@@ -52,6 +55,18 @@ class ConsoleEnduranceTest {
 
     @Test
     void anOpenTabDoesNotLeakMemory() throws Exception {
+        assertNoLeak(PAGES);
+    }
+
+    /// Also finds memory that a page holds only until another one is shown.
+    @ParameterizedTest
+    @FieldSource("PAGES")
+    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    void aTabThatStaysOnOnePageDoesNotLeakMemory(String address) throws Exception {
+        assertNoLeak(List.of(address));
+    }
+
+    private void assertNoLeak(List<String> pages) throws Exception {
         gateway.put("live/first", "0");
         try (Page page = browser.page(cluster.endpoint(0) + "/ui/")) {
             if (!IS_REAL) {
@@ -59,9 +74,10 @@ class ConsoleEnduranceTest {
                 page.reload();
             }
             assertThat(page.locator("header")).containsText("leader m0");
-            advance(page, 0, WARM_MINUTES);
+            show(page, pages.getFirst());
+            advance(page, pages, 0, WARM_MINUTES);
             double before = heapMib(page);
-            advance(page, WARM_MINUTES, MINUTES);
+            advance(page, pages, WARM_MINUTES, MINUTES);
             double after = heapMib(page);
             System.getLogger("console")
                     .log(
@@ -85,9 +101,11 @@ class ConsoleEnduranceTest {
         }
     }
 
-    private void advance(Page page, int fromMinute, int toMinute) throws Exception {
+    private void advance(Page page, List<String> pages, int fromMinute, int toMinute) throws Exception {
         for (int minute = fromMinute; minute < toMinute; minute++) {
-            show(page, PAGES.get(minute % PAGES.size()));
+            if (pages.size() > 1) {
+                show(page, pages.get(minute % pages.size()));
+            }
             for (long millis = 0; millis < 60_000; millis += STEP_MILLIS) {
                 gateway.put("live/" + millis / STEP_MILLIS, "" + minute);
                 if (IS_REAL) {
@@ -97,7 +115,9 @@ class ConsoleEnduranceTest {
                 }
             }
         }
-        show(page, PAGES.getFirst());
+        if (pages.size() > 1) {
+            show(page, pages.getFirst());
+        }
     }
 
     /// After a garbage collection.

@@ -14,6 +14,7 @@ import com.microsoft.playwright.options.AriaRole;
 import io.althing.acceptance.LocalCluster;
 import io.althing.acceptance.ProcessCluster;
 import java.io.IOException;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /// The web console in a real browser, with a real cluster of three members.
 class ConsoleTest {
-    private static final int MANY_KEYS = 5_000;
+    private static final int MANY_KEYS = 5_000 * Integer.getInteger("althing.effort", 1);
     private static final double SOON_MILLIS = 2_000;
 
     private static ConsoleBrowser browser;
@@ -74,27 +75,33 @@ class ConsoleTest {
     }
 
     /// Counts the CPU time of the page's main thread, which does not depend on what else runs.
-    @Test
-    void theFirstPageNeedsLittleTimeAndFewBytes() {
+    private static CDPSession countCpuTime(Page page) {
         JsonObject cpuTime = new JsonObject();
         cpuTime.addProperty("timeDomain", "threadTicks");
+        CDPSession session = page.context().newCDPSession(page);
+        session.send("Performance.enable", cpuTime);
+        return session;
+    }
+
+    private static double cpuSeconds(CDPSession session) {
+        for (JsonElement metric : session.send("Performance.getMetrics").getAsJsonArray("metrics")) {
+            JsonObject each = metric.getAsJsonObject();
+            if (each.get("name").getAsString().equals("TaskDuration")) {
+                return each.get("value").getAsDouble();
+            }
+        }
+        throw new AssertionError("the browser reports no TaskDuration");
+    }
+
+    @Test
+    void theFirstPageNeedsLittleTimeAndFewBytes() {
         CDPSession[] session = new CDPSession[1];
-        try (Page page = browser.page(cluster.endpoint(0) + "/ui/", fresh -> {
-            session[0] = fresh.context().newCDPSession(fresh);
-            session[0].send("Performance.enable", cpuTime);
-        })) {
+        try (Page page = browser.page(cluster.endpoint(0) + "/ui/", fresh -> session[0] = countCpuTime(fresh))) {
             assertThat(page.locator("svg.ring .node")).hasCount(3);
             Number bytes = (Number) page.evaluate("() => performance.getEntriesByType('resource')"
                     + ".reduce((sum, each) => sum + each.encodedBodySize, 0)");
             assertThat(bytes.longValue()).isPositive().isLessThan(400_000);
-            double seconds = 0;
-            for (JsonElement metric : session[0].send("Performance.getMetrics").getAsJsonArray("metrics")) {
-                JsonObject each = metric.getAsJsonObject();
-                if (each.get("name").getAsString().equals("TaskDuration")) {
-                    seconds = each.get("value").getAsDouble();
-                }
-            }
-            assertThat(seconds).isPositive().isLessThan(1);
+            assertThat(cpuSeconds(session[0])).isPositive().isLessThan(1);
         }
     }
 
@@ -280,16 +287,16 @@ class ConsoleTest {
     void manyKeysCanBeScrolled() throws Exception {
         gateway.putMany("many/", MANY_KEYS);
         try (Page page = open(0, "keys?prefix=many/")) {
-            assertThat(page.locator("[data-test=count]")).hasText("Keys: 5,000");
+            assertThat(page.locator("[data-test=count]")).hasText(String.format(Locale.US, "Keys: %,d", MANY_KEYS));
             Locator tree = page.getByRole(AriaRole.TREE);
             tree.focus();
             page.waitForCondition(
                     () -> {
                         page.keyboard().press("End");
-                        return key(page, "004999").isVisible();
+                        return key(page, "%06d".formatted(MANY_KEYS - 1)).isVisible();
                     },
                     new Page.WaitForConditionOptions().setTimeout(90_000));
-            // Only visible rows are in the page, also after jumps.
+            CDPSession session = countCpuTime(page);
             page.evaluate("""
                 async () => {
                     const rows = document.querySelector('.rows');
@@ -299,6 +306,11 @@ class ConsoleTest {
                     }
                 }\
                 """);
+            assertThat(cpuSeconds(session))
+                    .as("seconds for 60 jumps")
+                    .isPositive()
+                    .isLessThan(6);
+            // Only visible rows are in the page, also after jumps.
             assertThat(page.getByRole(AriaRole.TREEITEM).count()).isLessThan(100);
             page.keyboard().press("Home");
             key(page, "000000").click();
@@ -380,6 +392,8 @@ class ConsoleTest {
                     .click();
             assertThat(page.locator(".chart canvas")).hasCount(6);
             Locator throughput = page.locator(".chart").first();
+            // A rate needs a sample from before the writes.
+            assertThat(throughput.locator(".now")).containsText(Pattern.compile("puts \\d"));
             for (int i = 0; i < 3; i++) {
                 gateway.putMany("load/" + i, 1_000);
                 assertThat(throughput.locator(".now")).containsText(Pattern.compile("puts [1-9]"));

@@ -198,6 +198,33 @@ class RocketMqClientTest {
     }
 
     @Test
+    void aRecalledMessageIsNotDeliveredAtItsTime() throws Exception {
+        // If the machine stalls until the message is due, the next attempt has more time.
+        for (long delayMillis = 1_000; ; delayMillis *= 4) {
+            String topic = "recall-" + delayMillis;
+            cluster.createTopic(topic, "DELAYED");
+            try (var producer = producer(topic);
+                    var consumer = consumer(topic, topic)) {
+                long due = System.currentTimeMillis() + delayMillis;
+                var sent = producer.send(
+                        message(topic, "recalled").setDeliveryTimestamp(due).build());
+                try {
+                    producer.recallMessage(topic, sent.getRecallHandle());
+                } catch (ClientException | IllegalArgumentException e) {
+                    assertThat(System.currentTimeMillis()).as(e.toString()).isGreaterThanOrEqualTo(due);
+                    continue;
+                }
+                producer.send(
+                        message(topic, "next").setDeliveryTimestamp(due + 100).build());
+                assertThat(consumer.receive(10, LONG))
+                        .extracting(each -> text(each))
+                        .containsExactly("next");
+                return;
+            }
+        }
+    }
+
+    @Test
     void filtersSelectByTagAndCondition() throws Exception {
         cluster.createTopic("prices", "ANY");
         try (var producer = producer("prices");
