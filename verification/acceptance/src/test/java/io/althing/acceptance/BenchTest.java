@@ -12,6 +12,7 @@ import io.althing.bench.system.ZooKeeperSystem;
 import io.althing.bench.trial.Measurement;
 import io.althing.bench.trial.Scale;
 import io.althing.bench.trial.Trial;
+import io.althing.testkit.process.ClusterStart;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,8 +63,11 @@ class BenchTest {
 
     private static BenchCluster start(String name, int members, SystemApi systemApi) throws IOException {
         Path program = Path.of(System.getProperty("althing.program"));
-        return new AlthingSystem(program, systemApi, List.of("-XX:TieredStopAtLevel=1"))
+        ClusterStart start = ClusterStart.ofProcesses();
+        BenchCluster cluster = new AlthingSystem(program, systemApi, List.of("-XX:TieredStopAtLevel=1"))
                 .start(Files.createDirectory(folder.resolve(name)), members);
+        start.end();
+        return cluster;
     }
 
     static Stream<String> trials() {

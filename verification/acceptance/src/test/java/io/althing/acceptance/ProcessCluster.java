@@ -2,6 +2,7 @@ package io.althing.acceptance;
 
 import io.althing.chaos.cluster.MemberClient;
 import io.althing.testkit.FreePorts;
+import io.althing.testkit.process.ClusterStart;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
@@ -19,7 +19,6 @@ import java.util.regex.Pattern;
 
 /// Member processes of the built program on free loopback ports.
 public final class ProcessCluster implements Cluster {
-    public static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
     /// Even a busy machine needs less time, so more is a failure.
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -100,16 +99,14 @@ public final class ProcessCluster implements Cluster {
     }
 
     public ProcessCluster startAll() throws IOException {
-        long startNanos = System.nanoTime();
+        ClusterStart start = ClusterStart.ofProcesses();
         for (int i = 0; i < size(); i++) {
             start(i);
         }
         for (int i = 0; i < size(); i++) {
             awaitServing(i);
         }
-        // The report of build times reads this line.
-        System.out.printf(
-                Locale.ROOT, "cluster of %d serves after %.1f s%n", size(), (System.nanoTime() - startNanos) / 1e9);
+        start.end();
         return this;
     }
 

@@ -18,8 +18,8 @@ final class BuildTimes {
     /// io.althing.client.AskedTest`.
     private static final Pattern CLASS = Pattern.compile("Tests run: .*, Time elapsed: ([\\d.]+) s .*-- in (\\S+)");
 
-    /// The acceptance tests print this line for each cluster of processes.
-    private static final Pattern CLUSTER = Pattern.compile("^cluster of \\d+ serves after ([\\d.]+) s$");
+    /// The test kit's `ClusterStart` logs this event for each cluster.
+    private static final Pattern CLUSTER = Pattern.compile("event=cluster_started kind=\"(.+)\" took_ms=(\\d+)");
 
     /// The check of the formatting is the last goal of a module. It prints this line at its end.
     private static final String FORMATTED = "Spotless.Java is keeping";
@@ -33,7 +33,7 @@ final class BuildTimes {
 
     private final Map<String, Duration> goals = new HashMap<>();
     private final Map<String, Duration> classes = new HashMap<>();
-    private Duration clusters = Duration.ZERO;
+    private final Map<String, Duration> clusters = new HashMap<>();
 
     void read(String line, long nowNanos) {
         Matcher goal = GOAL.matcher(line);
@@ -50,7 +50,7 @@ final class BuildTimes {
                 classes.merge(testClass.group(2), seconds(testClass.group(1)), Duration::plus);
             }
         } else if (cluster.find()) {
-            clusters = clusters.plus(seconds(cluster.group(1)));
+            clusters.merge(cluster.group(1), Duration.ofMillis(Long.parseLong(cluster.group(2))), Duration::plus);
         } else if (line.contains(FORMATTED)) {
             endFormatting(nowNanos);
         }
@@ -97,8 +97,8 @@ final class BuildTimes {
         return name.substring(name.lastIndexOf('.') + 1);
     }
 
-    /// Returns how long the acceptance tests waited until their clusters of processes served.
-    Duration clusters() {
+    /// Returns how long tests waited until their clusters served, by the kind of their members.
+    Map<String, Duration> clusters() {
         return clusters;
     }
 }

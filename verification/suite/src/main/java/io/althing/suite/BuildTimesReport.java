@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -53,13 +54,10 @@ final class BuildTimesReport {
     /// Writes Markdown tables: the whole run, Maven's goals, test classes.
     void writeTo(Path file) throws IOException {
         StringBuilder page = new StringBuilder();
-        appendTable(
-                page,
-                "part",
-                Map.of(
-                        "whole run", total,
-                        "test classes, one after the other", sumOfClasses(),
-                        "of that starting the clusters of processes of `acceptance`", buildTimes.clusters()));
+        Map<String, Duration> parts =
+                new HashMap<>(Map.of("whole run", total, "test classes, one after the other", sumOfClasses()));
+        buildTimes.clusters().forEach((kind, time) -> parts.put("of that starting clusters of " + kind, time));
+        appendTable(page, "part", parts);
         appendTable(page, "goal of Maven", buildTimes.goals());
         appendTable(page, "test class", buildTimes.classes());
         Files.createDirectories(file.getParent());

@@ -27,7 +27,7 @@ final class TestRun {
     /// @return Maven's exit code
     /// @throws IllegalArgumentException if the arguments select no test
     int run(List<String> arguments) throws IOException, InterruptedException {
-        List<String> maven = new ArrayList<>(List.of("mvn", "-B", "-ntp", "-T", "3", "verify"));
+        List<String> maven = new ArrayList<>(List.of("mvn", "-B", "-ntp", "-T", "3", "-Dalthing.times=true", "verify"));
         TestSelection testSelection = TestSelection.ALL;
         String only = "";
         for (int i = 0; i < arguments.size(); i++) {

@@ -28,7 +28,9 @@ class BuildTimesTest {
                         + " -- in io.althing.AskTest",
                 6 * SECOND);
         buildTimes.read("[INFO] Tests run: 6, Failures: 1, Errors: 0, Skipped: 1", 7 * SECOND);
-        buildTimes.read("cluster of 3 serves after 2.5 s", 7 * SECOND);
+        buildTimes.read("level=INFO event=cluster_started kind=\"processes\" took_ms=2500", 7 * SECOND);
+        buildTimes.read("level=INFO event=cluster_started kind=\"in-process members\" took_ms=250", 7 * SECOND);
+        buildTimes.read("level=INFO event=cluster_started kind=\"in-process members\" took_ms=750", 7 * SECOND);
         buildTimes.read("[INFO] --- maven-jar-plugin:3.5.1:jar (default-jar) @ althing-raft ---", 8 * SECOND);
         return buildTimes;
     }
@@ -43,7 +45,8 @@ class BuildTimesTest {
     void classesAndClustersAreSummed() {
         assertThat(read().classes())
                 .isEqualTo(Map.of("QuorumTest", Duration.ofMillis(30_250), "AskTest", Duration.ofMillis(9_750)));
-        assertThat(read().clusters()).isEqualTo(Duration.ofMillis(2_500));
+        assertThat(read().clusters())
+                .isEqualTo(Map.of("processes", Duration.ofMillis(2_500), "in-process members", Duration.ofSeconds(1)));
     }
 
     @Test
@@ -80,7 +83,11 @@ class BuildTimesTest {
         page.writeTo(folder.resolve("new/times.md"));
         assertThat(folder.resolve("new/times.md"))
                 .content()
-                .contains("| whole run | 50.0 |", "| compiler:compile | 6.0 |", "| QuorumTest | 30.3 |");
+                .contains(
+                        "| whole run | 50.0 |",
+                        "| compiler:compile | 6.0 |",
+                        "| QuorumTest | 30.3 |",
+                        "| of that starting clusters of processes | 2.5 |");
         assertThat(new BuildTimesReport(new BuildTimes(), SECOND).slowest()).isEmpty();
     }
 }

@@ -1,5 +1,6 @@
 package io.althing.testkit;
 
+import io.althing.testkit.process.ClusterStart;
 import io.althing.testkit.process.FileTrees;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.process.ServerProgram;
@@ -35,10 +36,12 @@ public final class MemberProcesses implements AutoCloseable {
         this.clientPorts = FreePorts.take(size);
         this.peerPorts = FreePorts.take(size);
         this.flags = flags;
+        ClusterStart start = ClusterStart.ofProcesses();
         for (int i = 0; i < size; i++) {
             processes.add(launch(i));
         }
         awaitServing();
+        start.end();
     }
 
     private Process launch(int member) throws IOException {

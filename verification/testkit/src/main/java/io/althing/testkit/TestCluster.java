@@ -9,6 +9,7 @@ import io.althing.raft.membership.MemberId;
 import io.althing.server.AlthingServer;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.config.UsageException;
+import io.althing.testkit.process.ClusterStart;
 import io.althing.testkit.process.FileTrees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,6 +25,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster of real members in this process, with real consensus, disks and sockets, on free ports
@@ -50,7 +53,7 @@ public final class TestCluster implements AutoCloseable {
     private static final int ATTEMPTS = 5;
 
     private final Path root;
-    private final List<String> flags;
+    private final IntFunction<List<String>> flags;
     private final List<String> names;
     private final List<Integer> peerPorts;
     private final List<Integer> clientPorts;
@@ -66,14 +69,10 @@ public final class TestCluster implements AutoCloseable {
     private volatile @Nullable AssertionError halted;
     private boolean isClosed;
 
-    private TestCluster(Path root, int members, List<String> flags) throws IOException {
+    private TestCluster(Path root, int members, IntFunction<List<String>> flags) throws IOException {
         this.root = root;
         this.flags = flags;
-        List<String> all = new ArrayList<>();
-        for (int i = 0; i < members; i++) {
-            all.add("m" + i);
-        }
-        this.names = List.copyOf(all);
+        this.names = IntStream.range(0, members).mapToObj(i -> "m" + i).toList();
         this.linkFaults = new LinkFaults(members);
         List<Integer> ports = FreePorts.take(2 * members);
         this.peerPorts = ports.subList(0, members);
@@ -88,14 +87,18 @@ public final class TestCluster implements AutoCloseable {
     /// @throws IllegalArgumentException for an invalid number of members
     /// @throws IllegalStateException for an invalid flag
     public static TestCluster start(int members, String... flags) {
+        return start(members, member -> List.of(flags));
+    }
+
+    /// Like [#start(int, String...)], with flags that depend on the member's number, such as ports.
+    public static TestCluster start(int members, IntFunction<List<String>> flags) {
         if (members < 1 || members > MEMBERS_MAX) {
             throw new IllegalArgumentException("a cluster has 1 to " + MEMBERS_MAX + " members, not " + members);
         }
         MemberStartException last = null;
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             try {
-                TestCluster cluster =
-                        new TestCluster(Files.createTempDirectory("althing-testkit"), members, List.of(flags));
+                TestCluster cluster = new TestCluster(Files.createTempDirectory("althing-testkit"), members, flags);
                 try {
                     cluster.startAll();
                     return cluster;
@@ -111,15 +114,17 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private void startAll() throws MemberStartException {
+        ClusterStart start = ClusterStart.inProcess();
         for (int member = 0; member < names.size(); member++) {
             startMember(member);
         }
         leader();
-        await(
-                "members that have caught up",
-                () -> running.keySet().stream()
-                        .allMatch(member ->
-                                member(member).isCaughtUp() && EnabledFeatures.areComplete(member(member), flags)));
+        await("members that have caught up", () -> running.keySet().stream().allMatch(this::isReady));
+        start.end();
+    }
+
+    private boolean isReady(int member) {
+        return member(member).isCaughtUp() && EnabledFeatures.areComplete(member(member), flags.apply(member));
     }
 
     public int size() {
@@ -128,7 +133,7 @@ public final class TestCluster implements AutoCloseable {
 
     /// Returns the client addresses of all members, also of stopped ones.
     public List<URI> endpoints() {
-        String scheme = flags.stream().anyMatch(flag -> flag.startsWith("--cert-file=")) ? "https" : "http";
+        String scheme = flags.apply(0).stream().anyMatch(flag -> flag.startsWith("--cert-file=")) ? "https" : "http";
         return clientPorts.stream()
                 .map(port -> URI.create(scheme + "://127.0.0.1:" + port))
                 .toList();
@@ -338,10 +343,9 @@ public final class TestCluster implements AutoCloseable {
         if (isClosed || running.containsKey(member)) {
             return;
         }
-        List<String> founders = new ArrayList<>();
-        for (int i = 0; i < names.size(); i++) {
-            founders.add(names.get(i) + "=http://127.0.0.1:" + peerPorts.get(i));
-        }
+        List<String> founders = IntStream.range(0, size())
+                .mapToObj(i -> names.get(i) + "=http://127.0.0.1:" + peerPorts.get(i))
+                .toList();
         String clients = endpoint(member).toString();
         String peers = "http://127.0.0.1:" + peerPorts.get(member);
         try {
@@ -354,12 +358,11 @@ public final class TestCluster implements AutoCloseable {
                     // Otherwise a test that adds a member would have to wait until the others have been connected for
                     // some seconds.
                     "--strict-reconfig-check=false"));
-            all.addAll(flags);
-            ServerConfig config = ServerConfig.of(all);
+            all.addAll(flags.apply(member));
             MemberFaults own = new MemberFaults();
             FatalErrorHandler onHalt =
                     (reason, cause) -> halted = new AssertionError("member " + member + " halted: " + reason, cause);
-            running.put(member, AlthingServer.start(config, onHalt, own::around));
+            running.put(member, AlthingServer.start(ServerConfig.of(all), onHalt, own::around));
             faults.put(member, own);
             linkFaults.apply(faults, this::id);
         } catch (UsageException e) {

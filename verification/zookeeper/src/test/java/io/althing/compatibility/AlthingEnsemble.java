@@ -5,6 +5,7 @@ import io.althing.node.environment.FatalErrorHandler;
 import io.althing.server.AlthingServer;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.config.UsageException;
+import io.althing.testkit.process.ClusterStart;
 import io.althing.testkit.process.FileTrees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -44,7 +45,9 @@ final class AlthingEnsemble implements Ensemble {
         flags.add("--zookeeper-super-digest=" + System.getProperty(SUPER_DIGEST_PROPERTY, SUPER_DIGEST));
         String cleanupMillis = System.getProperty("znode.container.checkIntervalMs", "60000");
         flags.add("--zookeeper-cleanup-interval=" + cleanupMillis + "ms");
+        ClusterStart start = ClusterStart.inProcess();
         running.put(server, start(flags, (reason, cause) -> halted = new AssertionError("halted: " + reason, cause)));
+        start.end();
     }
 
     static AlthingServer start(List<String> flags, FatalErrorHandler onHalt) throws IOException {

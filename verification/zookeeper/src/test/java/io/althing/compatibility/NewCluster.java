@@ -3,6 +3,7 @@ package io.althing.compatibility;
 import io.althing.server.AlthingServer;
 import io.althing.testkit.EnabledFeatures;
 import io.althing.testkit.FreePorts;
+import io.althing.testkit.process.ClusterStart;
 import io.althing.testkit.process.FileTrees;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;
@@ -30,6 +31,7 @@ final class NewCluster {
         for (int i = 0; i < size; i++) {
             founders.add("m" + i + "=http://127.0.0.1:" + peerPorts.get(i));
         }
+        ClusterStart start = ClusterStart.inProcess();
         List<AlthingServer> members = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             List<String> flags = new ArrayList<>(flags(i, directory, peerPorts.get(i)));
@@ -40,6 +42,7 @@ final class NewCluster {
                 "all members accept ZooKeeper's requests",
                 Duration.ofSeconds(60),
                 () -> members.stream().allMatch(member -> EnabledFeatures.areComplete(member.member(), List.of())));
+        start.end();
         members.forEach(AlthingServer::stop);
     }
 

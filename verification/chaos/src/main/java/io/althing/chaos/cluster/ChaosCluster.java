@@ -1,6 +1,7 @@
 package io.althing.chaos.cluster;
 
 import io.althing.testkit.FreePorts;
+import io.althing.testkit.process.ClusterStart;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;
@@ -126,12 +127,14 @@ public final class ChaosCluster implements AutoCloseable {
     }
 
     public void start() throws IOException {
+        ClusterStart start = ClusterStart.ofProcesses();
         for (MemberProcess memberProcess : memberProcesses) {
             memberProcess.start();
         }
         for (MemberProcess memberProcess : memberProcesses) {
             awaitServing(memberProcess);
         }
+        start.end();
     }
 
     /// @throws AssertionError if it does not serve in time

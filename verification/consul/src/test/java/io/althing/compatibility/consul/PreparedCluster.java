@@ -6,6 +6,7 @@ import io.althing.server.config.ServerConfig;
 import io.althing.server.config.UsageException;
 import io.althing.testkit.EnabledFeatures;
 import io.althing.testkit.FreePorts;
+import io.althing.testkit.process.ClusterStart;
 import io.althing.testkit.process.FileTrees;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;
@@ -22,12 +23,14 @@ final class PreparedCluster implements AutoCloseable {
     private final Path data = Files.createTempDirectory("althing-consul-prepared");
 
     PreparedCluster() throws IOException {
+        ClusterStart start = ClusterStart.inProcess();
         AlthingServer member = start(data, "m0", List.of());
         try {
             Polling.await(
                     "the member accepts requests to all state machines",
                     Duration.ofSeconds(60),
                     () -> EnabledFeatures.areComplete(member.member(), List.of()));
+            start.end();
         } finally {
             member.stop();
         }
@@ -38,12 +41,15 @@ final class PreparedCluster implements AutoCloseable {
     /// @param folder for its data
     /// @param name of the member, and of its node in the catalog
     AlthingServer startCopy(Path folder, String name, List<String> flags) throws IOException {
+        ClusterStart start = ClusterStart.inProcess();
         try (Stream<Path> files = Files.walk(data)) {
             for (Path file : files.filter(file -> !file.equals(data)).toList()) {
                 Files.copy(file, folder.resolve(data.relativize(file)));
             }
         }
-        return start(folder, name, flags);
+        AlthingServer member = start(folder, name, flags);
+        start.end();
+        return member;
     }
 
     private static AlthingServer start(Path data, String name, List<String> flags) throws IOException {

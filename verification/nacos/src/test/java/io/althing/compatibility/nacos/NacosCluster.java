@@ -3,23 +3,14 @@ package io.althing.compatibility.nacos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.node.Member;
-import io.althing.node.MemberStartException;
 import io.althing.protocol.common.authentication.PasswordHasher;
-import io.althing.server.AlthingServer;
-import io.althing.server.config.ServerConfig;
-import io.althing.server.config.UsageException;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.command.AuthChange;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
-import io.althing.testkit.EnabledFeatures;
 import io.althing.testkit.FreePorts;
-import io.althing.testkit.process.FileTrees;
-import io.althing.testkit.process.Polling;
+import io.althing.testkit.TestCluster;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,34 +22,19 @@ import java.util.stream.Collectors;
 final class NacosCluster implements AutoCloseable {
     static final int GRPC_PORT_OFFSET = 1;
 
-    private final Path data = Files.createTempDirectory("althing-nacos");
     private final List<Integer> ports = new ArrayList<>();
-    private final List<AlthingServer> members = new ArrayList<>();
+    private final TestCluster members;
 
     NacosCluster(int size) throws IOException {
-        List<Integer> peerPorts = FreePorts.take(size);
-        List<String> founders = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             ports.add(portWithNext());
-            founders.add("m" + i + "=http://127.0.0.1:" + peerPorts.get(i));
         }
-        for (int i = 0; i < size; i++) {
-            members.add(start(
-                    "--name=m" + i,
-                    "--data-dir=" + data.resolve("m" + i),
-                    "--listen-client-urls=http://127.0.0.1:0",
-                    "--listen-peer-urls=http://127.0.0.1:" + peerPorts.get(i),
-                    "--initial-cluster=" + String.join(",", founders),
-                    "--protocols=nacos",
-                    "--nacos-listen-urls=tcp://127.0.0.1:" + ports.get(i),
-                    "--nacos-grpc-listen-urls=tcp://127.0.0.1:" + (ports.get(i) + GRPC_PORT_OFFSET)));
-        }
-        Polling.await(
-                "the members accept requests to all state machines",
-                Duration.ofSeconds(60),
-                () -> members.stream()
-                        .allMatch(each ->
-                                each.member().isCaughtUp() && EnabledFeatures.areComplete(each.member(), List.of())));
+        members = TestCluster.start(
+                size,
+                i -> List.of(
+                        "--protocols=nacos",
+                        "--nacos-listen-urls=tcp://127.0.0.1:" + ports.get(i),
+                        "--nacos-grpc-listen-urls=tcp://127.0.0.1:" + (ports.get(i) + GRPC_PORT_OFFSET)));
     }
 
     static int portWithNext() throws IOException {
@@ -70,16 +46,6 @@ final class NacosCluster implements AutoCloseable {
         }
     }
 
-    private static AlthingServer start(String... flags) throws IOException {
-        try {
-            return AlthingServer.start(ServerConfig.of(List.of(flags)), (reason, cause) -> {
-                throw new AssertionError("the member halted: " + reason, cause);
-            });
-        } catch (MemberStartException | UsageException e) {
-            throw new IOException("the member cannot start: " + e.getMessage(), e);
-        }
-    }
-
     /// As the setting `serverAddr` of the clients takes it.
     String addresses() {
         return ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
@@ -88,7 +54,7 @@ final class NacosCluster implements AutoCloseable {
     /// Creates a user who may read and change keys with this prefix, and turns authentication on.
     /// Does nothing if it is on.
     void turnAuthenticationOn(String user, String password, String prefix) throws Exception {
-        Member member = members.getFirst().member();
+        Member member = members.member(members.leader());
         if (member.store().auth().isEnabled()) {
             return;
         }
@@ -114,22 +80,11 @@ final class NacosCluster implements AutoCloseable {
 
     /// Stops the leader. There must be a majority without it.
     void stopLeader() {
-        int[] leader = {-1};
-        Polling.await("a member leads", Duration.ofSeconds(60), () -> {
-            for (int i = 0; i < members.size(); i++) {
-                var status = members.get(i).member().status();
-                if (status.leaderId() == status.memberId()) {
-                    leader[0] = i;
-                }
-            }
-            return leader[0] >= 0;
-        });
-        members.remove(leader[0]).close();
+        members.stop(members.leader());
     }
 
     @Override
-    public void close() throws IOException {
-        members.forEach(AlthingServer::stop);
-        FileTrees.delete(data);
+    public void close() {
+        members.close();
     }
 }
