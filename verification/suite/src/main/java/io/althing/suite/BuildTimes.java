@@ -18,9 +18,6 @@ final class BuildTimes {
     /// io.althing.client.AskedTest`.
     private static final Pattern CLASS = Pattern.compile("Tests run: .*, Time elapsed: ([\\d.]+) s .*-- in (\\S+)");
 
-    /// The test kit's `ClusterStart` logs this event for each cluster.
-    private static final Pattern CLUSTER = Pattern.compile("event=cluster_started kind=\"(.+)\" took_ms=(\\d+)");
-
     /// The check of the formatting is the last goal of a module. It prints this line at its end.
     private static final String FORMATTED = "Spotless.Java is keeping";
 
@@ -38,7 +35,6 @@ final class BuildTimes {
     void read(String line, long nowNanos) {
         Matcher goal = GOAL.matcher(line);
         Matcher testClass = CLASS.matcher(line);
-        Matcher cluster = CLUSTER.matcher(line);
         if (goal.find()) {
             boolean isDefault = goal.group(3).startsWith("default");
             String name = goal.group(1) + ":" + goal.group(2) + (isDefault ? "" : " (" + goal.group(3) + ")");
@@ -49,11 +45,15 @@ final class BuildTimes {
             if (!testClass.group(2).contains("$")) {
                 classes.merge(testClass.group(2), seconds(testClass.group(1)), Duration::plus);
             }
-        } else if (cluster.find()) {
-            clusters.merge(cluster.group(1), Duration.ofMillis(Long.parseLong(cluster.group(2))), Duration::plus);
         } else if (line.contains(FORMATTED)) {
             endFormatting(nowNanos);
         }
+    }
+
+    /// @param line as the test kit's `ClusterStart` writes it, such as `2500 processes`
+    void readClusterStart(String line) {
+        String[] words = line.split(" ", 2);
+        clusters.merge(words[1], Duration.ofMillis(Long.parseLong(words[0])), Duration::plus);
     }
 
     /// The line names no module. Modules without Java files do not print it, so the latest start is the most

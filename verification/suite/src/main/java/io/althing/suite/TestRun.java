@@ -3,6 +3,7 @@ package io.althing.suite;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
@@ -27,7 +28,7 @@ final class TestRun {
     /// @return Maven's exit code
     /// @throws IllegalArgumentException if the arguments select no test
     int run(List<String> arguments) throws IOException, InterruptedException {
-        List<String> maven = new ArrayList<>(List.of("mvn", "-B", "-ntp", "-T", "3", "-Dalthing.times=true", "verify"));
+        List<String> maven = new ArrayList<>(List.of("mvn", "-B", "-ntp", "-T", "3", "verify"));
         TestSelection testSelection = TestSelection.ALL;
         String only = "";
         for (int i = 0; i < arguments.size(); i++) {
@@ -45,11 +46,15 @@ final class TestRun {
             }
         }
         maven.addAll(testSelection.maven());
+        Path starts = Files.createTempFile("althing-cluster-starts", ".txt");
+        starts.toFile().deleteOnExit();
+        maven.add("-Dalthing.starts=" + starts);
         printLeftOut(testSelection);
         BuildTimes buildTimes = new BuildTimes();
         FileTime start = FileTime.from(Instant.now());
         long startNanos = System.nanoTime();
         int exitCode = run(maven, buildTimes);
+        Files.readAllLines(starts).forEach(buildTimes::readClusterStart);
         BuildTimesReport page = new BuildTimesReport(buildTimes, System.nanoTime() - startNanos);
         page.writeTo(checkout.resolve(FOLDER).resolve("times.md"));
         out.print(page.slowest());

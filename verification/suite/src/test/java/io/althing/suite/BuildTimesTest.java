@@ -28,9 +28,9 @@ class BuildTimesTest {
                         + " -- in io.althing.AskTest",
                 6 * SECOND);
         buildTimes.read("[INFO] Tests run: 6, Failures: 1, Errors: 0, Skipped: 1", 7 * SECOND);
-        buildTimes.read("level=INFO event=cluster_started kind=\"processes\" took_ms=2500", 7 * SECOND);
-        buildTimes.read("level=INFO event=cluster_started kind=\"in-process members\" took_ms=250", 7 * SECOND);
-        buildTimes.read("level=INFO event=cluster_started kind=\"in-process members\" took_ms=750", 7 * SECOND);
+        buildTimes.readClusterStart("2500 processes");
+        buildTimes.readClusterStart("250 in-process members");
+        buildTimes.readClusterStart("750 in-process members");
         buildTimes.read("[INFO] --- maven-jar-plugin:3.5.1:jar (default-jar) @ althing-raft ---", 8 * SECOND);
         return buildTimes;
     }

@@ -1,12 +1,17 @@
 package io.althing.testkit.process;
 
-/// Measures the start of a cluster for the report of `./althing test`, which sets the system property
-/// `althing.times`. Without it nothing is logged.
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/// Measures the start of a cluster for the report of `./althing test`, which names a file in the
+/// system property `althing.starts`. Without it nothing is written. The log is no alternative,
+/// because its level differs between modules.
 ///
 /// @param kind `processes` or `in-process members`
 public record ClusterStart(String kind, long startNanos) {
-    private static final System.Logger LOG = System.getLogger(ClusterStart.class.getName());
-
     public static ClusterStart ofProcesses() {
         return new ClusterStart("processes", System.nanoTime());
     }
@@ -15,14 +20,17 @@ public record ClusterStart(String kind, long startNanos) {
         return new ClusterStart("in-process members", System.nanoTime());
     }
 
-    /// Reports that all members serve.
+    /// Appends a line with the milliseconds so far and the kind. Several JVMs may do so at once.
     public void end() {
-        if (Boolean.getBoolean("althing.times")) {
-            LOG.log(
-                    System.Logger.Level.INFO,
-                    "event=cluster_started kind=\"{0}\" took_ms={1}",
-                    kind,
-                    Long.toString((System.nanoTime() - startNanos) / 1_000_000));
+        String file = System.getProperty("althing.starts");
+        if (file == null) {
+            return;
+        }
+        String line = (System.nanoTime() - startNanos) / 1_000_000 + " " + kind + "\n";
+        try {
+            Files.writeString(Path.of(file), line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot record the start of a cluster in " + file, e);
         }
     }
 }
