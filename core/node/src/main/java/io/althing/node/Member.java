@@ -125,6 +125,9 @@ public interface Member {
     /// started yet.
     List<MemberView> members();
 
+    /// Asks the leader which members are alive and caught up. Calls back within an election timeout.
+    void health(Consumer<ClusterHealth> reply);
+
     /// Changes the membership, and calls back once the change is in force here. A new member starts
     /// as a learner. It votes as soon as it has caught up, unless it is to stay a learner.
     ///

@@ -1,5 +1,6 @@
 package io.althing.node.environment;
 
+import io.althing.node.ClusterHealth;
 import io.althing.raft.RaftMessage;
 import io.althing.raft.log.SnapshotMetadata;
 import io.althing.raft.membership.MemberId;
@@ -34,6 +35,11 @@ public sealed interface PeerMessage {
     /// @param remainingMillis -1 if the lease is unknown
     record LeaseQueryReply(long requestId, boolean isLeader, long grantedSeconds, long remainingMillis)
             implements PeerMessage {}
+
+    record HealthQuery(long requestId) implements PeerMessage {}
+
+    /// @param health without a leader unless the sender leads
+    record HealthReply(long requestId, ClusterHealth health) implements PeerMessage {}
 
     /// The hash of the sender's state right after the entry at `index`.
     record StateHashReport(long index, long stateHash) implements PeerMessage {}
@@ -98,6 +104,8 @@ public sealed interface PeerMessage {
             case KeepAliveReply reply -> false;
             case LeaseQuery query -> false;
             case LeaseQueryReply answer -> false;
+            case HealthQuery query -> false;
+            case HealthReply reply -> false;
             case StateHashReport report -> false;
         };
     }

@@ -189,6 +189,7 @@ final class MemberComponents {
                 clusterMembership,
                 memberReplacements,
                 periodicTasks.states,
+                periodicTasks.health,
                 environment,
                 this::sendToLeader,
                 removalShutdown);

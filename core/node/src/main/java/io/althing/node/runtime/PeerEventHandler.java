@@ -8,6 +8,7 @@ import io.althing.node.environment.PeerMessage;
 import io.althing.node.lease.LeaseManager;
 import io.althing.node.maintenance.StateHashCheck;
 import io.althing.node.membership.ClusterMembership;
+import io.althing.node.membership.HealthQueries;
 import io.althing.node.membership.MemberReplacements;
 import io.althing.node.request.WriteQueue;
 import io.althing.raft.RaftInput;
@@ -26,6 +27,7 @@ final class PeerEventHandler implements PeerListener {
     private final ClusterMembership clusterMembership;
     private final MemberReplacements memberReplacements;
     private final StateHashCheck states;
+    private final HealthQueries health;
     private final Environment environment;
     private final WriteQueue.BatchSender batchSender;
     private final Runnable removalShutdown;
@@ -38,6 +40,7 @@ final class PeerEventHandler implements PeerListener {
             ClusterMembership clusterMembership,
             MemberReplacements memberReplacements,
             StateHashCheck states,
+            HealthQueries health,
             Environment environment,
             WriteQueue.BatchSender batchSender,
             Runnable removalShutdown) {
@@ -47,6 +50,7 @@ final class PeerEventHandler implements PeerListener {
         this.clusterMembership = clusterMembership;
         this.memberReplacements = memberReplacements;
         this.states = states;
+        this.health = health;
         this.environment = environment;
         this.batchSender = batchSender;
         this.removalShutdown = removalShutdown;
@@ -56,8 +60,9 @@ final class PeerEventHandler implements PeerListener {
     public void received(MemberId from, PeerMessage message) {
         switch (message) {
             case PeerMessage.Consensus(var inner) -> {
-                core.heartbeats.received(
-                        from, inner, environment.monotonicClock().nanoTime());
+                long nowNanos = environment.monotonicClock().nanoTime();
+                core.heartbeats.received(from, inner, nowNanos);
+                health.contacted(from, nowNanos);
                 core.postInput(new RaftInput.Received(from, inner));
             }
             case PeerMessage.Forward forward -> core.post(() -> core.receivedBatches.received(from, forward));
@@ -67,6 +72,8 @@ final class PeerEventHandler implements PeerListener {
             case PeerMessage.LeaseQuery query -> leases.onLeaseQuery(from, query);
             case PeerMessage.KeepAliveReply reply -> leases.answered(reply.requestId(), reply);
             case PeerMessage.LeaseQueryReply answer -> leases.answered(answer.requestId(), answer);
+            case PeerMessage.HealthQuery(var requestId) -> core.post(() -> health.onQuery(from, requestId));
+            case PeerMessage.HealthReply(var requestId, var view) -> core.post(() -> health.onReply(requestId, view));
             case PeerMessage.StateHashReport(var index, var hash) ->
                 core.post(() -> states.reported(from, index, hash));
             case PeerMessage.SnapshotTransfer snapshotTransfer -> snapshotManager.on(from, snapshotTransfer);

@@ -8,6 +8,7 @@ import io.althing.node.maintenance.ShutdownLeaderTransfer;
 import io.althing.node.maintenance.StateHashCheck;
 import io.althing.node.membership.ClusterMembership;
 import io.althing.node.membership.FeatureGate;
+import io.althing.node.membership.HealthQueries;
 import io.althing.node.membership.MembershipChanges;
 import io.althing.node.membership.MembershipReconciler;
 import io.althing.node.membership.PeerAddressCheck;
@@ -19,6 +20,7 @@ final class PeriodicTasks {
     private final ShutdownLeaderTransfer shutdownLeaderTransfer;
     final MembershipChanges changes;
     final StateHashCheck states;
+    final HealthQueries health;
     private final DiskStallMonitor disk;
     private final FeatureGate gate;
 
@@ -51,6 +53,7 @@ final class PeriodicTasks {
                 () -> member.store().membership(),
                 environment.modules(),
                 command -> member.write(command, outcome -> {}));
+        this.health = new HealthQueries(raft, clusterMembership, environment, electionNanos);
         this.disk = new DiskStallMonitor(raft, journal::stalledNanos, core::step, electionNanos);
         this.states = new StateHashCheck(
                 raft,
@@ -67,6 +70,7 @@ final class PeriodicTasks {
         states.tick(nowNanos);
         disk.tick(nowNanos);
         gate.tick(nowNanos);
+        health.tick(nowNanos);
     }
 
     void transferLeadership(long nowNanos, Runnable done) {
@@ -75,5 +79,6 @@ final class PeriodicTasks {
 
     void stop() {
         changes.stop();
+        health.stop();
     }
 }

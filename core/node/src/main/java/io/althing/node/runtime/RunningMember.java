@@ -1,6 +1,7 @@
 package io.althing.node.runtime;
 
 import io.althing.journal.Journal;
+import io.althing.node.ClusterHealth;
 import io.althing.node.CommittedLog;
 import io.althing.node.Member;
 import io.althing.node.MemberOptions;
@@ -181,6 +182,11 @@ public final class RunningMember implements Member, AutoCloseable {
     @Override
     public List<MemberView> members() {
         return components.clusterMembership.members();
+    }
+
+    @Override
+    public void health(Consumer<ClusterHealth> reply) {
+        core.post(() -> components.periodicTasks.health.request(reply));
     }
 
     @Override

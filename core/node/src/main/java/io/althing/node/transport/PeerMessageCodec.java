@@ -1,5 +1,7 @@
 package io.althing.node.transport;
 
+import io.althing.node.ClusterHealth;
+import io.althing.node.ClusterHealth.MemberHealth;
 import io.althing.node.environment.PeerMessage;
 import io.althing.node.environment.PeerMessage.FileInfo;
 import io.althing.node.environment.PeerMessage.SnapshotAckStatus;
@@ -31,6 +33,8 @@ public final class PeerMessageCodec {
     private static final int STATE_REPORT = 30;
     private static final int SNAPSHOT_ORDER = 31;
     private static final int SNAPSHOT_NEWS = 32;
+    private static final int HEALTH_QUERY = 33;
+    private static final int HEALTH_REPLY = 34;
 
     private PeerMessageCodec() {}
 
@@ -61,6 +65,10 @@ public final class PeerMessageCodec {
                         .writeLong(answer.remainingMillis());
             case PeerMessage.StateHashReport(var index, var stateHash) ->
                 out.writeByte(STATE_REPORT).writeLong(index).writeLong(stateHash);
+            case PeerMessage.HealthQuery(var requestId) ->
+                out.writeByte(HEALTH_QUERY).writeLong(requestId);
+            case PeerMessage.HealthReply(var requestId, var health) ->
+                writeHealth(out.writeByte(HEALTH_REPLY).writeLong(requestId), health);
             case PeerMessage.SnapshotBegin begin -> encode(begin, out);
             case PeerMessage.SnapshotChunk chunk -> {
                 out.writeByte(SNAPSHOT_CHUNK).writeLong(chunk.transferId()).writeLong(chunk.sequence());
@@ -141,6 +149,8 @@ public final class PeerMessageCodec {
             case SNAPSHOT_NEWS ->
                 new PeerMessage.SnapshotProgress(
                         in.readLong(), new MemberId(in.readLong()), in.readLong(), snapshotStatus(in));
+            case HEALTH_QUERY -> new PeerMessage.HealthQuery(in.readLong());
+            case HEALTH_REPLY -> new PeerMessage.HealthReply(in.readLong(), readHealth(in));
             case STATE_REPORT -> new PeerMessage.StateHashReport(in.readLong(), in.readLong());
             default -> throw new IllegalArgumentException("unknown message kind: " + kind);
         };
@@ -177,6 +187,28 @@ public final class PeerMessageCodec {
             files.add(new FileInfo(readText(in), in.readLong()));
         }
         return new PeerMessage.SnapshotBegin(transferId, term, point, files);
+    }
+
+    private static void writeHealth(ByteBuf out, ClusterHealth health) {
+        out.writeLong(health.leaderId()).writeLong(health.term());
+        out.writeInt(health.members().size());
+        for (MemberHealth member : health.members()) {
+            out.writeLong(member.id()).writeBoolean(member.isVoter());
+            out.writeBoolean(member.isAlive()).writeBoolean(member.isCaughtUp());
+            out.writeLong(member.lastContactMillis()).writeLong(member.matchIndex());
+        }
+    }
+
+    private static ClusterHealth readHealth(ByteBuf in) {
+        long leaderId = in.readLong();
+        long term = in.readLong();
+        int count = readCount(in, 3 * Long.BYTES + 3);
+        List<MemberHealth> members = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            members.add(new MemberHealth(
+                    in.readLong(), in.readBoolean(), in.readBoolean(), in.readBoolean(), in.readLong(), in.readLong()));
+        }
+        return new ClusterHealth(leaderId, term, members);
     }
 
     static void writeBytes(ByteBuf out, byte[] bytes) {

@@ -3,6 +3,7 @@ package io.althing.node.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.althing.node.ClusterHealth;
 import io.althing.node.environment.PeerMessage;
 import io.althing.node.environment.PeerMessage.FileInfo;
 import io.althing.node.environment.PeerMessage.SnapshotAckStatus;
@@ -104,6 +105,14 @@ class PeerMessageCodecTest {
                 new PeerMessage.LeaseQuery(number(), number()),
                 new PeerMessage.LeaseQueryReply(number(), random.nextBoolean(), number(), -1),
                 new PeerMessage.StateHashReport(number(), number()),
+                new PeerMessage.HealthQuery(number()),
+                new PeerMessage.HealthReply(
+                        number(),
+                        new ClusterHealth(
+                                number(),
+                                number(),
+                                List.of(new ClusterHealth.MemberHealth(
+                                        number(), random.nextBoolean(), true, false, number(), number())))),
                 new PeerMessage.SnapshotChunk(number(), number(), "", number(), bytes()),
                 new PeerMessage.SnapshotEnd(number(), bytes()),
                 new PeerMessage.SnapshotAck(number(), number(), SnapshotAckStatus.values()[random.nextInt(3)]),

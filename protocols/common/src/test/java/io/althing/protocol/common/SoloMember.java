@@ -1,5 +1,6 @@
 package io.althing.protocol.common;
 
+import io.althing.node.ClusterHealth;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.node.metrics.NodeMetrics;
@@ -233,6 +234,23 @@ public final class SoloMember implements Member, AutoCloseable {
                 .forEach((id, member) ->
                         members.add(new MemberView(id, member.name(), member.peerUrls(), member.clientUrls(), true)));
         return members;
+    }
+
+    /// Members that a test has added have never responded.
+    @Override
+    public void health(Consumer<ClusterHealth> reply) {
+        var members = members().stream()
+                .map(each -> each.id() == ID
+                        ? new ClusterHealth.MemberHealth(
+                                ID,
+                                true,
+                                true,
+                                leaderId != 0,
+                                0,
+                                store.applied().index())
+                        : new ClusterHealth.MemberHealth(each.id(), !each.isLearner(), false, false, 60_000, 0))
+                .toList();
+        reply.accept(new ClusterHealth(leaderId, TERM, members));
     }
 
     @Override

@@ -18,6 +18,8 @@ final class MessageText {
                 isLeader ? "keeps the leases for seconds: " + seconds : "is not the leader that keeps leases";
             case PeerMessage.LeaseQuery(var id, var lease) -> "asks how long lease " + lease + " lives";
             case PeerMessage.LeaseQueryReply answer -> "says how long the lease lives";
+            case PeerMessage.HealthQuery query -> "asks which members are healthy";
+            case PeerMessage.HealthReply reply -> "says which members are healthy";
             case PeerMessage.StateHashReport(var index, var _) -> "says what its state was at " + index;
             case PeerMessage.SnapshotBegin begin ->
                 "begins to send a snapshot at index " + begin.point().position().index();
