@@ -11,7 +11,6 @@ import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.SocketAddress;
 import java.util.Arrays;
 import java.util.concurrent.Semaphore;
 
@@ -67,7 +66,7 @@ final class DnsSockets implements AutoCloseable {
             try {
                 udp.receive(datagram);
                 byte[] query = Arrays.copyOf(datagram.getData(), datagram.getLength());
-                SocketAddress client = datagram.getSocketAddress();
+                var client = (InetSocketAddress) datagram.getSocketAddress();
                 boolean isAdmitted = sourceLimits.admit(datagram.getAddress(), System.nanoTime());
                 start(queries, () -> respond(query, client, isAdmitted));
             } catch (IOException e) {
@@ -83,9 +82,10 @@ final class DnsSockets implements AutoCloseable {
     }
 
     /// @param isAdmitted whether the network of the client may receive more than it has sent
-    private void respond(byte[] query, SocketAddress client, boolean isAdmitted) {
+    private void respond(byte[] query, InetSocketAddress client, boolean isAdmitted) {
         byte[] response = isAdmitted ? responder.respond(query, true) : responder.referToTcp(query);
         if (response != null) {
+            sourceLimits.countResponse(client.getAddress(), response.length);
             try {
                 udp.send(new DatagramPacket(response, response.length, client));
             } catch (IOException e) {

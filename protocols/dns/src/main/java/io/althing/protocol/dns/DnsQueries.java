@@ -59,7 +59,11 @@ final class DnsQueries implements MetricsSource {
             limited.increment();
             return responder.referToTcp(query);
         }
-        return responder.respond(query, udpSource != null);
+        byte[] response = responder.respond(query, udpSource != null);
+        if (udpSource != null && response != null) {
+            sourceLimits.countResponse(udpSource, response.length);
+        }
+        return response;
     }
 
     @Override

@@ -20,8 +20,13 @@ import org.xbill.DNS.Type;
 
 /// Responds to DNS queries. No query makes it throw. For one thread at a time if the directory is.
 public final class DnsResponder {
-    /// The size that passes most networks without fragments (DNS flag day 2020).
-    private static final int UDP_BYTES_MAX = 1232;
+    /// The size that passes most networks without fragments (DNS flag day 2020). Responses name it as
+    /// the limit for queries.
+    static final int UNFRAGMENTED_BYTES_MAX = 1232;
+
+    /// What a datagram holds with the longest headers of IPv4 and UDP. Below that, the client decides:
+    /// HAProxy asks for 8,192 bytes, and takes an instance that is left out for one that is gone.
+    private static final int UDP_BYTES_MAX = 65_467;
 
     private static final int PLAIN_UDP_BYTES_MAX = 512;
     private static final int PLAIN_UDP_INSTANCES_MAX = 3;
@@ -54,7 +59,9 @@ public final class DnsResponder {
                     question.getName(),
                     question.getType(),
                     isPlainUdp ? PLAIN_UDP_INSTANCES_MAX : bytesMax / RECORD_BYTES_MIN);
-            return fitted(query, answer, bytesMax, isUdp);
+            // A client that names the smallest size is like one without EDNS: it gets a choice.
+            boolean marksTruncation = isPlainUdp || isUdp && bytesMax > PLAIN_UDP_BYTES_MAX;
+            return fitted(query, answer, bytesMax, marksTruncation);
         });
     }
 
@@ -125,7 +132,7 @@ public final class DnsResponder {
         response.getHeader().setRcode(rcode & 0xf);
         response.addRecord(query.getQuestion(), Section.QUESTION);
         if (query.getOPT() != null) {
-            response.addRecord(new OPTRecord(UDP_BYTES_MAX, rcode >> 4, 0), Section.ADDITIONAL);
+            response.addRecord(new OPTRecord(UNFRAGMENTED_BYTES_MAX, rcode >> 4, 0), Section.ADDITIONAL);
         }
         return response;
     }
@@ -143,7 +150,7 @@ public final class DnsResponder {
     }
 
     /// Leaves out additional records first, which clients can do without, then records of the answer.
-    private byte[] fitted(Message query, Answer answer, int bytesMax, boolean isUdp) {
+    private byte[] fitted(Message query, Answer answer, int bytesMax, boolean marksTruncation) {
         int count = answer.entries().size();
         byte[] response = response(query, answer, count, true, false);
         while (response.length > bytesMax) {
@@ -152,7 +159,7 @@ public final class DnsResponder {
                     answer,
                     count,
                     false,
-                    isUdp && count < answer.entries().size());
+                    marksTruncation && count < answer.entries().size());
             if (response.length > bytesMax) {
                 count = Math.min(count - 1, count * bytesMax / response.length);
             }

@@ -165,13 +165,50 @@ class DnsResponderTest {
         Message query = query("big.service.consul.", Type.SRV);
         query.addRecord(new OPTRecord(4096, 0, 0), Section.ADDITIONAL);
         byte[] bytes = responder.respond(query.toWire(), true);
-        assertThat(bytes).hasSizeBetween(1000, 1232);
+        assertThat(bytes).hasSizeBetween(3900, 4096);
         Message extended = new Message(bytes);
         assertThat(extended.getHeader().getFlag(Flags.TC)).isTrue();
         assertThat(extended.getOPT()).isNotNull();
 
         assertThat(ask("big.service.consul.", Type.SRV).getSection(Section.ANSWER))
                 .hasSize(200);
+    }
+
+    /// HAProxy asks for 8,192 bytes, and never repeats a query over TCP.
+    @Test
+    void aClientThatCanReceiveMuchGetsAllInstancesOverUdp() throws IOException {
+        for (int i = 0; i < 40; i++) {
+            directory.add("big", "n1", "10.1.0." + i, 80, Health.PASSING);
+        }
+        Message query = query("_big._tcp.service.consul.", Type.SRV);
+        query.addRecord(new OPTRecord(8192, 0, 0), Section.ADDITIONAL);
+        Message response = ask(query, true);
+        assertThat(data(response, Section.ANSWER)).hasSize(40);
+        assertThat(data(response, Section.ADDITIONAL)).hasSize(40);
+        assertThat(response.getHeader().getFlag(Flags.TC)).isFalse();
+    }
+
+    /// HAProxy names 512 bytes unless it is configured otherwise, and discards truncated addresses.
+    @Test
+    void aClientThatNamesTheSmallestSizeGetsAChoiceOfInstances() throws IOException {
+        for (int i = 0; i < 40; i++) {
+            directory.add("big", "n1", "10.1.0." + i, 80, Health.PASSING);
+        }
+        Message query = query("big.service.consul.", Type.A);
+        query.addRecord(new OPTRecord(512, 0, 0), Section.ADDITIONAL);
+        Message response = ask(query, true);
+        assertThat(data(response, Section.ANSWER)).hasSizeBetween(20, 32);
+        assertThat(response.getHeader().getFlag(Flags.TC)).isFalse();
+    }
+
+    @Test
+    void noResponseIsLongerThanADatagram() throws IOException {
+        for (int i = 0; i < 4_200; i++) {
+            directory.add("big", "n1", "10.1." + i / 256 + "." + i % 256, 80, Health.PASSING);
+        }
+        Message query = query("big.service.consul.", Type.A);
+        query.addRecord(new OPTRecord(65_535, 0, 0), Section.ADDITIONAL);
+        assertThat(responder.respond(query.toWire(), true)).hasSizeBetween(65_000, 65_507);
     }
 
     @Test

@@ -17,4 +17,14 @@ class SourceLimitsTest {
         assertThat(sourceLimits.admit(InetAddress.ofLiteral("10.0.0.3"), 1_000_000_000))
                 .isTrue();
     }
+
+    @Test
+    void aLongResponseCountsForEachOfItsPackets() {
+        var sourceLimits = new SourceLimits(4, 7, 0);
+        var source = InetAddress.ofLiteral("10.0.0.1");
+        assertThat(sourceLimits.admit(source, 1)).isTrue();
+        sourceLimits.countResponse(source, 3 * 1232);
+        assertThat(sourceLimits.admit(source, 2)).isTrue();
+        assertThat(sourceLimits.admit(source, 3)).isFalse();
+    }
 }
