@@ -89,14 +89,18 @@ public record TargetNetworks(List<Network> networks) {
     ///
     /// @throws IOException if there is none; the message has the reason
     public InetAddress resolve(String host) throws IOException {
+        return resolveAll(host).getFirst();
+    }
+
+    /// As [#resolve], but returns all addresses of the host that are allowed: at least one.
+    public List<InetAddress> resolveAll(String host) throws IOException {
         if (networks.isEmpty()) {
             throw new IOException("Althing may not connect to " + host + ": the operator allows no networks");
         }
         InetAddress[] addresses = InetAddress.getAllByName(host);
-        for (InetAddress address : addresses) {
-            if (isAllowed(address)) {
-                return address;
-            }
+        List<InetAddress> allowed = Stream.of(addresses).filter(this::isAllowed).toList();
+        if (!allowed.isEmpty()) {
+            return allowed;
         }
         throw new IOException("Althing may not connect to " + addresses[0].getHostAddress()
                 + ": it is not in the networks that the operator allows");

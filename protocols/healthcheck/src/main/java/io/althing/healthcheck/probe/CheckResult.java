@@ -1,5 +1,6 @@
 package io.althing.healthcheck.probe;
 
+import io.althing.registry.model.CheckDefinition;
 import io.althing.registry.model.Health;
 import java.nio.charset.StandardCharsets;
 
@@ -7,18 +8,27 @@ import java.nio.charset.StandardCharsets;
 ///
 /// @param output for people: the response or the error; at most 4 KiB
 public record CheckResult(Health health, String output) {
-    static final int OUTPUT_BYTES_MAX = 4096;
+    static final int OUTPUT_BYTES_MAX = CheckDefinition.OUTPUT_BYTES_MAX;
 
     public CheckResult {
+        output = shortened(output, OUTPUT_BYTES_MAX);
+    }
+
+    CheckResult shortened(int bytesMax) {
+        return new CheckResult(health, shortened(output, bytesMax));
+    }
+
+    private static String shortened(String output, int bytesMax) {
         byte[] bytes = output.getBytes(StandardCharsets.UTF_8);
-        if (bytes.length > OUTPUT_BYTES_MAX) {
-            int end = OUTPUT_BYTES_MAX;
-            // Not within a character.
-            while ((bytes[end] & 0xc0) == 0x80) {
-                end--;
-            }
-            output = new String(bytes, 0, end, StandardCharsets.UTF_8);
+        if (bytes.length <= bytesMax) {
+            return output;
         }
+        int end = bytesMax;
+        // Not within a character.
+        while ((bytes[end] & 0xc0) == 0x80) {
+            end--;
+        }
+        return new String(bytes, 0, end, StandardCharsets.UTF_8);
     }
 
     static CheckResult passing(String output) {

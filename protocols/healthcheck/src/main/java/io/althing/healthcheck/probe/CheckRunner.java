@@ -5,11 +5,17 @@ import io.althing.registry.model.CheckDefinition;
 import io.althing.registry.model.CheckKind;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.codec.http.HttpClientCodec;
+import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -31,6 +37,12 @@ public final class CheckRunner implements AutoCloseable {
 
     /// Longer timeouts count as this one: targets that never respond would keep other checks waiting.
     static final Duration TIMEOUT_MAX = Duration.ofMinutes(1);
+
+    /// As in Go's client, which Consul uses.
+    private static final int REDIRECTS_MAX = 10;
+
+    /// For the first line and for the headers of a response.
+    private static final int HEAD_BYTES_MAX = 64 << 10;
 
     private static final int LOOKUPS_MAX = 64;
     private static final long CLOSE_SECONDS = 5;
@@ -74,7 +86,7 @@ public final class CheckRunner implements AutoCloseable {
                 CheckResult result;
                 runs.increment();
                 try {
-                    result = result(definition);
+                    result = result(definition).shortened(definition.outputBytesMax());
                 } finally {
                     permits.release();
                 }
@@ -104,6 +116,7 @@ public final class CheckRunner implements AutoCloseable {
 
     private CheckResult run(CheckDefinition definition, Duration timeout)
             throws IOException, InterruptedException, TimeoutException {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
         return switch (definition.kind()) {
             case SCRIPT -> {
                 List<String> command = commands.apply(definition.target());
@@ -113,21 +126,67 @@ public final class CheckRunner implements AutoCloseable {
                 }
                 yield ScriptProbe.run(command, timeout);
             }
-            case UDP ->
-                UdpProbe.run(
-                        resolve(definition, timeout),
-                        definition.options().getOrDefault("body", ""),
-                        timeout.toMillis());
-            case HTTP, TCP, GRPC, H2PING -> connect(definition, resolve(definition, timeout), timeout);
+            case UDP -> {
+                Target target = Target.parse(definition.target());
+                String body = definition.options().getOrDefault("body", "");
+                yield UdpProbe.run(target, resolve(target, deadlineNanos).getFirst(), body, timeout.toMillis());
+            }
+            case HTTP -> request(definition, deadlineNanos);
+            case TCP, GRPC, H2PING -> {
+                Target target = Target.parse(definition.target());
+                boolean isEncrypted = isEncrypted(definition, target);
+                yield connect(definition, target, deadlineNanos, result -> switch (definition.kind()) {
+                    case GRPC -> new GrpcProbe(target, isEncrypted, result);
+                    case H2PING -> new PingProbe(target, result);
+                    default -> new TcpProbe(target, isEncrypted, result);
+                });
+            }
             case REPORTED, TTL, ALIAS -> throw new IllegalArgumentException("the check has nothing to run");
         };
     }
 
-    private Target resolve(CheckDefinition definition, Duration timeout)
+    /// Follows redirects. The target of each is checked against the allowed networks, as the first is.
+    private CheckResult request(CheckDefinition definition, long deadlineNanos)
+            throws IOException, InterruptedException, TimeoutException {
+        boolean followsRedirects = !"true".equals(definition.options().get("disable-redirects"));
+        HttpCall next = HttpCall.of(definition);
+        String title = "HTTP " + next.method() + " " + definition.targetWithoutPassword();
+        for (int i = 0; i < REDIRECTS_MAX; i++) {
+            HttpCall call = next;
+            List<HttpProbe> probes = new ArrayList<>();
+            try {
+                connect(definition, call.target(), deadlineNanos, result -> {
+                    probes.add(new HttpProbe(call.request(), title, result));
+                    return probes.getLast();
+                });
+            } catch (IOException | TimeoutException e) {
+                // As on Consul, the status decides, also if the body does not end.
+                if (probes.isEmpty() || probes.getLast().response() == null) {
+                    throw e;
+                }
+            }
+            HttpResponse response = Objects.requireNonNull(probes.getLast().response());
+            next = followsRedirects ? call.redirected(response) : null;
+            if (next == null) {
+                return probes.getLast().result(response);
+            }
+        }
+        return CheckResult.critical(title + ": stopped after " + REDIRECTS_MAX + " redirects");
+    }
+
+    private static Duration remaining(long deadlineNanos) throws TimeoutException {
+        long nanos = deadlineNanos - System.nanoTime();
+        if (nanos <= 0) {
+            throw new TimeoutException();
+        }
+        return Duration.ofNanos(nanos);
+    }
+
+    private List<InetAddress> resolve(Target target, long deadlineNanos)
             throws IOException, InterruptedException, TimeoutException {
         try {
-            return lookups.submit(() -> Target.resolve(definition.target(), networks))
-                    .get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return lookups.submit(() -> networks.resolveAll(target.host()))
+                    .get(remaining(deadlineNanos).toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException _) {
             throw new InterruptedException("closed");
         } catch (ExecutionException e) {
@@ -136,29 +195,49 @@ public final class CheckRunner implements AutoCloseable {
         }
     }
 
-    private CheckResult connect(CheckDefinition definition, Target target, Duration timeout)
-            throws IOException, InterruptedException, TimeoutException {
-        boolean isEncrypted = "https".equals(target.uri().getScheme())
+    private static boolean isEncrypted(CheckDefinition definition, Target target) {
+        return target.scheme().equals("https")
                 || "true".equals(definition.options().get("tls"));
-        var result = new CompletableFuture<CheckResult>();
+    }
+
+    /// Tries the addresses of the target until one accepts the connection: `localhost` often has two,
+    /// and a server listens on one of them.
+    ///
+    /// @param probe makes the handler that completes the result, for each attempt
+    private CheckResult connect(
+            CheckDefinition definition,
+            Target target,
+            long deadlineNanos,
+            Function<CompletableFuture<CheckResult>, ChannelHandler> probe)
+            throws IOException, InterruptedException, TimeoutException {
+        Iterator<InetAddress> addresses = resolve(target, deadlineNanos).iterator();
+        while (true) {
+            var address = new InetSocketAddress(addresses.next(), target.port());
+            var result = new CompletableFuture<CheckResult>();
+            List<ChannelHandler> handlers = codecs(definition, target);
+            handlers.add(probe.apply(result));
+            try {
+                return connections.exchange(address, remaining(deadlineNanos), result, handlers);
+            } catch (ConnectException e) {
+                if (!addresses.hasNext()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private List<ChannelHandler> codecs(CheckDefinition definition, Target target) throws IOException {
         boolean isHttp2 = definition.kind() == CheckKind.GRPC || definition.kind() == CheckKind.H2PING;
         List<ChannelHandler> handlers = new ArrayList<>();
-        if (isEncrypted) {
+        if (isEncrypted(definition, target)) {
             handlers.add(tlsClients.handler(definition, target, isHttp2));
         }
         if (isHttp2) {
             handlers.add(Http2FrameCodecBuilder.forClient().build());
         } else if (definition.kind() == CheckKind.HTTP) {
-            handlers.add(new HttpClientCodec());
+            handlers.add(new HttpClientCodec(HEAD_BYTES_MAX, HEAD_BYTES_MAX, CheckResult.OUTPUT_BYTES_MAX));
         }
-        handlers.add(
-                switch (definition.kind()) {
-                    case HTTP -> new HttpProbe(definition, target, result);
-                    case GRPC -> new GrpcProbe(target, isEncrypted, result);
-                    case H2PING -> new PingProbe(target, result);
-                    default -> new TcpProbe(target, isEncrypted, result);
-                });
-        return connections.exchange(target, timeout, result, handlers);
+        return handlers;
     }
 
     /// How many runs have begun.

@@ -15,6 +15,8 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.DecoderException;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -30,8 +32,12 @@ final class Connections implements AutoCloseable {
     /// Connects, and waits until a handler has completed the result.
     ///
     /// @param handlers for the connection, in the order in which they receive data
+    /// @throws ConnectException if no connection was made
     CheckResult exchange(
-            Target target, Duration timeout, CompletableFuture<CheckResult> result, List<ChannelHandler> handlers)
+            InetSocketAddress address,
+            Duration timeout,
+            CompletableFuture<CheckResult> result,
+            List<ChannelHandler> handlers)
             throws IOException, InterruptedException, TimeoutException {
         ChannelFuture connecting = new Bootstrap()
                 .group(loops)
@@ -45,7 +51,7 @@ final class Connections implements AutoCloseable {
                         channel.pipeline().addLast(new Failures(result));
                     }
                 })
-                .connect(target.address());
+                .connect(address);
         connecting.addListener(_ -> {
             if (!connecting.isSuccess()) {
                 result.completeExceptionally(connecting.cause());
@@ -57,7 +63,8 @@ final class Connections implements AutoCloseable {
             Throwable cause = e.getCause() instanceof DecoderException decoding && decoding.getCause() != null
                     ? decoding.getCause()
                     : e.getCause();
-            throw new IOException(cause == null ? e.getMessage() : cause.getMessage(), e);
+            String message = cause == null ? e.getMessage() : cause.getMessage();
+            throw connecting.isSuccess() ? new IOException(message, e) : new ConnectException(message);
         } finally {
             connecting.channel().close();
         }

@@ -3,6 +3,7 @@ package io.althing.healthcheck.probe;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
@@ -39,7 +40,7 @@ final class GrpcProbe extends Http2ChannelDuplexHandler {
 
     GrpcProbe(Target target, boolean isEncrypted, CompletableFuture<CheckResult> result) {
         this.result = result;
-        String path = target.uri().getPath();
+        String path = QueryStringDecoder.decodeComponent(target.path().replace("+", "%2B"));
         this.service = (path.isEmpty() ? "" : path.substring(1)).getBytes(StandardCharsets.UTF_8);
         if (service.length > SERVICE_BYTES_MAX) {
             throw new IllegalArgumentException("the name of the gRPC service is longer than 127 bytes");

@@ -35,11 +35,8 @@ final class TlsClients {
             context = context(kind);
             contexts.put(kind, context);
         }
-        String name = definition
-                .options()
-                .getOrDefault("tls-server-name", target.uri().getHost());
-        return context.newHandler(
-                ByteBufAllocator.DEFAULT, name, target.address().getPort());
+        String name = definition.options().getOrDefault("tls-server-name", target.host());
+        return context.newHandler(ByteBufAllocator.DEFAULT, name, target.port());
     }
 
     private static SslContext context(Kind kind) throws SSLException {

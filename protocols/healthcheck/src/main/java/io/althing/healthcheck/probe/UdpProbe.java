@@ -3,6 +3,7 @@ package io.althing.healthcheck.probe;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 
@@ -13,11 +14,11 @@ final class UdpProbe {
 
     private UdpProbe() {}
 
-    static CheckResult run(Target target, String body, long timeoutMillis) throws IOException {
+    static CheckResult run(Target target, InetAddress address, String body, long timeoutMillis) throws IOException {
         // After an empty datagram, Java does not learn that the port is closed.
         byte[] request = (body.isEmpty() ? "\n" : body).getBytes(StandardCharsets.UTF_8);
         try (var socket = new DatagramSocket()) {
-            socket.connect(target.address());
+            socket.connect(address, target.port());
             socket.setSoTimeout(Math.clamp(timeoutMillis, 1, WAIT_MILLIS_MAX));
             socket.send(new DatagramPacket(request, request.length));
             socket.receive(new DatagramPacket(new byte[1], 1));
