@@ -213,6 +213,32 @@ class SnapshotTest {
         }
     }
 
+    @Test
+    void aSnapshotHasTheRevisionOfTheClusterAlsoWithoutEtcdKeys() throws IOException {
+        Path file = root.resolve("locks.db");
+        try (ProcessCluster cluster = new ProcessCluster(root, 1).startAll()) {
+            // Taking and releasing a lock leaves no key.
+            CtlRunner.output("lock", "--endpoints", cluster.endpoint(0), "job", "--", "true");
+            long revision = cluster.metric(0, "etcd_debugging_mvcc_current_revision");
+            assertThat(revision).isGreaterThan(1);
+            assertThat(CtlRunner.output("snapshot", "save", file.toString(), "--endpoints", cluster.endpoint(0)))
+                    .contains(": revision " + revision + ", ");
+            assertThat(new Etcdctl(cluster).run("snapshot", "status", file.toString(), "-w", "json"))
+                    .contains("\"revision\":" + revision + ",");
+            String restored = root.resolve("restored").toString();
+            assertThat(CtlRunner.output(
+                            "snapshot", "restore", file.toString(), "--data-dir", restored, "--bump-revision", "0"))
+                    .contains(": revision " + revision + ", ");
+            try (EtcdProcess process = EtcdProcess.restore(Files.createDirectory(root.resolve("to")), file)) {
+                Etcdctl etcd = new Etcdctl(List.of(process.endpoint()));
+                assertThat(etcd.run("get", "", "--prefix")).isEmpty();
+                assertThat(etcd.run("put", "a", "1", "-w", "json")).contains("\"revision\":" + (revision + 1) + ",");
+                assertThat(etcd.run("compact", "--physical", String.valueOf(revision + 1)))
+                        .contains("compacted revision");
+            }
+        }
+    }
+
     private void ctlRestoresWithNewRevisions(ProcessCluster saved) throws IOException {
         Path file = root.resolve("own.db");
         assertThat(ProcessCluster.run("ctl", "snapshot", "save", file.toString(), "--endpoints", saved.endpoint(0)))
