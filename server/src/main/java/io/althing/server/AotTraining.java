@@ -128,6 +128,6 @@ final class AotTraining {
         WaitReadyCommand.await(endpointOptions);
         TrainingLoad.run(addresses);
         callGateway(addresses.getFirst());
-        StandardStreams.out(new StatusCommand(endpointOptions).table());
+        StandardStreams.out(new StatusCommand(endpointOptions, "").table());
     }
 }

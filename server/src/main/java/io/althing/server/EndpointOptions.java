@@ -1,5 +1,6 @@
 package io.althing.server;
 
+import io.althing.protocol.common.grpc.GrpcErrors;
 import io.althing.server.config.UsageException;
 import io.althing.server.tls.CommandTls;
 import io.grpc.ManagedChannel;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -85,6 +87,11 @@ record EndpointOptions(
         return tls == null || address.startsWith("http://")
                 ? builder.usePlaintext().build()
                 : builder.sslContext(tls.context()).build();
+    }
+
+    /// Whether a member refused a call because authentication is on and the call had no user.
+    static boolean needsLogin(StatusRuntimeException failure) {
+        return Objects.equals(failure.getStatus().getDescription(), GrpcErrors.USER_EMPTY);
     }
 
     /// Returns the reason of a failed call: its status code, and the cause if TLS failed.

@@ -52,7 +52,7 @@ public final class Main {
             switch (command) {
                 case "serve" -> serve(rest);
                 case "agent" -> agent(rest);
-                case "status" -> StandardStreams.out(new StatusCommand(EndpointOptions.of(rest, 3)).table());
+                case "status" -> StandardStreams.out(StatusCommand.of(rest).table());
                 case "ctl" -> {
                     return CtlMain.run(rest);
                 }
@@ -208,7 +208,8 @@ public final class Main {
 
                   serve [flags]                              run one member (see serve --help)
                   agent --server URL,... [flags]             run an agent beside applications (see agent --help)
-                  status --endpoints host:port,...           show the members behind these endpoints
+                  status --endpoints host:port,... [--user NAME]
+                                                             show the members behind these endpoints
                   ctl <command>                              keys, locks, backups and more (see ctl help)
                   wait-ready --endpoints host:port,... [--timeout seconds]
                                                              return once every endpoint serves

@@ -1,24 +1,51 @@
 package io.althing.server;
 
+import io.althing.server.config.UsageException;
+import io.etcd.jetcd.api.AuthGrpc;
+import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.Member;
 import io.etcd.jetcd.api.MemberListRequest;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.StatusResponse;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /// A table of members, each with the status that it reports.
 final class StatusCommand {
     private static final String ROW = "%-22s %-8s %-17s %-9s %6s %12s %12s %10s  %s%n";
+    private static final int TIMEOUT_SECONDS = 3;
     private static final double MIB = 1 << 20;
 
     private final EndpointOptions endpointOptions;
 
-    StatusCommand(EndpointOptions endpointOptions) {
+    /// `NAME` or `NAME:PASSWORD`; empty for no login.
+    private final String login;
+
+    StatusCommand(EndpointOptions endpointOptions, String login) {
         this.endpointOptions = endpointOptions;
+        this.login = login;
+    }
+
+    /// @param arguments those of [EndpointOptions], and `--user`
+    static StatusCommand of(List<String> arguments) throws UsageException {
+        List<String> others = new ArrayList<>(arguments);
+        String login = "";
+        int user = others.indexOf("--user");
+        if (user >= 0 && user + 1 < others.size()) {
+            login = others.remove(user + 1);
+            others.remove(user);
+        }
+        return new StatusCommand(EndpointOptions.of(others, TIMEOUT_SECONDS), login);
     }
 
     String table() {
@@ -34,11 +61,12 @@ final class StatusCommand {
         ManagedChannel channel = endpointOptions.channel(address);
         try {
             long seconds = endpointOptions.timeout().toSeconds();
-            StatusResponse status = MaintenanceGrpc.newBlockingStub(channel)
+            Channel loggedIn = loggedIn(channel);
+            StatusResponse status = MaintenanceGrpc.newBlockingStub(loggedIn)
                     .withDeadlineAfter(seconds, TimeUnit.SECONDS)
                     .status(StatusRequest.getDefaultInstance());
             long id = status.getHeader().getMemberId();
-            String name = ClusterGrpc.newBlockingStub(channel)
+            String name = ClusterGrpc.newBlockingStub(loggedIn)
                     .withDeadlineAfter(seconds, TimeUnit.SECONDS)
                     .memberList(MemberListRequest.getDefaultInstance())
                     .getMembersList()
@@ -59,10 +87,38 @@ final class StatusCommand {
                     String.format("%.1f MiB", status.getDbSize() / MIB),
                     String.join("; ", status.getErrorsList()));
         } catch (StatusRuntimeException e) {
-            String why = "unreachable (" + EndpointOptions.reason(e) + ")";
-            return String.format(ROW, address, "-", "-", "-", "-", "-", "-", "-", why);
+            return String.format(ROW, address, "-", "-", "-", "-", "-", "-", "-", note(e));
         } finally {
             channel.shutdownNow();
         }
+    }
+
+    private Channel loggedIn(Channel channel) {
+        if (login.isEmpty()) {
+            return channel;
+        }
+        String[] user = login.split(":", 2);
+        AuthenticateRequest request = AuthenticateRequest.newBuilder()
+                .setName(user[0])
+                .setPassword(user.length == 2 ? user[1] : System.getenv().getOrDefault("ALTHING_PASSWORD", ""))
+                .build();
+        var headers = new Metadata();
+        headers.put(
+                Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER),
+                AuthGrpc.newBlockingStub(channel)
+                        .withDeadlineAfter(endpointOptions.timeout().toSeconds(), TimeUnit.SECONDS)
+                        .authenticate(request)
+                        .getToken());
+        return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    private static String note(StatusRuntimeException failure) {
+        if (EndpointOptions.needsLogin(failure)) {
+            return "responds; authentication is on: give --user NAME, and its password in ALTHING_PASSWORD";
+        }
+        Status.Code code = failure.getStatus().getCode();
+        return code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED
+                ? "unreachable (" + EndpointOptions.reason(failure) + ")"
+                : "refuses: " + failure.getStatus().getDescription();
     }
 }

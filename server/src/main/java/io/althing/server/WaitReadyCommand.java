@@ -50,6 +50,10 @@ final class WaitReadyCommand {
                     .range(request);
             return "";
         } catch (StatusRuntimeException e) {
+            // A member checks permissions only after it has confirmed that its state is current.
+            if (EndpointOptions.needsLogin(e)) {
+                return "";
+            }
             channel.resetConnectBackoff();
             return EndpointOptions.reason(e);
         }

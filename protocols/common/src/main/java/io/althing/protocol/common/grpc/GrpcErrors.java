@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /// Errors that several protocols return, as gRPC statuses. Codes and texts that begin with
 /// `etcdserver:` are those of etcd, because clients match on both.
 public final class GrpcErrors {
+    /// The description of the error for a call without a user while authentication is on.
+    public static final String USER_EMPTY = "etcdserver: user name is empty";
+
     public static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
 
     private static final Metadata.Key<String> NOT_EXECUTED =
@@ -138,7 +141,7 @@ public final class GrpcErrors {
     }
 
     public static StatusRuntimeException emptyUser() {
-        return invalid("etcdserver: user name is empty");
+        return invalid(USER_EMPTY);
     }
 
     public static StatusRuntimeException invalidAuthManagement() {
