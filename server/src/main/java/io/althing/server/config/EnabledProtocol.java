@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +20,10 @@ public record EnabledProtocol(ProtocolModule module, ProtocolSettings settings) 
 
     /// Returns the built-in protocols and those that `--protocols` names, ordered by name. `all,-NAME` means
     /// all others.
+    ///
+    /// @param portOffset added to each port that a protocol listens on by default
     static List<EnabledProtocol> of(
-            Settings settings, List<String> names, ServerTlsOptions tls, ConfigErrors configErrors) {
+            Settings settings, List<String> names, int portOffset, ServerTlsOptions tls, ConfigErrors configErrors) {
         checkNames(names, configErrors);
         List<EnabledProtocol> enabled = new ArrayList<>();
         for (ProtocolModule module : ProtocolModules.installed()) {
@@ -31,6 +34,9 @@ public record EnabledProtocol(ProtocolModule module, ProtocolSettings settings) 
             for (ProtocolSetting<?> setting : module.settings()) {
                 String flag = new ProtocolFlags.Flag(module, setting).name();
                 String value = settings.protocolValue(flag);
+                if (value == null && isOn && portOffset != 0) {
+                    value = shiftedDefault(setting, portOffset);
+                }
                 if (value != null && isOn) {
                     given.put(setting, value);
                 } else if (value != null) {
@@ -48,6 +54,21 @@ public record EnabledProtocol(ProtocolModule module, ProtocolSettings settings) 
             enabled.forEach(protocol -> protocol.checkUnencrypted(configErrors));
         }
         return enabled;
+    }
+
+    /// Returns the default of a setting with other ports; null if it has no URLs to listen on.
+    private static @Nullable String shiftedDefault(ProtocolSetting<?> setting, int portOffset) {
+        String urls = listenUrls(setting.parser().parse(setting.defaultValue()))
+                .map(url -> url.toString().replaceFirst("\\d+$", "")
+                        + (url.address().getPort() + portOffset))
+                .collect(Collectors.joining(","));
+        return urls.isEmpty() ? null : urls;
+    }
+
+    private static Stream<ListenUrl> listenUrls(Object value) {
+        return value instanceof List<?> list
+                ? list.stream().filter(ListenUrl.class::isInstance).map(ListenUrl.class::cast)
+                : Stream.empty();
     }
 
     private void checkUnencrypted(ConfigErrors configErrors) {
@@ -87,10 +108,7 @@ public record EnabledProtocol(ProtocolModule module, ProtocolSettings settings) 
     /// Everything that the protocol listens on, besides the client port.
     public List<ListenUrl> listenUrls() {
         return module.settings().stream()
-                .<Object>map(settings::get)
-                .flatMap(value -> value instanceof List<?> list ? list.stream() : Stream.empty())
-                .filter(ListenUrl.class::isInstance)
-                .map(ListenUrl.class::cast)
+                .flatMap(setting -> listenUrls(settings.get(setting)))
                 .toList();
     }
 }

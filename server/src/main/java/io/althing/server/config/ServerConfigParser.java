@@ -5,6 +5,7 @@ import io.althing.node.environment.Peer;
 import io.althing.node.maintenance.CompactionPolicy;
 import io.althing.node.transport.NettyChannels;
 import io.althing.protocol.common.settings.GoDuration;
+import io.althing.protocol.common.settings.ListenUrl;
 import io.althing.store.cluster.FeatureLevel;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -54,6 +55,7 @@ public final class ServerConfigParser {
                 : named.getOrDefault(name, listenPeers);
         Map<String, List<String>> cluster = named.isEmpty() ? Map.of(name, advertisePeers) : named;
         long heartbeat = number(Setting.HEARTBEAT_INTERVAL, 1, ELECTION_MILLIS_MAX);
+        int portOffset = (int) number(Setting.PROTOCOL_PORT_OFFSET, 0, ListenUrl.PORT_MAX);
         long election = number(Setting.ELECTION_TIMEOUT, 1, ELECTION_MILLIS_MAX);
         // A value that is invalid by itself is not compared with other settings.
         if (configErrors.size() == before) {
@@ -104,7 +106,7 @@ public final class ServerConfigParser {
                 tls,
                 configErrors.parseOrNull(() -> AuthTokenParser.jwt(settings.value(Setting.AUTH_TOKEN))),
                 BackupOptions.of(settings, isTrue(Setting.ALLOW_PLAINTEXT), configErrors),
-                EnabledProtocol.of(settings, list(Setting.PROTOCOLS), tls, configErrors),
+                EnabledProtocol.of(settings, list(Setting.PROTOCOLS), portOffset, tls, configErrors),
                 isTrue(Setting.ALLOW_PLAINTEXT));
         configErrors.throwIfAny();
         return config;

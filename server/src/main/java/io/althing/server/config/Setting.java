@@ -55,6 +55,8 @@ public enum Setting {
     LISTEN_CLIENT_HTTP_URLS("listen-client-http-urls", "", "additional URLs for clients"),
     LISTEN_METRICS_URLS("listen-metrics-urls", "", "additional URLs for /metrics, /health, /livez and /readyz only"),
     PROTOCOLS("protocols", "", "protocols that are served besides etcd's API, comma-separated, or all, or all,-NAME"),
+    PROTOCOL_PORT_OFFSET(
+            "protocol-port-offset", "0", "added to the default ports of protocols, for several members on one machine"),
     METRICS("metrics", "basic", "basic or extensive; extensive adds latency histograms of gRPC calls"),
     ENABLE_GRPC_GATEWAY("enable-grpc-gateway", "true", "serve the API as JSON under /v3"),
     CORS("cors", "", "origins whose pages may call the JSON API from a browser, or *"),

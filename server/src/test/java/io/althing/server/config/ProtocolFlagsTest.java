@@ -58,6 +58,17 @@ class ProtocolFlagsTest {
     }
 
     @Test
+    void anOffsetMovesTheDefaultPortsButNotGivenOnes() throws UsageException {
+        ServerConfig config =
+                of(Map.of(), "--protocols=lines", "--protocol-port-offset=10000", "--lines-listen-urls=tcp://[::1]:2");
+        assertThat(lines(config).listenUrls())
+                .extracting(ListenUrl::toString)
+                .containsExactly("tcp://[::1]:2", "udp://127.0.0.1:17079", "tcp://127.0.0.1:17080");
+        assertThatThrownBy(() -> of(Map.of(), "--protocols=lines", "--protocol-port-offset=60000"))
+                .hasMessageContaining("--lines-listen-urls has \"tcp://127.0.0.1:67079\"");
+    }
+
+    @Test
     void aSettingIsReadFromFlagEnvironmentAndFile() throws UsageException, IOException {
         assertThat(lengthMax(of(Map.of(), "--protocols=lines"))).isEqualTo(80);
         Map<String, String> environment = Map.of("ALTHING_PROTOCOLS", "lines", "ALTHING_LINES_LENGTH_MAX", "20");

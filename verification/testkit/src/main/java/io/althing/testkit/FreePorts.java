@@ -6,6 +6,7 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 
 /// Free ports of the loopback interface. Members need each other's addresses before they start, so
 /// the system cannot choose the ports when they bind.
@@ -17,6 +18,8 @@ public final class FreePorts {
     private static final int FIRST = 10_240;
     private static final int BLOCK = 64;
     private static final int BLOCKS = (32_768 - FIRST) / BLOCK;
+
+    private static final Set<Integer> OF_LAUNCHER = Set.of(2379, 2380, 2181, 8080, 8081, 8091, 8500, 8600, 8848, 9848);
 
     /// The first port of each reserved block, kept open as long as this process runs.
     private static final List<ServerSocket> RESERVED = new ArrayList<>();
@@ -59,10 +62,9 @@ public final class FreePorts {
         throw new IOException("no free ports left from " + FIRST + " on");
     }
 
-    /// The ports 2379 and 2380, also with a digit before them.
+    /// The ports of the first member, also with a digit before them.
     private static boolean isOfLauncher(int port) {
-        int last = port % 10_000;
-        return last == 2379 || last == 2380;
+        return OF_LAUNCHER.contains(port % 10_000);
     }
 
     private static boolean isFree(int port) {

@@ -42,7 +42,11 @@ final class ApolloProtocol implements Protocol {
         var sentReleases = new SentReleases(context, access, InstantSource.system());
         var callers = new TokenCallers(context.member(), context.authentication());
         List<ApiRoute> routes = Stream.of(
-                        new ServiceRoutes(context.member(), isEncrypted ? "https" : "http").all(),
+                        new ServiceRoutes(
+                                        context.member(),
+                                        isEncrypted ? "https" : "http",
+                                        settings.get(ApolloProtocolModule.SERVICE_ADDRESSES))
+                                .all(),
                         new ConfigRoutes(access, accessKeys, namespaces, sentReleases).all(),
                         notifications.all(),
                         new OpenApi(context.member(), access, namespaces, callers).routes())

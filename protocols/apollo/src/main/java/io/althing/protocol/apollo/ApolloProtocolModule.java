@@ -13,6 +13,11 @@ import java.util.List;
 public final class ApolloProtocolModule implements ProtocolModule {
     static final ProtocolSetting<List<ListenUrl>> LISTEN_URLS =
             ProtocolSetting.tcp("listen-urls", 8080, "where Apollo's clients connect");
+    static final ProtocolSetting<List<String>> SERVICE_ADDRESSES = new ProtocolSetting<>(
+            "service-addresses",
+            "",
+            "host:port of all members as clients reach them, comma-separated; needed if their ports differ",
+            ApolloProtocolModule::parseAddresses);
     static final ProtocolSetting<String> ORGANISATION = new ProtocolSetting<>(
             "organisation",
             "default",
@@ -33,12 +38,22 @@ public final class ApolloProtocolModule implements ProtocolModule {
 
     @Override
     public List<ProtocolSetting<?>> settings() {
-        return List.of(LISTEN_URLS, ORGANISATION, ENVIRONMENT, NOTIFICATION_TIMEOUT);
+        return List.of(LISTEN_URLS, SERVICE_ADDRESSES, ORGANISATION, ENVIRONMENT, NOTIFICATION_TIMEOUT);
     }
 
     @Override
     public Protocol start(ProtocolContext context, ProtocolSettings settings) {
         return new ApolloProtocol(context, settings);
+    }
+
+    private static List<String> parseAddresses(String value) {
+        List<String> addresses = value.isEmpty() ? List.of() : List.of(value.split(",", -1));
+        for (String address : addresses) {
+            if (!address.matches("([\\w.-]+|\\[[\\p{XDigit}:.]+]):\\d{1,5}")) {
+                throw new IllegalArgumentException("has \"" + address + "\" where host:port is expected");
+            }
+        }
+        return addresses;
     }
 
     private static String parseName(String value) {

@@ -2,9 +2,12 @@ package io.althing.acceptance.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.althing.acceptance.ProcessCluster;
+import io.althing.server.CtlRunner;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -107,6 +110,60 @@ class LauncherTest {
                 .isEqualTo("Nothing was running in " + data + ".\n");
         assertThat(launcher("down", "--data", data.toString(), "--erase").out()).contains("Erased " + data);
         assertThat(data).doesNotExist();
+    }
+
+    @Test
+    void everyMemberServesEveryProtocol() throws Exception {
+        Ended up = launcher("up", "--members", "3", "--detach", "--data", data.toString());
+        assertThat(up.exitCode()).as(up.error()).isZero();
+        assumeFalse(up.error().contains("is taken by another process"), up.error());
+        assertThat(up.out())
+                .contains(
+                        "connect string 127.0.0.1:2181,127.0.0.1:12181,127.0.0.1:22181\n",
+                        "CONSUL_HTTP_ADDR=127.0.0.1:8500 or 127.0.0.1:18500 or 127.0.0.1:28500\n",
+                        "name server 127.0.0.1:8600 or 127.0.0.1:18600 or 127.0.0.1:28600\n",
+                        "serverAddr=127.0.0.1:8848,127.0.0.1:18848,127.0.0.1:28848\n",
+                        "apollo.meta=http://127.0.0.1:8080,http://127.0.0.1:18080,http://127.0.0.1:28080\n",
+                        "grouplist=127.0.0.1:8091;127.0.0.1:18091;127.0.0.1:28091\n",
+                        "endpoints 127.0.0.1:8081;127.0.0.1:18081;127.0.0.1:28081\n");
+        assertThat(ProcessCluster.page("http://127.0.0.1:18080", "/services/config"))
+                .contains("http://127.0.0.1:8080/", "http://127.0.0.1:18080/", "http://127.0.0.1:28080/");
+
+        assertThat(launcher("stop", "m1", "--kill", "--data", data.toString()).exitCode())
+                .isZero();
+        for (int port : List.of(2181, 8500, 8600, 8080, 8848, 9848, 8091, 8081)) {
+            new Socket("127.0.0.1", 10_000 + port).close();
+            new Socket("127.0.0.1", 20_000 + port).close();
+        }
+        ProcessCluster.await(
+                "Consul's API serves without m1",
+                () -> ProcessCluster.page("http://127.0.0.1:28500", "/v1/catalog/services?consistent")
+                        .startsWith("{"));
+    }
+
+    @Test
+    void aClusterWithAuthenticationStartsAgain() throws Exception {
+        assertThat(launcher("up", "--detach", "--data", data.toString()).exitCode())
+                .isZero();
+        CtlRunner.output("user", "add", "root:secret");
+        CtlRunner.output("user", "grant-role", "root", "root");
+        CtlRunner.output("auth", "enable");
+        launcher("down", "--data", data.toString());
+
+        Ended up = launcher("up", "--detach", "--data", data.toString());
+        assertThat(up.exitCode()).as(up.error()).isZero();
+        assertThat(launcher("status", "--data", data.toString()).out())
+                .contains("authentication is on: give --user NAME")
+                .doesNotContain("unreachable");
+        assertThat(launcher("status", "--data", data.toString(), "--user", "root:secret")
+                        .out())
+                .contains(" leader ");
+        assertThat(launcher("status", "--data", data.toString(), "--user", "root:guess")
+                        .out())
+                .contains("refuses: etcdserver: authentication failed");
+        launcher("stop", "m1", "--kill", "--data", data.toString());
+        Ended started = launcher("start", "m1", "--data", data.toString());
+        assertThat(started.exitCode()).as(started.error()).isZero();
     }
 
     @Test

@@ -15,11 +15,14 @@ import java.util.concurrent.CompletableFuture;
 public final class ServiceRoutes {
     private final Member member;
     private final String scheme;
+    private final List<String> addresses;
 
     /// @param scheme `http` or `https`, as clients connect
-    public ServiceRoutes(Member member, String scheme) {
+    /// @param addresses `host:port` of all members; empty if they use the port that the client used
+    public ServiceRoutes(Member member, String scheme, List<String> addresses) {
         this.member = member;
         this.scheme = scheme;
+        this.addresses = addresses;
     }
 
     public List<ApiRoute> all() {
@@ -45,7 +48,9 @@ public final class ServiceRoutes {
                 .flatMap(each -> each.clientUrls().stream())
                 .map(url -> URI.create(url).getHost())
                 .toList();
-        if (others.contains(address.getHost())) {
+        if (!addresses.isEmpty()) {
+            hosts.addAll(addresses);
+        } else if (others.contains(address.getHost())) {
             String port = address.getPort() < 0 ? "" : ":" + address.getPort();
             others.forEach(host -> hosts.add(host + port));
         }

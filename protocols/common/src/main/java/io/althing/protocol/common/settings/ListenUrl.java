@@ -12,6 +12,8 @@ import java.util.Set;
 ///
 /// @param address unresolved; port 0 takes any free port
 public record ListenUrl(Transport transport, InetSocketAddress address) {
+    public static final int PORT_MAX = 65_535;
+
     public enum Transport {
         TCP,
         /// TCP with TLS.
@@ -50,7 +52,10 @@ public record ListenUrl(Transport transport, InetSocketAddress address) {
         }
         String host = uri.getHost();
         for (Transport transport : allowed) {
-            if (transport.scheme().equals(uri.getScheme()) && host != null && uri.getPort() >= 0) {
+            if (transport.scheme().equals(uri.getScheme())
+                    && host != null
+                    && uri.getPort() >= 0
+                    && uri.getPort() <= PORT_MAX) {
                 String bare = host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
                 return new ListenUrl(transport, InetSocketAddress.createUnresolved(bare, uri.getPort()));
             }
