@@ -6,11 +6,13 @@ import io.althing.registry.model.InstanceId;
 import io.althing.registry.model.InstanceState;
 import io.althing.registry.model.Node;
 import io.althing.registry.model.ServiceInstance;
+import io.althing.store.data.ByteReader;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
@@ -19,6 +21,9 @@ import java.util.TreeSet;
 /// indexes of services and tags.
 final class InstanceWriter {
     private static final int ALL = Integer.MAX_VALUE;
+
+    /// How long the state that an operator has set outlasts a lost instance.
+    private static final Duration OVERRIDE_RETENTION = Duration.ofHours(1);
 
     private final Workspace keys;
     private final ChangeRevisions revisions;
@@ -36,8 +41,14 @@ final class InstanceWriter {
     }
 
     /// Registers an instance, or replaces its description.
-    void put(Instance instance, InstanceState state, long lease, Node node) {
+    void put(Instance instance, InstanceState ownerState, long lease, Node node) {
         var id = instance.id();
+        var override = keys.get(RegistryKeys.override(instance.service(), id));
+        if (override != null && override.lease() != 0) {
+            keys.put(override.key(), override.value());
+            keys.endLease(override.lease());
+        }
+        var state = effectiveState(instance.service(), id, ownerState, keys);
         var old = InstanceRecord.find(id, keys);
         var before = old == null ? null : InstanceRecord.decode(old);
         if (before != null && !before.definition().service().equals(instance.service())) {
@@ -83,8 +94,38 @@ final class InstanceWriter {
                 ExpiryBrake.isOverdue(instance.service(), id, keys));
     }
 
-    void setState(KeyValue pair, InstanceState state) {
+    /// An owner that drains its instance is about to stop, and waits for the confirmations.
+    static InstanceState effectiveState(String service, InstanceId id, InstanceState ownerState, KeyspaceView keys) {
+        var override = keys.get(RegistryKeys.override(service, id));
+        return override == null || ownerState == InstanceState.DRAINING
+                ? ownerState
+                : FieldCodec.readState(new ByteReader(override.value().array()));
+    }
+
+    void overrideState(KeyValue pair, InstanceState state) {
+        var key = RegistryKeys.override(InstanceRecord.service(pair.key()), InstanceRecord.id(pair.key()));
+        var value = Bytes.wrap(new byte[] {(byte) state.ordinal()});
+        var before = keys.get(key);
+        if (state == InstanceState.UP || state == InstanceState.STARTING) {
+            keys.delete(key);
+        } else if (before == null || !before.value().equals(value)) {
+            keys.put(key, value);
+        }
+        setState(pair, state);
+    }
+
+    /// Call it before a lost instance is deleted.
+    void retainOverride(String service, InstanceId id) {
+        var override = keys.get(RegistryKeys.override(service, id));
+        if (override != null) {
+            keys.put(override.key(), override.value(), keys.grantLease(OVERRIDE_RETENTION));
+        }
+    }
+
+    void setState(KeyValue pair, InstanceState ownerState) {
         var before = InstanceRecord.decode(pair);
+        var state = effectiveState(
+                before.definition().service(), before.definition().id(), ownerState, keys);
         if (before.state() != state) {
             deleteAll(RegistryView.changesOfDrain(before.definition().id()));
             update(pair, state, before.host(), healthOfNode(before));
@@ -143,6 +184,10 @@ final class InstanceWriter {
         keys.delete(RegistryKeys.serviceOf(id));
         deleteAll(RegistryView.changesOfDrain(id));
         deleteAll(ExpiryBrake.overdue(service, id));
+        var override = keys.get(RegistryKeys.override(service, id));
+        if (override != null && override.lease() == 0) {
+            keys.delete(override.key());
+        }
         countTags(service, instance.definition().tags(), List.of());
         changed(instance.definition());
         if (keys.count(InstanceChange.range(service)) == 0) {

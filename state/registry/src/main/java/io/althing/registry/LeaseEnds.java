@@ -30,6 +30,15 @@ final class LeaseEnds {
         }
     }
 
+    void ownerLost(long lease) {
+        for (Bytes key : keys.leaseKeys(lease)) {
+            if (RegistryKeys.kind(key) == RegistryKeys.INSTANCE) {
+                changes.loseInstance(InstanceRecord.id(key));
+            }
+        }
+        keys.endLease(lease);
+    }
+
     /// Called before the store deletes the keys that are still attached to the lease.
     void ended(long lease, boolean isExpiry) {
         for (Bytes key : keys.leaseKeys(lease)) {
@@ -46,7 +55,7 @@ final class LeaseEnds {
                 }
                 case RegistryKeys.LOSSES -> changes.brake.windowEnded(pair).forEach(this::lose);
                 default -> {
-                    // A link has no effect any more.
+                    // A link or an override has no effect any more.
                 }
             }
         }
@@ -55,17 +64,19 @@ final class LeaseEnds {
     private void ownerEnded(KeyValue pair, boolean isExpiry) {
         var id = InstanceRecord.id(pair.key());
         String service = InstanceRecord.service(pair.key());
-        if (isExpiry && !changes.brake.loses(service)) {
-            keep(pair, service, id, ExpiryBrake.OWNER);
-        } else {
+        if (!isExpiry) {
             changes.deleteInstance(id);
+        } else if (changes.brake.loses(service)) {
+            changes.loseInstance(id);
+        } else {
+            keep(pair, service, id, ExpiryBrake.OWNER);
         }
     }
 
     private void timerEnded(KeyValue pair, boolean isExpiry) {
         var id = new InstanceId(CheckRecord.id(pair.key()).node(), CheckRecord.instance(pair.key()));
         if (CheckRecord.decode(pair).reported() == Health.CRITICAL) {
-            changes.deleteInstance(id);
+            changes.loseInstance(id);
             return;
         }
         var instance = InstanceRecord.find(id, keys);
@@ -97,7 +108,7 @@ final class LeaseEnds {
         var id = InstanceRecord.id(overdue.key());
         String check = ExpiryBrake.check(overdue.key());
         if (check.equals(ExpiryBrake.OWNER)) {
-            changes.deleteInstance(id);
+            changes.loseInstance(id);
             return;
         }
         var pair = CheckRecord.find(new CheckId(id.node(), check), keys);

@@ -47,6 +47,15 @@ final class RecordChanges {
         }
     }
 
+    /// Removes an instance whose owner did not ask for that, and may register it again.
+    void loseInstance(InstanceId id) {
+        var pair = InstanceRecord.find(id, keys);
+        if (pair != null) {
+            instances.retainOverride(InstanceRecord.service(pair.key()), id);
+            deleteInstance(id);
+        }
+    }
+
     /// Call it before an instance is registered. If it was in another service, that one forgets what is
     /// overdue, so these checks need timers again: without, they would never become critical.
     void restartOverdueChecks(InstanceId id, String newService) {

@@ -24,6 +24,8 @@ final class RegistryCodec {
     private static final int LINK_LEASE = 9;
     private static final int CONFIRM_DRAIN = 10;
     private static final int RUN_CHECKS = 11;
+    private static final int OVERRIDE_STATE = 12;
+    private static final int LOSE_OWNER = 13;
 
     private RegistryCodec() {}
 
@@ -58,6 +60,10 @@ final class RegistryCodec {
                 write(out.writeByte(DELETE_INSTANCE).writeLong(ifRevision), instance);
             case RegistryOperation.SetState(var instance, var state) ->
                 write(out.writeByte(SET_STATE).writeByte(state.ordinal()), instance);
+            case RegistryOperation.OverrideState(var instance, var state) ->
+                write(out.writeByte(OVERRIDE_STATE).writeByte(state.ordinal()), instance);
+            case RegistryOperation.LoseOwner(var lease) ->
+                out.writeByte(LOSE_OWNER).writeLong(lease);
             case RegistryOperation.PutCheck(var check, var ifRevision) -> {
                 write(out.writeByte(PUT_CHECK).writeLong(ifRevision), check.id());
                 out.writeText(check.title())
@@ -128,6 +134,11 @@ final class RegistryCodec {
                 var state = FieldCodec.readState(in);
                 yield new RegistryOperation.SetState(readInstanceId(in), state);
             }
+            case OVERRIDE_STATE -> {
+                var state = FieldCodec.readState(in);
+                yield new RegistryOperation.OverrideState(readInstanceId(in), state);
+            }
+            case LOSE_OWNER -> new RegistryOperation.LoseOwner(in.readLong());
             case PUT_CHECK -> {
                 long ifRevision = in.readLong();
                 yield new RegistryOperation.PutCheck(readCheck(in), ifRevision);

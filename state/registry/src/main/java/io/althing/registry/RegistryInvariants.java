@@ -71,6 +71,7 @@ final class RegistryInvariants {
                         instance != null && InstanceRecord.decode(instance).state() == InstanceState.DRAINING,
                         key + " belongs to an instance that is draining");
             }
+            case RegistryKeys.OVERRIDE -> checkOverride(pair);
             case RegistryKeys.OVERDUE -> {
                 expect(RegistryKeys.instance(InstanceRecord.service(key), InstanceRecord.id(key)));
                 expect(RegistryKeys.key(RegistryKeys.LOSSES, InstanceRecord.service(key)));
@@ -148,6 +149,16 @@ final class RegistryInvariants {
                                 instance.name(),
                                 check.name()))
                         != null;
+    }
+
+    private void checkOverride(KeyValue pair) {
+        var key = pair.key();
+        var instance = keys.get(RegistryKeys.instance(InstanceRecord.service(key), InstanceRecord.id(key)));
+        require((instance == null) == (pair.lease() != 0), key + " has a timer while its instance is lost");
+        if (instance != null) {
+            var state = InstanceRecord.decode(instance).state();
+            require(state == InstanceState.DRAINING || state == InstanceState.DOWN, key + " keeps its instance unused");
+        }
     }
 
     private void checkLink(KeyValue pair) {

@@ -44,6 +44,10 @@ final class RegistryKeys {
     /// `NODE INSTANCE`, then a member whose subscribers know that the instance is draining.
     static final char DRAIN = 'd';
 
+    /// `SERVICE NODE INSTANCE`: the state that an operator has set. Attached to a timer while the
+    /// instance is lost.
+    static final char OVERRIDE = 'v';
+
     /// `NODE CHECK`: members run the check.
     static final char ACTIVE_CHECK = 'a';
 
@@ -106,7 +110,7 @@ final class RegistryKeys {
     /// Whether the key is attached to a timer of the registry, not to a lease of a client.
     static boolean isTimed(Bytes key) {
         return switch (kind(key)) {
-            case CHECK, FAILURES, LOSSES -> true;
+            case CHECK, FAILURES, LOSSES, OVERRIDE -> true;
             default -> false;
         };
     }
@@ -146,6 +150,10 @@ final class RegistryKeys {
 
     static Bytes instance(String service, InstanceId id) {
         return key(INSTANCE, service, id.node(), id.name());
+    }
+
+    static Bytes override(String service, InstanceId id) {
+        return key(OVERRIDE, service, id.node(), id.name());
     }
 
     static Bytes serviceOf(InstanceId id) {

@@ -46,6 +46,7 @@ final class RegistryNames {
             }
             case RegistryOperation.DeleteInstance delete -> addInstance(delete.instance());
             case RegistryOperation.SetState set -> addInstance(set.instance());
+            case RegistryOperation.OverrideState set -> addInstance(set.instance());
             case RegistryOperation.PutCheck(var check, var _) -> {
                 var key = RegistryKeys.instanceOf(check.id());
                 if (find(key) != null) {
@@ -59,7 +60,8 @@ final class RegistryNames {
             case RegistryOperation.LinkLease _ -> {
                 // Changes no node, instance or check.
             }
-            case RegistryOperation.ConfirmDrain _, RegistryOperation.RunChecks _ -> isForMembers = true;
+            case RegistryOperation.ConfirmDrain _, RegistryOperation.RunChecks _, RegistryOperation.LoseOwner _ ->
+                isForMembers = true;
         }
     }
 
@@ -73,7 +75,7 @@ final class RegistryNames {
     /// Adds the name of what changes when the lease ends that a key is attached to.
     void addOfKey(Bytes key) {
         switch (RegistryKeys.kind(key)) {
-            case RegistryKeys.INSTANCE, RegistryKeys.LOSSES ->
+            case RegistryKeys.INSTANCE, RegistryKeys.LOSSES, RegistryKeys.OVERRIDE ->
                 names.add(RegistryView.serviceName(InstanceRecord.service(key)));
             case RegistryKeys.CHECK -> addOwner(CheckRecord.id(key).node(), CheckRecord.instance(key));
             case RegistryKeys.FAILURES -> addCheck(RegistryKeys.checkId(key));

@@ -20,7 +20,8 @@ public sealed interface RegistryOperation {
     /// Removes a node with its instances and checks.
     record DeleteNode(String node, long ifRevision) implements RegistryOperation {}
 
-    /// Registers an instance, or replaces its description. The node must exist.
+    /// Registers an instance, or replaces its description. The node must exist. See [OverrideState]
+    /// for its state.
     ///
     /// @param lease the instance is removed when it ends; 0 for a permanent one
     record PutInstance(Instance instance, InstanceState state, long lease, long ifRevision)
@@ -29,7 +30,17 @@ public sealed interface RegistryOperation {
     /// Removes an instance with its checks.
     record DeleteInstance(InstanceId instance, long ifRevision) implements RegistryOperation {}
 
+    /// Sets the state as the owner of the instance. See [OverrideState].
     record SetState(InstanceId instance, InstanceState state) implements RegistryOperation {}
+
+    /// Sets the state as an operator. DRAINING and DOWN then replace every state that the owner
+    /// registers or sets, except DRAINING. That ends when an operator sets another state, when the
+    /// instance or its node is deleted or its lease revoked, or an hour after the instance was lost.
+    record OverrideState(InstanceId instance, InstanceState state) implements RegistryOperation {}
+
+    /// Ends the lease of an owner that has disconnected without removing its instances. They are
+    /// removed at once, and keep the states of [OverrideState], as the owner may return.
+    record LoseOwner(long lease) implements RegistryOperation {}
 
     /// Registers a check, or replaces it. The node must exist, and the instance if the check has one.
     record PutCheck(Check check, long ifRevision) implements RegistryOperation {}

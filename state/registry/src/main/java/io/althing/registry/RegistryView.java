@@ -4,7 +4,9 @@ import io.althing.registry.model.Check;
 import io.althing.registry.model.CheckId;
 import io.althing.registry.model.CheckKind;
 import io.althing.registry.model.Health;
+import io.althing.registry.model.Instance;
 import io.althing.registry.model.InstanceId;
+import io.althing.registry.model.InstanceState;
 import io.althing.registry.model.Node;
 import io.althing.registry.model.ServiceInstance;
 import io.althing.store.data.Bytes;
@@ -163,6 +165,12 @@ public final class RegistryView {
     /// This ends a minute after the last failure.
     public boolean isFlapping(CheckId id) {
         return FlapDamping.isFlapping(id, keys);
+    }
+
+    /// The state that an instance has if its owner registers it as UP: another one if an operator has
+    /// taken it out of use.
+    public InstanceState stateWhenUp(Instance instance) {
+        return InstanceWriter.effectiveState(instance.service(), instance.id(), InstanceState.UP, keys);
     }
 
     /// The members whose subscribers all know that the instance is draining.

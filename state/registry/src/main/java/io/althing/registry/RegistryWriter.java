@@ -44,6 +44,12 @@ final class RegistryWriter {
                 changes.deleteInstance(id);
             }
             case RegistryOperation.SetState(var id, var state) -> changes.instances.setState(instance(id), state);
+            case RegistryOperation.OverrideState(var id, var state) ->
+                changes.instances.overrideState(instance(id), state);
+            case RegistryOperation.LoseOwner(var lease) -> {
+                checkLease(lease, Long.toHexString(lease));
+                leaseEnds.ownerLost(lease);
+            }
             case RegistryOperation.PutCheck(var check, var ifRevision) -> putCheck(check, ifRevision);
             case RegistryOperation.DeleteCheck(var id, var ifRevision) -> {
                 var pair = check(id);

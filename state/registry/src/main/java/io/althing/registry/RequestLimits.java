@@ -48,6 +48,7 @@ final class RequestLimits {
             case RegistryOperation.PutInstance put -> checkInstance(put.instance());
             case RegistryOperation.DeleteInstance(var id, var _) -> checkId(id);
             case RegistryOperation.SetState(var id, var _) -> checkId(id);
+            case RegistryOperation.OverrideState(var id, var _) -> checkId(id);
             case RegistryOperation.PutCheck(var check, var _) -> checkCheck(check);
             case RegistryOperation.DeleteCheck(var id, var _) -> checkId(id);
             case RegistryOperation.ReportHealth(var id, var _, var output) -> {
@@ -61,7 +62,7 @@ final class RequestLimits {
                 }
             }
             case RegistryOperation.ConfirmDrain(var id, var _) -> checkId(id);
-            case RegistryOperation.RunChecks _ -> {
+            case RegistryOperation.RunChecks _, RegistryOperation.LoseOwner _ -> {
                 // Any member and lease will do.
             }
         }

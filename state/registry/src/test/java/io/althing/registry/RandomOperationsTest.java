@@ -80,8 +80,14 @@ class RandomOperationsTest {
             case 0, 1, 2 -> new RegistryOperation.PutNode(node(nodeName(), "10.0.0." + random.nextInt(3)), ANY);
             case 3 -> random.nextInt(8) == 0 ? new RegistryOperation.DeleteNode(nodeName(), ANY) : operation();
             case 4, 5, 6, 7, 8 -> put("s" + random.nextInt(2), instance, lease, "t" + random.nextInt(3));
-            case 9 -> new RegistryOperation.DeleteInstance(instance, ANY);
-            case 10 -> new RegistryOperation.SetState(instance, one(InstanceState.values()));
+            case 9 ->
+                random.nextInt(4) == 0
+                        ? new RegistryOperation.LoseOwner(lease)
+                        : new RegistryOperation.DeleteInstance(instance, ANY);
+            case 10 ->
+                random.nextBoolean()
+                        ? new RegistryOperation.SetState(instance, one(InstanceState.values()))
+                        : new RegistryOperation.OverrideState(instance, one(InstanceState.values()));
             case 11, 12, 13 -> put(check, random.nextInt(3) == 0 ? "" : instance.name(), health(), definition());
             case 14 -> new RegistryOperation.DeleteCheck(check, ANY);
             case 15, 16, 17 -> report(check, health());

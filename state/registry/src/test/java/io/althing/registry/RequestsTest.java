@@ -62,6 +62,8 @@ class RequestsTest {
                         7),
                 new RegistryOperation.DeleteInstance(WEB, 3),
                 new RegistryOperation.SetState(WEB, InstanceState.DOWN),
+                new RegistryOperation.OverrideState(WEB, InstanceState.DRAINING),
+                new RegistryOperation.LoseOwner(-7),
                 new RegistryOperation.PutCheck(
                         new Check(
                                 CHECK,

@@ -32,6 +32,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -186,6 +187,31 @@ class ServicesTest {
     }
 
     /// The members themselves are the instances, and their key-value service is called.
+    @Test
+    void theDrainOfAnOperatorHoldsUntilTheProgramRemovesItsInstance(TestCluster cluster) {
+        var options = InstanceOptions.of("held", HOST, 1);
+        try (Althing althing = cluster.connect()) {
+            Supplier<ServiceInstance> instance = () ->
+                    althing.serviceAdmin().report("held").await().instances().getFirst();
+            althing.services().register(options).started().await();
+            althing.serviceAdmin().drain(instance.get(), Duration.ZERO).await();
+
+            Registration again = althing.services().register(options);
+            again.setState(ServiceInstance.State.UP).await();
+            assertThat(instance.get().state()).isEqualTo(ServiceInstance.State.DRAINING);
+
+            again.close();
+            Registration restarted = althing.services().register(options);
+            restarted.started().await();
+            assertThat(instance.get().state()).isEqualTo(ServiceInstance.State.UP);
+
+            // The program's own drain ends with its next start, also after a crash.
+            restarted.drain(Duration.ZERO).await();
+            althing.services().register(options).started().await();
+            assertThat(instance.get().state()).isEqualTo(ServiceInstance.State.UP);
+        }
+    }
+
     @Test
     void aChannelOfGrpcCallsAllInstancesOfAService(TestCluster cluster) throws Exception {
         try (Althing althing = cluster.connect();

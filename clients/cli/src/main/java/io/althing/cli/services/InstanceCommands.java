@@ -83,8 +83,8 @@ final class InstanceCommands {
             super.declare(arguments);
             arguments.name(
                     "set-state",
-                    "Set the state of an instance. Clients call it only while it is up. Its program may set the"
-                            + " state again.");
+                    "Set the state of an instance. Clients call it only while it is up. Draining and down stay"
+                            + " when its program registers again.");
             arguments.parameter("up|starting|draining|down", "", ServiceInstance.State.class, value -> state = value);
         }
 

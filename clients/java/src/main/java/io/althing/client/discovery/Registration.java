@@ -95,7 +95,7 @@ public final class Registration implements AutoCloseable {
                     boolean isKept = registeredId != null && keep(granted, registeredId);
                     isUnderWay = false;
                     if (registeredId == null) {
-                        granted.revoke();
+                        release(granted, failure);
                         failed(failure);
                     } else if (isKept) {
                         failuresInRow.set(0);
@@ -109,6 +109,16 @@ public final class Registration implements AutoCloseable {
                         granted.revoke();
                     }
                 });
+    }
+
+    /// If the registration may have taken effect, its lease is left to expire: a revocation would end
+    /// the drain of an operator.
+    private void release(Lease granted, @Nullable AlthingException failure) {
+        if (failure instanceof UnknownOutcomeException && !isClosed()) {
+            granted.abandon();
+        } else {
+            granted.revoke();
+        }
     }
 
     private boolean keep(Lease granted, InstanceId registeredId) {
@@ -207,7 +217,8 @@ public final class Registration implements AutoCloseable {
     }
 
     /// Tells clients whether to call this instance. If the registration is repeated, it keeps the
-    /// state.
+    /// state. An instance that an operator has taken out of use stays so: see
+    /// [ServiceAdmin#setState].
     public Answer<Boolean> setState(ServiceInstance.State other) {
         lock.lock();
         try {
@@ -222,6 +233,7 @@ public final class Registration implements AutoCloseable {
         SetInstanceStateRequest request = SetInstanceStateRequest.newBuilder()
                 .setId(registeredId())
                 .setState(ServiceInstance.toWire(wanted))
+                .setByOwner(true)
                 .build();
         return rpc.ask(ServicesGrpc.getSetStateMethod(), request, RetryMode.DEDUPLICATED, answer -> true);
     }
@@ -268,6 +280,7 @@ public final class Registration implements AutoCloseable {
         DrainInstanceRequest request = DrainInstanceRequest.newBuilder()
                 .setId(registeredId())
                 .setWaitMillis(atMost.toMillis())
+                .setByOwner(true)
                 .build();
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         rpc.waiting(atMost.plus(rpc.timeout()))

@@ -231,6 +231,8 @@ public final class ServiceAdmin {
                 answer -> true);
     }
 
+    /// Sets the state of an instance. DRAINING and DOWN stay when its program registers again. They
+    /// end with another state, when the instance is deregistered, or an hour after it has expired.
     public Answer<Boolean> setState(ServiceInstance instance, ServiceInstance.State state) {
         SetInstanceStateRequest request = SetInstanceStateRequest.newBuilder()
                 .setId(id(instance))
@@ -240,7 +242,7 @@ public final class ServiceAdmin {
     }
 
     /// Takes an instance out of use: its state becomes DRAINING, and the answer comes when all
-    /// subscribers know it.
+    /// subscribers know it. The state lasts as with [#setState].
     ///
     /// @param atMost maximum waiting time. A member that is down makes the drain last as long
     public Answer<Drained> drain(ServiceInstance instance, Duration atMost) {

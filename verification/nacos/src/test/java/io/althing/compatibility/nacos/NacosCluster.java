@@ -2,6 +2,7 @@ package io.althing.compatibility.nacos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.client.Althing;
 import io.althing.node.Member;
 import io.althing.protocol.common.authentication.PasswordHasher;
 import io.althing.store.auth.RangePermission;
@@ -76,6 +77,11 @@ final class NacosCluster implements AutoCloseable {
             member.write(change, applied::complete);
             assertThat(applied.get(60, TimeUnit.SECONDS)).asString().doesNotContain("Failed");
         }
+    }
+
+    /// A client of the SDK.
+    Althing connect() {
+        return members.connect();
     }
 
     /// Stops the leader. There must be a majority without it.

@@ -24,6 +24,7 @@ import io.althing.registry.model.Check;
 import io.althing.registry.model.CheckId;
 import io.althing.registry.model.Instance;
 import io.althing.registry.model.InstanceId;
+import io.althing.registry.model.InstanceState;
 import io.althing.registry.model.ServiceInstance;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -150,9 +151,18 @@ final class AgentServices {
 
     private static void setMaintenance(ApiCall call) {
         boolean isEnabled = Maintenance.isEnabled(call);
-        AgentNodes.findInstance(call, call.part(0), (_, instance) -> {
+        AgentNodes.findInstance(call, call.part(0), (store, instance) -> {
             var check = new CheckId(instance.node(), CheckJson.SERVICE_MAINTENANCE + instance.name());
-            Maintenance.set(call, isEnabled, check, instance.name(), "Service Maintenance Mode");
+            var view = new RegistryView(store.keys(RegistryModule.NUMBER));
+            var known = view.instance(instance);
+            Runnable set = () -> Maintenance.set(call, isEnabled, check, instance.name(), "Service Maintenance Mode");
+            if (!isEnabled && known != null && view.stateWhenUp(known.value().definition()) != InstanceState.UP) {
+                // Consul's clients see the drain of an operator as maintenance mode.
+                var up = new RegistryOperation.OverrideState(instance, InstanceState.UP);
+                RegistryProposer.write(call, List.of(up), set);
+            } else {
+                set.run();
+            }
         });
     }
 

@@ -55,7 +55,7 @@ public final class RegistryChanges {
         var known = view.instance(instance.id());
         if (known == null
                 || !known.value().definition().equals(instance)
-                || known.value().state() != InstanceState.UP
+                || known.value().state() != view.stateWhenUp(instance)
                 || known.value().lease() != 0) {
             operations.add(new RegistryOperation.PutInstance(instance, InstanceState.UP, 0, RegistryOperation.ANY));
         } else {

@@ -132,6 +132,23 @@ class AgentTest {
     }
 
     @Test
+    void theDrainOfAnOperatorHoldsUntilMaintenanceIsTurnedOff() throws Exception {
+        register("{\"Name\": \"web\"}");
+        var drain = new RegistryOperation.OverrideState(new InstanceId("solo", "web"), InstanceState.DRAINING);
+        var drained = new CompletableFuture<Object>();
+        CONSUL.member.write(RegistryRequest.of(drain).command(), drained::complete);
+        drained.get(10, TimeUnit.SECONDS);
+
+        register("{\"Name\": \"web\", \"Port\": 81}");
+        assertThat(CONSUL.json("/v1/health/service/web?passing").getAsJsonArray())
+                .isEmpty();
+
+        CONSUL.put("/v1/agent/service/maintenance/web?enable=false", "");
+        assertThat(CONSUL.json("/v1/health/service/web?passing").getAsJsonArray())
+                .hasSize(1);
+    }
+
+    @Test
     void aHeartbeatCanGoToAnotherMember() throws Exception {
         var joined = new CompletableFuture<Object>();
         var modules = StateMachineModules.installed().numbers();

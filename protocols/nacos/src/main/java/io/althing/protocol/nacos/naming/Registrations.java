@@ -8,6 +8,7 @@ import io.althing.protocol.common.grpc.GrpcErrors;
 import io.althing.protocol.common.grpc.LeaseRules;
 import io.althing.protocol.nacos.connection.Connection;
 import io.althing.registry.RegistryOperation;
+import io.althing.registry.RegistryRequest;
 import io.althing.registry.model.InstanceId;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.Command;
@@ -216,14 +217,15 @@ final class Registrations implements AutoCloseable {
         }
         long lease = registrant.grantedLease();
         try {
-            context.timers().schedule(() -> revoke(lease), GRACE_SECONDS, TimeUnit.SECONDS);
+            context.timers().schedule(() -> lose(lease), GRACE_SECONDS, TimeUnit.SECONDS);
         } catch (RejectedExecutionException _) {
             // The member stops. The lease expires by itself.
         }
     }
 
-    private void revoke(long lease) {
-        member.write(new Command.RevokeLease(lease).onBehalfOf(RegistryWrites.MEMBER), _ -> {
+    private void lose(long lease) {
+        var request = RegistryRequest.of(new RegistryOperation.LoseOwner(lease));
+        member.write(request.command().onBehalfOf(RegistryWrites.MEMBER), _ -> {
             // If it fails, the lease expires by itself.
         });
     }

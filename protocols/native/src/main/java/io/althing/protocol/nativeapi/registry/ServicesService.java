@@ -169,8 +169,10 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
     public void setState(SetInstanceStateRequest request, StreamObserver<SetInstanceStateResponse> call) {
         Caller caller = AuthenticationInterceptor.currentCaller();
         calls.checked(call, () -> {
-            var set = new RegistryOperation.SetState(
-                    InstanceMessages.id(request.getId()), InstanceMessages.state(request.getState()));
+            var set = stateChange(
+                    InstanceMessages.id(request.getId()),
+                    InstanceMessages.state(request.getState()),
+                    request.getByOwner());
             calls.submit(
                     caller,
                     set,
@@ -181,6 +183,10 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
                                     .setRevision(revision)
                                     .build()));
         });
+    }
+
+    private static RegistryOperation stateChange(InstanceId id, InstanceState state, boolean isByOwner) {
+        return isByOwner ? new RegistryOperation.SetState(id, state) : new RegistryOperation.OverrideState(id, state);
     }
 
     /// The health is that of a check, which is created with the first report.
@@ -217,7 +223,7 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
             DrainCall drainCall = new DrainCall(member, context.waitingCalls(), id, call);
             calls.submit(
                     caller,
-                    new RegistryOperation.SetState(id, InstanceState.DRAINING),
+                    stateChange(id, InstanceState.DRAINING, request.getByOwner()),
                     call,
                     _ -> drainCall.start(request.getWaitMillis()));
         });

@@ -1,0 +1,31 @@
+package io.althing.compatibility.nacos;
+
+import io.althing.client.Althing;
+import io.althing.client.discovery.ServiceInstance;
+import io.althing.testkit.process.Polling;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+class NacosDrainTest {
+    @Test
+    void aDrainHoldsWhenTheClientRegistersAgain() throws Exception {
+        try (var cluster = new NacosCluster(1);
+                Althing operator = cluster.connect()) {
+            Supplier<List<ServiceInstance>> instances = () ->
+                    operator.serviceAdmin().report(DrainProgram.SERVICE).await().instances();
+            Runnable drain = () -> operator.serviceAdmin()
+                    .drain(instances.get().getFirst(), Duration.ZERO)
+                    .await();
+            Runnable awaitRemoval = () -> Polling.await(
+                    "the instance ends with its connection",
+                    Duration.ofSeconds(60),
+                    () -> instances.get().isEmpty());
+            var events = List.of(drain, awaitRemoval).iterator();
+
+            ClientVersion.NACOS_3.run(
+                    DrainProgram.class, cluster.addresses(), () -> events.next().run());
+        }
+    }
+}
