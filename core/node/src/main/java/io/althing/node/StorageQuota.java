@@ -74,7 +74,7 @@ public record StorageQuota(long bytesMax, boolean clearsAlarmAutomatically) {
                     Command.MoveLeader _,
                     AuthChange _,
                     MembershipChange _ -> 0;
-            case Command.Authenticated(var user, var plain) -> cost(plain);
+            case Command.Authenticated(var _, var _, var plain) -> cost(plain);
             case Command.Audited audited -> cost(audited.unwrap());
         };
     }

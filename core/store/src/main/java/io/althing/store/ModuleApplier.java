@@ -1,6 +1,7 @@
 package io.althing.store;
 
 import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.UserPermissions;
 import io.althing.store.command.Authorizer;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -95,5 +96,10 @@ final class ModuleApplier implements ModulePermissions {
     public List<RangePermission> of(Command.ModuleRequest moduleRequest) {
         var workspace = workspace(moduleRequest.module());
         return workspace.module.permissions(moduleRequest, workspace);
+    }
+
+    @Override
+    public boolean isGranted(int module, RangePermission needed, UserPermissions granted) {
+        return workspace(module).module.isGranted(needed, granted);
     }
 }

@@ -1,6 +1,7 @@
 package io.althing.store;
 
 import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.UserPermissions;
 import io.althing.store.command.Command;
 import io.althing.store.command.ModulePermissions;
 import io.althing.store.data.Bytes;
@@ -27,5 +28,11 @@ record PublishedPermissions(StateMachineModules modules, Store store) implements
             names.addAll(store.read(module.number(), keys -> module.namesOf(lease, keys)));
         }
         return names;
+    }
+
+    @Override
+    public boolean isGranted(int module, RangePermission needed, UserPermissions granted) {
+        var found = modules.find(module);
+        return found == null ? granted.includes(needed) : found.isGranted(needed, granted);
     }
 }

@@ -1,5 +1,10 @@
 package io.althing.zookeeper;
 
+import io.althing.store.auth.Caller;
+import io.althing.store.command.Authorizer;
+import io.althing.store.command.CommandResult.Failure;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +34,19 @@ public final class AclCheck {
             }
         }
         return isSuper(identities);
+    }
+
+    /// Returns why the roles of a caller do not let it read a node; null if they do. A role covers a
+    /// node if it covers the key with its path, or all keys below it. So a role for the prefix `/app/`
+    /// covers `/app`, which clients with that namespace read and create, but not `/apple`.
+    public static @Nullable Failure checkRoleToRead(Authorizer authorizer, Caller caller, String path) {
+        return authorizer.checkRead(caller, KeyRange.single(Bytes.utf8(path))) == null
+                ? null
+                : authorizer.checkRead(caller, keysBelow(path));
+    }
+
+    static KeyRange keysBelow(String path) {
+        return KeyRange.prefix(Bytes.utf8(path.equals(TreeKeys.ROOT) ? path : path + "/"));
     }
 
     private static boolean isSuper(List<Identity> identities) {

@@ -1,6 +1,7 @@
 package io.althing.zookeeper;
 
 import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.UserPermissions;
 import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -15,6 +16,9 @@ import java.util.List;
 /// The state machine of ZooKeeper's data model.
 public final class ZooKeeperModule implements StateMachineModule {
     public static final int NUMBER = 2;
+
+    /// ZooKeeper's usual `tickTime`.
+    private static final long TICK_MILLIS = 2_000;
 
     /// Bounds the work and the events of one request.
     private static final int CLEARED_MAX = 10_000;
@@ -75,11 +79,11 @@ public final class ZooKeeperModule implements StateMachineModule {
         };
     }
 
-    /// Longer than the timeout, which counts from the last request. Members renew leases a part of
-    /// the timeout later, and not at all if they fail before. The client of a member that has lost
-    /// its majority needs time to find another.
+    /// Longer than the timeout, which counts from the last request. Members renew leases up to a
+    /// second later, and not at all if they fail before. ZooKeeper is late by up to a tick, too, and
+    /// by no more: clients that replace a failed one wait for its ephemeral nodes that long.
     private static Duration leaseTtl(Duration sessionTimeout) {
-        return sessionTimeout.multipliedBy(3).dividedBy(2);
+        return sessionTimeout.plusMillis(Math.min(sessionTimeout.toMillis() / 2, TICK_MILLIS));
     }
 
     private static ZooKeeperResponse attach(long id, SessionRecord record, Workspace keys) {
@@ -152,7 +156,7 @@ public final class ZooKeeperModule implements StateMachineModule {
         }
     }
 
-    /// The name of a node is its path, so that a role for `/a/` covers the nodes below `/a`.
+    /// The name of a node is its path: see [AclCheck#checkRoleToRead].
     @Override
     public List<RangePermission> permissions(Command.ModuleRequest moduleRequest) {
         return switch (RequestCodec.decode(moduleRequest)) {
@@ -165,6 +169,13 @@ public final class ZooKeeperModule implements StateMachineModule {
                     ZooKeeperRequest.CloseSession _,
                     ZooKeeperRequest.DeleteDue _ -> RangePermission.writing(moduleRequest.names());
         };
+    }
+
+    @Override
+    public boolean isGranted(RangePermission needed, UserPermissions granted) {
+        var below = AclCheck.keysBelow(needed.range().from().toString());
+        return granted.includes(needed)
+                || needed.range().isSingle() && granted.includes(new RangePermission(needed.access(), below));
     }
 
     private static RangePermission permission(TreeOperation operation) {

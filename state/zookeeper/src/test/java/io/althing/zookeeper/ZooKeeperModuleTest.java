@@ -284,10 +284,11 @@ class ZooKeeperModuleTest {
         assertThat(zookeeper.store.leaseCount()).isZero();
     }
 
-    /// The last requests of a client may not have renewed the lease.
+    /// The last requests of a client may not have renewed the lease. ZooKeeper ends a session up to a
+    /// tick of 2 s late, whatever its timeout is.
     @Test
-    void theLeaseOfASessionIsLongerThanItsTimeout() {
-        assertThat(zookeeper.store.lease(session.session()).ttl()).isEqualTo(Duration.ofSeconds(15));
+    void theLeaseOfASessionIsOneTickLongerThanItsTimeout() {
+        assertThat(zookeeper.store.lease(session.session()).ttl()).isEqualTo(Duration.ofSeconds(12));
     }
 
     /// Each new ACL writes the node again, with its data.

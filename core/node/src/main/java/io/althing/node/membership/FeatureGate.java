@@ -98,6 +98,12 @@ public final class FeatureGate {
     /// it may. A member stops when it meets an unknown command.
     public static @Nullable ModuleRejection refusal(
             Command command, MembershipState membershipState, StateMachineModules modules) {
+        Command asked = command instanceof Command.Audited audited ? audited.command() : command;
+        if (asked instanceof Command.Authenticated named
+                && !named.otherUsers().isEmpty()
+                && membershipState.featureLevel() < FeatureLevel.SEVERAL_USERS) {
+            return refusal(FeatureLevel.SEVERAL_USERS, "requests of several users", membershipState);
+        }
         return switch (command.unwrap()) {
             case Command.ModuleRequest request -> refusal(request, membershipState, modules);
             case Command.Batch(var commands) -> {

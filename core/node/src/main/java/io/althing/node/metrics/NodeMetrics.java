@@ -16,6 +16,9 @@ public final class NodeMetrics {
     public final Histogram journalWrite = Histogram.doubling(0.001, 14);
     public final LongAdder journalBytes = new LongAdder();
 
+    /// The size of the journal's files, measured at the start and after each flush of the store.
+    public final AtomicLong journalFileBytes = new AtomicLong();
+
     /// Entries that became durable with one sync.
     public final Histogram syncEntries = Histogram.counting(1, 8);
 

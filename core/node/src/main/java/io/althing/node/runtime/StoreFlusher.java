@@ -68,6 +68,7 @@ final class StoreFlusher {
         this.keptEntries = options.catchUpEntries();
         this.keptBytesMax = keptBytesMax;
         this.flushedIndex = store.get().applied().index();
+        environment.metrics().journalFileBytes.set(journal.sizeBytes());
         configurations.put(journal.start().position().index(), journal.start().configuration());
         // Later ones may never be committed; those that are will be applied.
         journal.configurations().stream()
@@ -121,6 +122,7 @@ final class StoreFlusher {
             long heldIndex =
                     logRetention.compactionMax(environment.monotonicClock().nanoTime(), journal::sizeBytes);
             compact(Math.min(durableIndex - kept(), heldIndex));
+            environment.metrics().journalFileBytes.set(journal.sizeBytes());
             isRunning = false;
         });
     }

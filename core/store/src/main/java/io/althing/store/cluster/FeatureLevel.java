@@ -47,8 +47,11 @@ public final class FeatureLevel {
     /// Log entries have the time of the leader: see [io.althing.store.module.Workspace#timeMillis].
     public static final int LOG_TIMES = 14;
 
+    /// A request to a module can have several users, whose permissions add up.
+    public static final int SEVERAL_USERS = 15;
+
     /// The level that this version of the program supports.
-    public static final int NEWEST = LOG_TIMES;
+    public static final int NEWEST = SEVERAL_USERS;
 
     private FeatureLevel() {}
 }

@@ -10,6 +10,7 @@ import io.althing.store.data.StoreInvariant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether a caller is allowed a request. All branches of a transaction count, also those
@@ -99,7 +100,7 @@ public final class Authorizer {
     @Nullable
     public Failure check(Command command) {
         Command asked = command instanceof Command.Audited audited ? audited.command() : command;
-        Caller caller = asked instanceof Command.Authenticated(var user, var _) && !user.isEmpty()
+        Caller caller = asked instanceof Command.Authenticated(var user, var _, var _) && !user.isEmpty()
                 ? Caller.of(user)
                 : Caller.ANONYMOUS;
         return switch (command.unwrap()) {
@@ -109,7 +110,11 @@ public final class Authorizer {
             case Command.Batch batch -> check(caller, batch);
             case Command.GrantLease _ -> checkAuthenticated(caller);
             case Command.RevokeLease revoke -> checkLease(caller, revoke.id());
-            case Command.ModuleRequest moduleRequest -> check(caller, moduleRequest);
+            case Command.ModuleRequest moduleRequest ->
+                check(
+                        caller,
+                        asked instanceof Command.Authenticated named ? named.otherUsers() : List.of(),
+                        moduleRequest);
             case AuthChange _, Command.RecordAudit _, Command.MoveLeader _ -> checkRoot(caller);
             case Command.Compact _, Command.RaiseAlarm _, Command.ClearAlarm _, MembershipChange.Replace _ ->
                 asked instanceof Command.Authenticated ? checkRoot(caller) : null;
@@ -124,17 +129,28 @@ public final class Authorizer {
         };
     }
 
-    private @Nullable Failure check(Caller caller, Command.ModuleRequest moduleRequest) {
-        return authorize(
-                caller,
-                userPermissions -> userPermissions.isRoot()
-                        || modulePermissions.of(moduleRequest).stream().allMatch(userPermissions::includes));
+    /// @param otherUsers whose permissions count, too
+    private @Nullable Failure check(Caller caller, List<String> otherUsers, Command.ModuleRequest request) {
+        String user = caller.user();
+        if (!authState.isEnabled() || user == null) {
+            return checkAuthenticated(caller);
+        }
+        List<UserPermissions> granted = Stream.concat(Stream.of(user), otherUsers.stream())
+                .filter(name -> authState.user(name) != null)
+                .map(authState::permissions)
+                .toList();
+        boolean isAllowed = granted.stream().anyMatch(UserPermissions::isRoot)
+                || !granted.isEmpty()
+                        && modulePermissions.of(request).stream()
+                                .allMatch(needed -> granted.stream()
+                                        .anyMatch(each -> modulePermissions.isGranted(request.module(), needed, each)));
+        return isAllowed ? null : Failure.PERMISSION_DENIED;
     }
 
     private @Nullable Failure check(Caller caller, Command.Batch batch) {
         for (Command each : batch.commands()) {
             var failure = each instanceof Command.ModuleRequest moduleRequest
-                    ? check(caller, moduleRequest)
+                    ? check(caller, List.of(), moduleRequest)
                     : check(caller, (KeyOperation) each);
             if (failure != null) {
                 return failure;

@@ -193,8 +193,18 @@ public sealed interface Command
     /// alarms and compactions.
     ///
     /// @param user empty for an anonymous caller
-    record Authenticated(String user, Command command) implements Command {
+    /// @param otherUsers further logins of the same client, only for a [ModuleRequest]: each
+    ///     permission that it needs may come from any of the users
+    record Authenticated(String user, List<String> otherUsers, Command command) implements Command {
+        public Authenticated(String user, Command command) {
+            this(user, List.of(), command);
+        }
+
         public Authenticated {
+            otherUsers = List.copyOf(otherUsers);
+            if (!otherUsers.isEmpty() && !(command instanceof ModuleRequest)) {
+                throw new IllegalArgumentException("only a request to a module can have several users");
+            }
             if (command instanceof Authenticated || command instanceof Audited) {
                 throw new IllegalArgumentException("a command has one user");
             }

@@ -38,6 +38,7 @@ public final class CommandCodec {
     private static final int MODULE_REQUEST = 50;
     private static final int GRANT_LEASE_MILLIS = 51;
     private static final int BATCH = 52;
+    private static final int OTHER_USER = 53;
 
     /// Requests to this module are in the log without its number, as there was no other once.
     private static final int COORDINATION = 1;
@@ -75,8 +76,10 @@ public final class CommandCodec {
             }
             case Command.MoveLeader(var target) -> out.writeByte(MOVE_LEADER).writeVarint(target);
             case Command.RecordAudit(var auditAction) -> AuditRecord.write(out.writeByte(RECORD_AUDIT), auditAction);
-            case Command.Authenticated(var user, var plain) ->
+            case Command.Authenticated(var user, var otherUsers, var plain) -> {
+                otherUsers.forEach(other -> out.writeByte(OTHER_USER).writeText(other));
                 write(out.writeByte(AUTHENTICATED).writeText(user), plain);
+            }
             case Command.Audited(var requestOrigin, var auditAction, var asked) -> {
                 AuditRecord.write(out.writeByte(AUDITED), requestOrigin);
                 AuditRecord.write(out, auditAction);
@@ -123,10 +126,19 @@ public final class CommandCodec {
         return readAsked(kind, in);
     }
 
-    private static Command readAsked(int kind, ByteReader in) {
-        return kind == AUTHENTICATED
-                ? new Command.Authenticated(in.readText(), readPlain(in.readByte(), in))
-                : readPlain(kind, in);
+    private static Command readAsked(int firstKind, ByteReader in) {
+        if (firstKind != AUTHENTICATED && firstKind != OTHER_USER) {
+            return readPlain(firstKind, in);
+        }
+        var otherUsers = new ArrayList<String>();
+        int kind = firstKind;
+        for (; kind == OTHER_USER; kind = in.readByte()) {
+            otherUsers.add(in.readText());
+        }
+        if (kind != AUTHENTICATED) {
+            throw new IllegalArgumentException("a command with other users has no user");
+        }
+        return new Command.Authenticated(in.readText(), otherUsers, readPlain(in.readByte(), in));
     }
 
     private static Command readPlain(int kind, ByteReader in) {

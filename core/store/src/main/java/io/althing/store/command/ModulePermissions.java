@@ -1,6 +1,7 @@
 package io.althing.store.command;
 
 import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.UserPermissions;
 import io.althing.store.data.Bytes;
 import java.util.List;
 
@@ -21,6 +22,11 @@ public interface ModulePermissions {
 
     /// The permissions that a request needs.
     List<RangePermission> of(Command.ModuleRequest moduleRequest);
+
+    /// Whether a user has one of these permissions, as the module with this number judges it.
+    default boolean isGranted(int module, RangePermission needed, UserPermissions granted) {
+        return granted.includes(needed);
+    }
 
     /// The names in all modules that a caller must be allowed to write to end a lease.
     List<Bytes> namesOf(long lease);

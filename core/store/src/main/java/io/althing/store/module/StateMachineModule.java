@@ -1,6 +1,7 @@
 package io.althing.store.module;
 
 import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.UserPermissions;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.ModuleResponse;
@@ -53,6 +54,12 @@ public interface StateMachineModule {
     /// @param keys before the request
     default List<RangePermission> permissions(Command.ModuleRequest moduleRequest, KeyspaceView keys) {
         return permissions(moduleRequest);
+    }
+
+    /// Whether the roles of a user give it one of the permissions that a request needs. A module whose
+    /// names form a tree may accept other ranges, too.
+    default boolean isGranted(RangePermission needed, UserPermissions granted) {
+        return granted.includes(needed);
     }
 
     /// The names that a caller must be allowed to write to end this lease. By default the keys

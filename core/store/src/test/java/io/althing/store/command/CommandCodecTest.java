@@ -68,6 +68,7 @@ class CommandCodecTest {
             new Command.ClearAlarm(new MemberAlarm(8, MemberAlarm.Kind.CORRUPT)),
             new Command.Authenticated("ann\u00e9", new Command.Put(A, Z, 7, false, false, false)),
             new Command.Authenticated("", new AuthChange.Disable()),
+            new Command.Authenticated("ann", List.of("bob", "eve"), new Command.ModuleRequest(2, List.of(A), true, Z)),
             new Command.MoveLeader(-5),
             new Command.RecordAudit(new AuditAction("leader.move", "to member 8", "")),
             new Command.Audited(

@@ -7,6 +7,7 @@ import io.althing.protocol.common.TargetNetworks;
 import io.althing.protocol.common.settings.ProtocolSetting;
 import io.althing.protocol.common.settings.ProtocolSettings;
 import io.althing.protocol.config.secret.Secrets;
+import io.althing.protocol.nativeapi.znode.DueZnodes;
 import io.althing.protocol.transactions.TransactionCoordinator;
 import java.io.IOException;
 import java.time.Duration;
@@ -39,6 +40,13 @@ public final class NativeModule implements ProtocolModule {
     static final ProtocolSetting<String> SECRET_KEYS = ProtocolSetting.text(
             "secret-keys", "", "master keys for secrets in the configuration: file:PATH or pkcs12:STORE,PASSWORD-FILE");
 
+    /// Not a setting of ZooKeeper's protocol, because a leader without that protocol needs it, too.
+    static final ProtocolSetting<Duration> ZOOKEEPER_CLEANUP_INTERVAL = ProtocolSetting.duration(
+            "zookeeper-cleanup-interval",
+            DueZnodes.INTERVAL.toSeconds() + "s",
+            Duration.ofMillis(1),
+            "how often the leader deletes ZooKeeper's empty containers and expired TTL nodes");
+
     @Override
     public String name() {
         return "native";
@@ -56,7 +64,8 @@ public final class NativeModule implements ProtocolModule {
                 PARTICIPANT_NETWORKS,
                 PARTICIPANT_CALLS_PER_SECOND,
                 TRANSACTION_RETENTION,
-                SECRET_KEYS);
+                SECRET_KEYS,
+                ZOOKEEPER_CLEANUP_INTERVAL);
     }
 
     @Override
@@ -67,7 +76,8 @@ public final class NativeModule implements ProtocolModule {
                 new NativeOptions(
                         settings.get(HEALTH_CHECK_NETWORKS),
                         settings.get(PARTICIPANT_NETWORKS),
-                        settings.get(TRANSACTION_RETENTION)));
+                        settings.get(TRANSACTION_RETENTION),
+                        settings.get(ZOOKEEPER_CLEANUP_INTERVAL)));
         TransactionCoordinator.of(context).limitCalls(settings.get(PARTICIPANT_CALLS_PER_SECOND));
         return protocol;
     }

@@ -1,6 +1,7 @@
 package io.althing.protocol.nativeapi;
 
 import io.althing.protocol.common.TargetNetworks;
+import io.althing.protocol.nativeapi.znode.DueZnodes;
 import io.althing.protocol.transactions.TransactionCoordinator;
 import java.time.Duration;
 
@@ -9,8 +10,12 @@ import java.time.Duration;
 /// @param healthCheckNetworks where health checks of the registry may connect to
 /// @param participantNetworks where HTTP and gRPC participants of transactions may be
 /// @param transactionRetention how long transactions that are over can be read
+/// @param znodeCleanupInterval how often ZooKeeper's containers and TTL nodes are deleted that are due
 record NativeOptions(
-        TargetNetworks healthCheckNetworks, TargetNetworks participantNetworks, Duration transactionRetention) {
-    static final NativeOptions DEFAULT =
-            new NativeOptions(TargetNetworks.NONE, TargetNetworks.NONE, TransactionCoordinator.KEEP_ENDED);
+        TargetNetworks healthCheckNetworks,
+        TargetNetworks participantNetworks,
+        Duration transactionRetention,
+        Duration znodeCleanupInterval) {
+    static final NativeOptions DEFAULT = new NativeOptions(
+            TargetNetworks.NONE, TargetNetworks.NONE, TransactionCoordinator.KEEP_ENDED, DueZnodes.INTERVAL);
 }

@@ -19,6 +19,7 @@ import io.althing.protocol.nativeapi.messaging.MessagingService;
 import io.althing.protocol.nativeapi.registry.DatacentersService;
 import io.althing.protocol.nativeapi.registry.ServicesService;
 import io.althing.protocol.nativeapi.transaction.TransactionsService;
+import io.althing.protocol.nativeapi.znode.DueZnodes;
 import io.althing.registry.RegistryModule;
 import io.althing.registry.RegistryView;
 import io.althing.registry.datacenter.Datacenter;
@@ -42,6 +43,7 @@ public final class NativeProtocol implements Protocol, ActivitySource {
     private final ProtocolContext context;
     private final MemberChecks memberChecks;
     private final ConfigTasks configTasks;
+    private final DueZnodes dueZnodes;
     private final RevisionTimes times = new RevisionTimes();
     private final ScheduledFuture<?> sampling;
     private final ActivityService activity;
@@ -55,6 +57,7 @@ public final class NativeProtocol implements Protocol, ActivitySource {
     NativeProtocol(ProtocolContext context, NativeOptions options) {
         this.context = context;
         this.memberChecks = new MemberChecks(context, options.healthCheckNetworks());
+        this.dueZnodes = new DueZnodes(context, options.znodeCleanupInterval());
         this.configTasks = new ConfigTasks(context, context.member().clusterClock());
         Member member = context.member();
         context.waitingCalls().register("claim", member.metrics().claimWaits);
@@ -181,6 +184,7 @@ public final class NativeProtocol implements Protocol, ActivitySource {
     public void close() {
         memberChecks.close();
         configTasks.close();
+        dueZnodes.close();
         services.close();
         configs.close();
         configAccess.close();

@@ -9,6 +9,7 @@ import io.althing.api.v1.ZooKeeperSession;
 import io.althing.protocol.common.grpc.GrpcErrors;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
+import io.althing.zookeeper.AclCheck;
 import io.althing.zookeeper.ZnodeTree;
 import io.althing.zookeeper.ZooKeeperError;
 import io.althing.zookeeper.ZooKeeperModule;
@@ -46,7 +47,7 @@ final class ZnodeListing {
         int bytes = 0;
         for (int i = after(names, request.getPage()); i < names.size(); i++) {
             var node = tree.find(prefix + names.get(i));
-            boolean isVisible = store.authorizer().checkRead(caller, ZnodesService.key(prefix + names.get(i))) == null;
+            boolean isVisible = AclCheck.checkRoleToRead(store.authorizer(), caller, prefix + names.get(i)) == null;
             if (node != null && isVisible) {
                 Znode message = ZnodeMessages.node(prefix + names.get(i), node, request.getStatOnly());
                 response.addNodes(message);

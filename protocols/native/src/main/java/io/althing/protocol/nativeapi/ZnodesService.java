@@ -29,6 +29,7 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.engine.EngineClosedException;
 import io.althing.store.module.VersionCompactedException;
+import io.althing.zookeeper.AclCheck;
 import io.althing.zookeeper.Identity;
 import io.althing.zookeeper.SessionAttachment;
 import io.althing.zookeeper.TreeOperation;
@@ -71,7 +72,7 @@ public final class ZnodesService extends ZnodesGrpc.ZnodesImplBase {
     @Override
     public void get(GetZnodeRequest request, StreamObserver<Znode> call) {
         read(call, (store, caller) -> {
-            GrpcErrors.throwIfFailed(store.authorizer().checkRead(caller, key(request.getPath())));
+            GrpcErrors.throwIfFailed(AclCheck.checkRoleToRead(store.authorizer(), caller, request.getPath()));
             var node = new ZnodeTree(store.keys(ZooKeeperModule.NUMBER)).find(request.getPath());
             if (node == null) {
                 throw error(ZooKeeperError.NO_NODE, request.getPath());
@@ -265,9 +266,5 @@ public final class ZnodesService extends ZnodesGrpc.ZnodesImplBase {
 
     private static Status refused(String text) {
         return Status.FAILED_PRECONDITION.withDescription(text);
-    }
-
-    static KeyRange key(String path) {
-        return KeyRange.single(Bytes.utf8(path));
     }
 }

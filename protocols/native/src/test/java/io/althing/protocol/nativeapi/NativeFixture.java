@@ -27,7 +27,10 @@ final class NativeFixture extends GrpcFixture {
     protected List<ServerServiceDefinition> moreServices(ProtocolContext protocols) {
         var defaults = NativeOptions.DEFAULT;
         var options = new NativeOptions(
-                defaults.healthCheckNetworks(), TargetNetworks.parse("127.0.0.1"), defaults.transactionRetention());
+                defaults.healthCheckNetworks(),
+                TargetNetworks.parse("127.0.0.1"),
+                defaults.transactionRetention(),
+                defaults.znodeCleanupInterval());
         protocol = new NativeProtocol(protocols, options);
         return protocol.services();
     }

@@ -36,15 +36,13 @@ final class ZooKeeperProtocol implements Protocol {
 
     private final List<ScheduledFuture<?>> timers;
 
-    /// @param cleanupInterval how often containers and TTL nodes are deleted that are due
-    ZooKeeperProtocol(
-            ProtocolContext context, ConnectionOptions options, TextCommands textCommands, Duration cleanupInterval) {
+    ZooKeeperProtocol(ProtocolContext context, ConnectionOptions options, TextCommands textCommands) {
         this.member = context.member();
         this.options = options;
         this.textCommands = textCommands;
         this.environment = ConnectionEnvironment.start(context, options, textCommands::respond);
         this.timers = List.of(
-                repeat(context, new DueNodes(member)::delete, cleanupInterval),
+                repeat(context, environment.followers()::update, LEADER_CHECK_INTERVAL),
                 repeat(context, environment.readOnlyMode()::update, LEADER_CHECK_INTERVAL));
     }
 

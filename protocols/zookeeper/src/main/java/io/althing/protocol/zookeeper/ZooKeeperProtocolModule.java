@@ -29,14 +29,9 @@ public final class ZooKeeperProtocolModule implements ProtocolModule {
             "max-session-timeout", "40s", Duration.ofMillis(100), "longest session timeout that a client gets");
     static final ProtocolSetting<Boolean> LINEARIZABLE_READS = ProtocolSetting.flag(
             "linearizable-reads", false, "whether reads never return an old state, as after a sync");
-    static final ProtocolSetting<Duration> CLEANUP_INTERVAL = ProtocolSetting.duration(
-            "cleanup-interval",
-            "60s",
-            Duration.ofMillis(1),
-            "how often empty containers and expired TTL nodes are deleted");
     static final ProtocolSetting<String> TEXT_COMMANDS = ProtocolSetting.text(
             "four-letter-words",
-            "isro,mntr,ruok,srvr,stat",
+            "conf,isro,mntr,ruok,srvr,stat",
             "enabled four-letter commands, comma-separated; * for all");
     static final ProtocolSetting<String> SUPER_DIGEST = ProtocolSetting.text(
             "super-digest", "", "superuser as user:hash, as in digest ACLs; ACLs do not apply to it");
@@ -56,7 +51,6 @@ public final class ZooKeeperProtocolModule implements ProtocolModule {
                 MIN_SESSION_TIMEOUT,
                 MAX_SESSION_TIMEOUT,
                 LINEARIZABLE_READS,
-                CLEANUP_INTERVAL,
                 TEXT_COMMANDS,
                 SUPER_DIGEST,
                 SASL_USERS);
@@ -64,6 +58,10 @@ public final class ZooKeeperProtocolModule implements ProtocolModule {
 
     @Override
     public Protocol start(ProtocolContext context, ProtocolSettings settings) throws IOException {
+        if (settings.get(MIN_SESSION_TIMEOUT).compareTo(settings.get(MAX_SESSION_TIMEOUT)) > 0) {
+            throw new IOException("--zookeeper-min-session-timeout is longer than --zookeeper-max-session-timeout:"
+                    + " change one of them");
+        }
         return new ZooKeeperProtocol(
                 context,
                 new ConnectionOptions(
@@ -77,8 +75,7 @@ public final class ZooKeeperProtocolModule implements ProtocolModule {
                         Set.copyOf(List.of(settings.get(TEXT_COMMANDS).split("\\s*,\\s*"))),
                         settings.get(LISTEN_URLS),
                         settings.get(MIN_SESSION_TIMEOUT),
-                        settings.get(MAX_SESSION_TIMEOUT)),
-                settings.get(CLEANUP_INTERVAL));
+                        settings.get(MAX_SESSION_TIMEOUT)));
     }
 
     /// @param file empty for none

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
 import io.althing.protocol.common.SoloMember;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +54,22 @@ class AdminCommandsTest {
             assertThat(disabled.status()).isEqualTo(403);
             assertThat(disabled.json().get("error").getAsString())
                     .isEqualTo("add wchc to --zookeeper-four-letter-words");
+        }
+    }
+
+    /// Scripts take any mode as a sign of health.
+    @Test
+    void aMemberThatServesNoClientReportsNoMode() throws Exception {
+        try (var server = new ZooKeeperFixture(Map.of(ZooKeeperProtocolModule.LINEARIZABLE_READS, "true"))) {
+            server.member.leaderId = 0;
+
+            for (String word : List.of("srvr", "stat", "mntr", "conf")) {
+                assertThat(server.ask(word)).isEqualTo("This ZooKeeper instance is not currently serving requests\n");
+            }
+            assertThat(server.ask("isro")).isEqualTo("null");
+            assertThat(server.ask("ruok")).isEqualTo("imok");
+            assertThat(server.get("/commands/monitor").json().get("error").getAsString())
+                    .contains("not currently serving");
         }
     }
 }

@@ -109,6 +109,21 @@ class LoginTest {
         }
     }
 
+    @Test
+    void aLaterLoginTakesNothingAway() throws Exception {
+        String digest = DigestAuthenticationProvider.generateDigest("super:all");
+        try (var server = new ZooKeeperFixture(Map.of(ZooKeeperProtocolModule.SUPER_DIGEST, digest))) {
+            enableAuthentication(server);
+            var client = server.client();
+
+            client.addAuthInfo("digest", "super:all".getBytes(UTF_8));
+            client.addAuthInfo("digest", "ann:1".getBytes(UTF_8));
+
+            create(client, "/other", CreateMode.PERSISTENT);
+            assertThat(client.exists("/other", false)).isNotNull();
+        }
+    }
+
     private static void create(ZooKeeper client, String path, CreateMode mode) throws Exception {
         client.create(path, null, ZooDefs.Ids.OPEN_ACL_UNSAFE, mode);
     }

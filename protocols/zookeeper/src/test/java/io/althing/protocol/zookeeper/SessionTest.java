@@ -1,6 +1,7 @@
 package io.althing.protocol.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.node.Outcome;
 import io.althing.store.command.Command;
@@ -53,6 +54,13 @@ class SessionTest {
             second.send(3, ZooDefs.OpCode.getData, new GetDataRequest("/owned", false));
             assertThat(second.header().getErr()).isZero();
         }
+    }
+
+    @Test
+    void aShortestTimeoutAboveTheLongestIsRefused() {
+        assertThatThrownBy(() -> new ZooKeeperFixture(Map.of(ZooKeeperProtocolModule.MIN_SESSION_TIMEOUT, "60s")))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("--zookeeper-max-session-timeout");
     }
 
     @Test

@@ -25,6 +25,7 @@ import java.net.InetSocketAddress;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -80,17 +81,22 @@ final class ZooKeeperFixture implements AutoCloseable {
         return ((InetSocketAddress) port.localAddress()).getPort();
     }
 
+    /// Returns the response to a word of four letters.
+    String ask(String word) throws IOException {
+        try (var client = new RawClient(port())) {
+            client.sendBytes(word.getBytes(StandardCharsets.US_ASCII));
+            return client.rest();
+        }
+    }
+
     /// @param name as `mntr` prints it
     long figure(String name) throws IOException {
-        try (var client = new RawClient(port())) {
-            client.sendBytes((byte) 'm', (byte) 'n', (byte) 't', (byte) 'r');
-            String figure = client.rest()
-                    .lines()
-                    .filter(line -> line.startsWith(name + "\t"))
-                    .findFirst()
-                    .orElseThrow();
-            return Long.parseLong(figure.substring(name.length() + 1));
-        }
+        String figure = ask("mntr")
+                .lines()
+                .filter(line -> line.startsWith(name + "\t"))
+                .findFirst()
+                .orElseThrow();
+        return Long.parseLong(figure.substring(name.length() + 1));
     }
 
     /// The response to a command of the admin server.

@@ -41,7 +41,7 @@ final class RequestText {
                 "request to module " + moduleRequest.module() + " for " + moduleRequest.names();
             case Command.Batch(var commands) ->
                 commands.stream().map(each -> of(each, null)).collect(Collectors.joining(" and ", "all of ", ""));
-            case Command.Authenticated(var user, var plain) -> "as " + user + ", " + of(plain, null);
+            case Command.Authenticated(var user, var _, var plain) -> "as " + user + ", " + of(plain, null);
             case Command.MoveLeader(var target) -> "move leadership to " + target;
             case Command.RecordAudit recordAudit -> recordAudit.toString();
             case Command.Audited audited -> of(audited.command(), null) + ", with an audit record";

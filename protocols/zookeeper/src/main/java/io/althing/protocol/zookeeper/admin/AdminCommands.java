@@ -55,6 +55,9 @@ public record AdminCommands(ConnectionEnvironment environment, TextCommands text
                     http,
                     HttpResponseStatus.FORBIDDEN,
                     Map.of("command", name, "error", "add " + word + " to --zookeeper-four-letter-words"));
+        } else if (!word.equals("ruok") && !ServerFigures.isServing(environment)) {
+            // ZooKeeper sends this error with the status 200.
+            respond(http, HttpResponseStatus.OK, Map.of("command", name, "error", ServerFigures.NOT_SERVING));
         } else {
             var values = new LinkedHashMap<String, @Nullable Object>();
             values.put("command", name);

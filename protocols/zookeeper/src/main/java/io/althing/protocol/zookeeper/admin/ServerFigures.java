@@ -15,7 +15,16 @@ final class ServerFigures {
     /// Clients read the numbers in front to find out what a server can do.
     static final String VERSION = "3.9.5-althing";
 
+    /// ZooKeeper's text, which scripts look for.
+    static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
+
     private ServerFigures() {}
+
+    /// Whether any client can connect: there is a leader, or this member serves reads without one.
+    static boolean isServing(ConnectionEnvironment environment) {
+        return environment.member().status().leaderId() != 0
+                || environment.readOnlyMode().isOn() && !environment.options().isLinearizable();
+    }
 
     static String mode(ConnectionEnvironment environment) {
         if (environment.readOnlyMode().isOn()) {
@@ -50,7 +59,8 @@ final class ServerFigures {
         }
         var figures = new LinkedHashMap<String, Object>();
         figures.put("version", VERSION);
-        figures.put("server_state", mode(environment));
+        String mode = mode(environment);
+        figures.put("server_state", mode);
         figures.put("min_latency", counts.minMillis());
         figures.put("avg_latency", counts.averageMillis());
         figures.put("max_latency", counts.maxMillis());
@@ -67,13 +77,15 @@ final class ServerFigures {
             figures.put("open_file_descriptor_count", system.getOpenFileDescriptorCount());
             figures.put("max_file_descriptor_count", system.getMaxFileDescriptorCount());
         }
-        if (member.status().role() == RaftRole.LEADER) {
-            long learners = member.members().stream()
-                    .filter(Member.MemberView::isLearner)
-                    .count();
-            figures.put("quorum_size", member.members().size() - learners);
-            figures.put("learners", member.members().size() - 1);
-            figures.put("synced_observers", learners);
+        if (member.members().size() > 1) {
+            figures.put(
+                    "quorum_size",
+                    member.members().stream().filter(each -> !each.isLearner()).count());
+        }
+        if (mode.equals("leader")) {
+            figures.put("learners", environment.followers().alive());
+            figures.put("synced_followers", environment.followers().caughtUpVoters());
+            figures.put("synced_observers", environment.followers().caughtUpLearners());
         }
         return figures;
     }

@@ -1,5 +1,6 @@
 package io.althing.protocol.zookeeper.admin;
 
+import io.althing.node.Member;
 import io.althing.protocol.common.settings.ListenUrl;
 import io.althing.protocol.zookeeper.connection.ConnectionEnvironment;
 import io.althing.protocol.zookeeper.connection.ConnectionState;
@@ -26,6 +27,9 @@ public record TextCommands(
             "conf", "cons", "crst", "dirs", "dump", "envi", "gtmk", "isro", "mntr", "ruok", "srst", "srvr", "stat",
             "wchc", "wchp", "wchs");
 
+    /// The words that a member also answers while it serves no client.
+    private static final Set<String> WITHOUT_STATE = Set.of("envi", "gtmk", "ruok");
+
     /// The mask of ZooKeeper's default, which has no effect here.
     private static final String TRACE_MASK = "306";
 
@@ -37,8 +41,11 @@ public record TextCommands(
         if (!isAllowed(word)) {
             return word + " is not executed because it is not in the whitelist.\n";
         }
+        if (!ServerFigures.isServing(environment) && !WITHOUT_STATE.contains(word)) {
+            return word.equals("isro") ? "null" : ServerFigures.NOT_SERVING + "\n";
+        }
         return switch (word) {
-            case "conf" -> configuration();
+            case "conf" -> configuration(environment.member());
             case "cons" -> connections(environment, asking, true);
             case "crst" -> {
                 environment
@@ -48,7 +55,8 @@ public record TextCommands(
                 yield "Connection stats reset.\n";
             }
             case "dirs" ->
-                "datadir_size: " + environment.member().store().size().fileBytes() + "\nlogdir_size: 0\n";
+                "datadir_size: " + environment.member().store().size().fileBytes() + "\nlogdir_size: "
+                        + environment.member().metrics().journalFileBytes.get() + "\n";
             case "dump" -> dump(environment, asking);
             case "envi" -> environmentText();
             case "gtmk" -> TRACE_MASK;
@@ -80,12 +88,15 @@ public record TextCommands(
         return "0x" + Long.toHexString(number);
     }
 
-    private String configuration() {
+    private String configuration(Member member) {
         String ports = listenUrls.stream()
-                .map(url -> "clientPort=" + url.address().getPort() + "\n")
+                .map(url -> (url.isEncrypted() ? "secureClientPort=" : "clientPort=")
+                        + url.address().getPort() + "\n")
                 .collect(Collectors.joining());
-        return ports + "minSessionTimeout=" + sessionTimeoutMin.toMillis() + "\nmaxSessionTimeout="
-                + sessionTimeoutMax.toMillis() + "\n";
+        return ports + "minSessionTimeout=" + sessionTimeoutMin.toMillis()
+                + "\nmaxSessionTimeout=" + sessionTimeoutMax.toMillis()
+                + "\nserverId=" + Long.toUnsignedString(member.status().memberId())
+                + "\npeerType=" + (member.isLearner() ? 1 : 0) + "\n";
     }
 
     private static String environmentText() {
@@ -114,7 +125,11 @@ public record TextCommands(
         states.add(asking);
         for (ConnectionState state : states) {
             RequestCounts counts = state.counts();
-            text.append(" /").append(state.address()).append("[1](queued=").append(state.queued());
+            text.append(" /")
+                    .append(state.address())
+                    .append(state.isReading() ? "[1]" : "[0]")
+                    .append("(queued=")
+                    .append(state.queued());
             text.append(",recved=").append(counts.receivedCount());
             text.append(",sent=").append(counts.sentCount());
             if (isDetailed) {

@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 final class ClientSession {
     private static final SecureRandom RANDOM = new SecureRandom();
 
+    /// A later renewal would delay the end of the session. ZooKeeper's followers report active sessions
+    /// as often.
+    private static final long RENEWAL_PAUSE_NANOS_MAX = 1_000_000_000L;
+
     /// Members create and end sessions themselves, as a client logs in only after it has one.
     private static final Caller MEMBER = Caller.of(User.ROOT);
 
@@ -222,7 +226,8 @@ final class ClientSession {
             connection.close();
             return false;
         }
-        if (isEnding || isRenewing || heardNanos - renewedNanos <= 0 || now - renewedNanos < timeoutNanos / 4) {
+        long pauseNanos = Math.min(timeoutNanos / 4, RENEWAL_PAUSE_NANOS_MAX);
+        if (isEnding || isRenewing || heardNanos - renewedNanos <= 0 || now - renewedNanos < pauseNanos) {
             return false;
         }
         var known = new ZnodeTree(environment.member().store().keys(ZooKeeperModule.NUMBER))

@@ -23,6 +23,7 @@ public record ConnectionEnvironment(
         TreeFollower tree,
         ConnectionRegistry connections,
         ReadOnlyMode readOnlyMode,
+        FollowerCounts followers,
         RequestCounts counts)
         implements AutoCloseable {
     public static ConnectionEnvironment start(
@@ -43,6 +44,7 @@ public record ConnectionEnvironment(
                 new TreeFollower(member, watches, eventLoop, connections::closeAll),
                 connections,
                 new ReadOnlyMode(member),
+                new FollowerCounts(member),
                 new RequestCounts());
     }
 

@@ -16,8 +16,7 @@ public record ConnectionOptions(
         Map<String, String> saslPasswords) {
     /// The timeout that a client gets.
     Duration sessionTimeout(int requestedMillis) {
-        long minMillis = sessionTimeoutMin.toMillis();
-        long maxMillis = Math.max(minMillis, sessionTimeoutMax.toMillis());
-        return Duration.ofMillis(Math.clamp(requestedMillis, minMillis, maxMillis));
+        return Duration.ofMillis(
+                Math.clamp(requestedMillis, sessionTimeoutMin.toMillis(), sessionTimeoutMax.toMillis()));
     }
 }

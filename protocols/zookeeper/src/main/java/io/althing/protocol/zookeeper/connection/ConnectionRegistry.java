@@ -19,6 +19,9 @@ public final class ConnectionRegistry implements AutoCloseable {
     /// Checks per session timeout.
     private static final int CHECKS = 10;
 
+    /// A lease has only two seconds more than its session's timeout, however long that is.
+    private static final long CHECK_NANOS_MAX = 400_000_000L;
+
     private static final int RENEWED_TOGETHER_MAX = 1_000;
 
     /// What all connections may hold together.
@@ -35,7 +38,7 @@ public final class ConnectionRegistry implements AutoCloseable {
     }
 
     void start(EventExecutor timers, Duration sessionTimeoutMin) {
-        long periodNanos = sessionTimeoutMin.toNanos() / CHECKS;
+        long periodNanos = Math.min(sessionTimeoutMin.toNanos() / CHECKS, CHECK_NANOS_MAX);
         checks = timers.scheduleAtFixedRate(this::check, periodNanos, periodNanos, TimeUnit.NANOSECONDS);
     }
 

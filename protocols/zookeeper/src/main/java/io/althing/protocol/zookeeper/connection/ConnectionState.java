@@ -6,6 +6,7 @@ import java.util.Set;
 ///
 /// @param address of the client, with its port
 /// @param queued requests without a response
+/// @param isReading false while so many requests wait that the member reads no further ones
 /// @param watchedPaths not a copy: for immediate use
 public record ConnectionState(
         String address,
@@ -13,5 +14,6 @@ public record ConnectionState(
         long timeoutMillis,
         long establishedMillis,
         int queued,
+        boolean isReading,
         RequestCounts counts,
         Set<String> watchedPaths) {}

@@ -2,18 +2,19 @@ package io.althing.protocol.zookeeper.connection;
 
 import io.althing.node.Member;
 import io.althing.store.auth.Caller;
-import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyRange;
+import io.althing.store.command.Command;
 import io.althing.zookeeper.AclCheck;
 import io.althing.zookeeper.AclEntry;
 import io.althing.zookeeper.Identity;
 import io.netty.handler.ssl.SslHandler;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
-/// Who the client of a connection is: its identities for the ACLs of nodes, and its user of the
+/// Who the client of a connection is: its identities for the ACLs of nodes, and its users of the
 /// cluster. Both must allow a request.
 final class Credentials {
     private static final int BYTES_MAX = 8 << 10;
@@ -21,13 +22,17 @@ final class Credentials {
     private final Member member;
     private List<Identity> identities;
     private int sizeBytes;
-    private Caller caller;
+
+    /// In the order of their logins.
+    private final Set<String> users = new LinkedHashSet<>();
 
     private Credentials(Member member, List<Identity> identities, Caller caller) {
         this.member = member;
         this.identities = identities;
         this.sizeBytes = identities.stream().mapToInt(Credentials::sizeBytes).sum();
-        this.caller = caller;
+        if (caller.user() != null) {
+            logIn(caller.user());
+        }
     }
 
     /// @param address IP address of the client
@@ -50,8 +55,12 @@ final class Credentials {
         return identities;
     }
 
-    Caller caller() {
-        return caller;
+    /// Returns the request with all users of this connection.
+    Command authenticated(Command.ModuleRequest request) {
+        var names = List.copyOf(users);
+        return names.isEmpty()
+                ? request
+                : new Command.Authenticated(names.getFirst(), names.subList(1, names.size()), request);
     }
 
     /// Returns whether there was space for it: every write carries all identities into the log.
@@ -82,8 +91,11 @@ final class Credentials {
         return identities.stream().anyMatch(identity -> identity.scheme().equals(scheme));
     }
 
-    void logIn(Caller as) {
-        caller = as;
+    /// Adds the roles of a user to those of earlier logins, as ZooKeeper adds identities.
+    void logIn(String user) {
+        if (users.add(user)) {
+            sizeBytes += user.length();
+        }
     }
 
     boolean mayRead(String path, List<AclEntry> acl) {
@@ -97,14 +109,16 @@ final class Credentials {
     /// True for all clients while authentication is off.
     boolean isLoggedIn() {
         var store = member.store();
-        return !store.auth().isEnabled() || store.authorizer().checkAuthenticated(caller) == null;
+        return !store.auth().isEnabled()
+                || users.stream().anyMatch(user -> store.authorizer().checkAuthenticated(Caller.of(user)) == null);
     }
 
-    /// The permission for a node is that for the key with the same name. To be checked before the
-    /// node is looked up: a client without it must not learn whether the node exists.
+    /// To be checked before the node is looked up: a client without a role for it must not learn
+    /// whether it exists.
     boolean hasRoleToRead(String path) {
         var store = member.store();
         return !store.auth().isEnabled()
-                || store.authorizer().checkRead(caller, KeyRange.single(Bytes.utf8(path))) == null;
+                || users.stream()
+                        .anyMatch(user -> AclCheck.checkRoleToRead(store.authorizer(), Caller.of(user), path) == null);
     }
 }

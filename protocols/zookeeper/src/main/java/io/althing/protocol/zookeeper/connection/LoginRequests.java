@@ -7,7 +7,6 @@ import io.althing.protocol.zookeeper.wire.ErrorCode;
 import io.althing.protocol.zookeeper.wire.Records;
 import io.althing.protocol.zookeeper.wire.Request;
 import io.althing.protocol.zookeeper.wire.Response;
-import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import io.althing.zookeeper.Identity;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +20,7 @@ import org.apache.zookeeper.proto.SetSASLResponse;
 import org.jspecify.annotations.Nullable;
 
 /// Adds identities to a connection. While the cluster's authentication is on, a password must be
-/// that of one of its users, who then makes the requests.
+/// that of one of its users, whose roles the connection then has.
 final class LoginRequests {
     static final Identity SUPER = new Identity("super", "");
 
@@ -60,7 +59,7 @@ final class LoginRequests {
         String user = userAndPassword[0];
         var identity = new Identity("digest", user + ":" + hash(login));
         if (identity.id().equals(environment.options().superDigest())) {
-            credentials.logIn(Caller.of(User.ROOT));
+            credentials.logIn(User.ROOT);
             reply.accept(credentials.add(SUPER) && credentials.add(identity) ? Response.EMPTY : FAILED);
         } else if (!environment.member().store().auth().isEnabled()) {
             reply.accept(credentials.add(identity) ? Response.EMPTY : FAILED);
@@ -83,7 +82,7 @@ final class LoginRequests {
         if (!(outcome instanceof Outcome.Answered<PasswordCheck>(var check)) || check != PasswordCheck.CORRECT) {
             return FAILED;
         }
-        credentials.logIn(Caller.of(user));
+        credentials.logIn(user);
         return credentials.add(identity) ? Response.EMPTY : FAILED;
     }
 
@@ -109,8 +108,10 @@ final class LoginRequests {
         }
         String user = saslLogin.user();
         if (user != null) {
-            credentials.add(new Identity("sasl", user));
-            credentials.logIn(Caller.of(user));
+            if (!credentials.add(new Identity("sasl", user))) {
+                return FAILED;
+            }
+            credentials.logIn(user);
             saslLogin = null;
         }
         return Response.of(new SetSASLResponse(challenge));

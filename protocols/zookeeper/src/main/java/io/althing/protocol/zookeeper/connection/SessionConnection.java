@@ -247,6 +247,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
                 session.timeoutMillis(),
                 establishedMillis,
                 requests.size() + (isBusy ? 1 : 0),
+                channel.config().isAutoRead(),
                 counts,
                 watches.set().paths());
     }

@@ -44,7 +44,7 @@ final class WriteGroup {
                         System.currentTimeMillis(),
                         request.type() == OpCode.MULTI,
                         operations);
-                commands.add(write.command().onBehalfOf(credentials.caller()));
+                commands.add(credentials.authenticated(write.command()));
             }
         }
         return new WriteGroup(requests, commands, isValid);
