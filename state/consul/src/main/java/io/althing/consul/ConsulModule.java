@@ -112,8 +112,8 @@ public final class ConsulModule implements StateMachineModule {
             return ConsulResponse.Failed.of(before == null ? Reason.NO_SUCH_QUERY : Reason.QUERY_EXISTS);
         }
         var queryKey = ConsulKeys.query(query.id());
-        var namesake = keys.get(ConsulKeys.queryName(query.name()));
-        if (query.hasName() && namesake != null && !namesake.value().equals(queryKey)) {
+        var namesake = view.queryNamed(query.name());
+        if (query.hasName() && namesake != null && !namesake.value().id().equals(query.id())) {
             return ConsulResponse.Failed.of(Reason.QUERY_NAME_TAKEN);
         }
         long lease = 0;

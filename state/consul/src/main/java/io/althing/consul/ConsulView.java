@@ -4,8 +4,10 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.Spellings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -179,16 +181,31 @@ public final class ConsulView {
     }
 
     /// Finds the query with this name, else the template with the longest name that it begins with.
+    /// Ignores the case of ASCII letters.
     public @Nullable Versioned<PreparedQuery> queryFor(String name) {
         for (int end = name.length(); end >= 0; end--) {
-            var pair = keys.get(ConsulKeys.queryName(name.substring(0, end)));
-            var query = pair == null ? null : query(ConsulKeys.id(pair.value()));
+            var query = queryNamed(name.substring(0, end));
             if (query != null
                     && (end == name.length() || query.value().template().matchesPrefix())) {
                 return query;
             }
         }
         return null;
+    }
+
+    /// Prefers the exact spelling: earlier builds accepted names that differ only in case.
+    @Nullable
+    Versioned<PreparedQuery> queryNamed(String name) {
+        Bytes exact = ConsulKeys.queryName(name);
+        var pair = keys.get(exact);
+        if (pair == null) {
+            pair = Spellings.of(keys, exact, ConsulKeys.queryName("").length(), Integer.MAX_VALUE).stream()
+                    .map(keys::get)
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .orElse(null);
+        }
+        return pair == null ? null : query(ConsulKeys.id(pair.value()));
     }
 
     public List<Versioned<PreparedQuery>> queries() {

@@ -15,6 +15,13 @@ final class ChangeRevisions {
         changed(RegistryKeys.key(RegistryKeys.SERVICE, service));
     }
 
+    /// A service has got its first instance or lost its last. Readers that ignore the case of names
+    /// follow the spellings that they know, so one of these must change, too.
+    void serviceCameOrWent(String service) {
+        services();
+        RegistryKeys.spellings(keys, 2, RegistryKeys.SERVICE, service).forEach(this::service);
+    }
+
     void node(String node) {
         changed(RegistryKeys.key(RegistryKeys.NODE_CHANGE, node));
     }

@@ -66,7 +66,7 @@ final class InstanceWriter {
         if (before == null) {
             keys.put(RegistryKeys.serviceOf(id), Bytes.utf8(instance.service()));
             if (keys.count(InstanceChange.range(instance.service())) == 1) {
-                revisions.services();
+                revisions.serviceCameOrWent(instance.service());
             }
         }
         countTags(
@@ -193,7 +193,7 @@ final class InstanceWriter {
         if (keys.count(InstanceChange.range(service)) == 0) {
             keys.delete(RegistryKeys.key(RegistryKeys.SERVICE, service));
             ExpiryBrake.forget(service, keys);
-            revisions.services();
+            revisions.serviceCameOrWent(service);
         }
     }
 

@@ -5,8 +5,11 @@ import io.althing.registry.model.InstanceId;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.Spellings;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /// The keys of the module's keyspace. The first byte is the kind; a zero byte ends each name, as names
@@ -101,6 +104,14 @@ final class RegistryKeys {
     /// All keys of the kind that begin with these names.
     static KeyRange range(char kind, String... names) {
         return KeyRange.prefix(key(kind, names));
+    }
+
+    /// The spellings of the last name that keys of the kind have after the other names, sorted.
+    static List<String> spellings(KeyspaceView keys, int limit, char kind, String... names) {
+        int exactBytes = key(kind, Arrays.copyOf(names, names.length - 1)).length();
+        return Spellings.of(keys, key(kind, names), exactBytes, limit).stream()
+                .map(key -> names(key).getLast())
+                .toList();
     }
 
     static char kind(Bytes key) {

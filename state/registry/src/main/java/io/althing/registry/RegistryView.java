@@ -80,6 +80,36 @@ public final class RegistryView {
                 .toList();
     }
 
+    /// The names of the services that equal a name if the case of ASCII letters is ignored, as Consul
+    /// and DNS ignore it. The latest [#revisionOfService] of these grows when one comes or goes.
+    public List<String> spellingsOfService(String name) {
+        return RegistryKeys.spellings(keys, ALL, RegistryKeys.SERVICE, name);
+    }
+
+    /// The name itself if there is such a node or none in any case; else that of a node in another case.
+    public String spellingOfNode(String name) {
+        return spelling(RegistryKeys.NODE, name);
+    }
+
+    /// As [#spellingOfNode], for the node and the name of an instance.
+    public InstanceId spelling(InstanceId id) {
+        String node = spellingOfNode(id.node());
+        return new InstanceId(node, spelling(RegistryKeys.SERVICE_OF_INSTANCE, node, id.name()));
+    }
+
+    /// As [#spellingOfNode], for the node and the name of a check.
+    public CheckId spelling(CheckId id) {
+        String node = spellingOfNode(id.node());
+        return new CheckId(node, spelling(RegistryKeys.INSTANCE_OF_CHECK, node, id.name()));
+    }
+
+    private String spelling(char kind, String... names) {
+        List<String> others = keys.get(RegistryKeys.key(kind, names)) == null
+                ? RegistryKeys.spellings(keys, 1, kind, names)
+                : List.of();
+        return others.isEmpty() ? names[names.length - 1] : others.getFirst();
+    }
+
     public List<Registered<ServiceInstance>> instancesOn(String node) {
         return keys.range(RegistryKeys.range(RegistryKeys.SERVICE_OF_INSTANCE, node), ALL).stream()
                 .map(index -> InstanceRecord.registered(InstanceRecord.find(index, keys)))

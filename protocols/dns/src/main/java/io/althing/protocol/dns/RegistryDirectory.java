@@ -20,15 +20,11 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The registry in this member's own state, which may be behind that of the leader. For one thread.
 final class RegistryDirectory implements DnsDirectory {
-    /// @param mixedCase names with capital letters, by the name in lower case
-    private record NodeNames(Map<String, String> mixedCase, Map<InetAddress, List<String>> byAddress) {}
-
     private final Member member;
     private final Caller caller;
     private final RegistryLocation registry;
@@ -36,8 +32,7 @@ final class RegistryDirectory implements DnsDirectory {
     /// The other data centres that were asked for, by name.
     private final Map<String, RegistryDirectory> others = new HashMap<>();
 
-    private final RevisionCache<NodeNames> nodeNames = new RevisionCache<>();
-    private final RevisionCache<Map<String, String>> mixedCaseServices = new RevisionCache<>();
+    private final RevisionCache<Map<InetAddress, List<String>>> nodeNames = new RevisionCache<>();
 
     /// @param caller on whose behalf DNS reads
     RegistryDirectory(Member member, Caller caller, RegistryLocation registry) {
@@ -68,31 +63,15 @@ final class RegistryDirectory implements DnsDirectory {
     @Override
     public List<ServiceInstance> instances(String service) {
         RegistryView view = view();
-        List<ServiceInstance> instances = instances(view, service);
-        if (!instances.isEmpty()) {
-            return instances;
-        }
-        String mixedCase = mixedCaseServices
-                .get(view.revisionOfServices(), () -> mixedCase(view.services().keySet()))
-                .get(service);
-        return mixedCase == null ? List.of() : instances(view, mixedCase);
+        return view.spellingsOfService(service).stream()
+                .filter(this::isServiceReadable)
+                .flatMap(spelling -> view.instances(spelling).stream())
+                .map(Registered::value)
+                .toList();
     }
 
-    private List<ServiceInstance> instances(RegistryView view, String service) {
-        return isReadable(RegistryView.serviceName(service))
-                ? view.instances(service).stream().map(Registered::value).toList()
-                : List.of();
-    }
-
-    private static Map<String, String> mixedCase(Iterable<String> names) {
-        Map<String, String> mixedCase = new HashMap<>();
-        for (String name : names) {
-            String lowerCase = name.toLowerCase(Locale.ROOT);
-            if (!lowerCase.equals(name)) {
-                mixedCase.put(lowerCase, name);
-            }
-        }
-        return mixedCase;
+    private boolean isServiceReadable(String service) {
+        return isReadable(RegistryView.serviceName(service));
     }
 
     /// The queries of other data centres are not copied.
@@ -100,11 +79,11 @@ final class RegistryDirectory implements DnsDirectory {
     public @Nullable QueryResult query(String name) {
         StoreView store = member.store();
         PreparedQuery query = registry.isCopy() ? null : PreparedSearch.find(store, name);
-        if (query == null || !isReadable(RegistryView.serviceName(query.target().service()))) {
+        if (query == null || !isServiceReadable(query.target().service())) {
             return null;
         }
         PreparedSearch.Result found =
-                PreparedSearch.execute(store, query, query.target().near());
+                PreparedSearch.execute(store, query, query.target().near(), this::isServiceReadable);
         return new QueryResult(
                 found.instances().stream().map(Registered::value).toList(),
                 found.registry().datacenter(),
@@ -114,33 +93,28 @@ final class RegistryDirectory implements DnsDirectory {
     @Override
     public @Nullable Node node(String name) {
         RegistryView view = view();
-        Registered<Node> node = view.node(name);
-        if (node == null) {
-            String mixedCase = nodeNames(view).mixedCase().get(name);
-            node = mixedCase == null ? null : view.node(mixedCase);
-        }
+        Registered<Node> node = view.node(view.spellingOfNode(name));
         return node != null && isReadable(RegistryView.nodeName(node.value().name())) ? node.value() : null;
     }
 
-    private NodeNames nodeNames(RegistryView view) {
+    private Map<InetAddress, List<String>> nodeNames(RegistryView view) {
         return nodeNames.get(view.revisionOfNodes(), () -> {
-            List<String> names = new ArrayList<>();
             Map<InetAddress, List<String>> byAddress = new HashMap<>();
             for (Registered<Node> node : view.nodes()) {
                 String name = node.value().name();
-                names.add(name);
+
                 InetAddress address = DnsResponder.address(node.value().address());
                 if (address != null) {
                     byAddress.computeIfAbsent(address, any -> new ArrayList<>()).add(name);
                 }
             }
-            return new NodeNames(mixedCase(names), byAddress);
+            return byAddress;
         });
     }
 
     @Override
     public List<String> nodesAt(InetAddress address) {
-        return nodeNames(view()).byAddress().getOrDefault(address, List.of()).stream()
+        return nodeNames(view()).getOrDefault(address, List.of()).stream()
                 .filter(name -> isReadable(RegistryView.nodeName(name)))
                 .toList();
     }

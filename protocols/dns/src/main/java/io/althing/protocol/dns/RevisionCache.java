@@ -3,7 +3,7 @@ package io.althing.protocol.dns;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A value that is computed from all nodes or all services, for the few queries that need it.
+/// A value that is computed from all nodes, for the few queries that need it.
 /// However often these change, computing it takes at most a tenth of the time of a thread. So it may
 /// be outdated by ten times what one computation takes. For one thread.
 final class RevisionCache<T> {

@@ -102,6 +102,17 @@ class RegistryDirectoryTest {
         assertThat(answer("db.service.consul.", Type.A)).isEqualTo("NXDOMAIN");
     }
 
+    @Test
+    void aServiceHasTheInstancesOfAllItsSpellings() throws Exception {
+        register("a", "Web", InstanceState.UP);
+        register("b", "web", InstanceState.UP);
+        define("My-Web", "WEB", PreparedQuery.Template.NONE);
+        assertThat(ask("web.service.consul.", Type.SRV).getSection(Section.ANSWER))
+                .hasSize(2);
+        assertThat(ask("my-web.query.consul.", Type.SRV).getSection(Section.ANSWER))
+                .hasSize(2);
+    }
+
     private void define(String name, String service, PreparedQuery.Template template) throws Exception {
         var target = new PreparedQuery.Target(
                 service,
@@ -137,6 +148,8 @@ class RegistryDirectoryTest {
     void readsWithThePermissionsOfItsUserOnly() throws Exception {
         register("a", "web", InstanceState.UP);
         register("a", "db", InstanceState.UP);
+        register("b", "WEB", InstanceState.UP);
+        define("any", "web", PreparedQuery.Template.NONE);
         write(new AuthChange.AddUser("root", ""));
         write(new AuthChange.GrantRole("root", "root"));
         write(new AuthChange.Enable(Bytes.utf8("key")));
@@ -156,5 +169,8 @@ class RegistryDirectoryTest {
         assertThat(answer("web.service.consul.", Type.A)).isEqualTo("10.0.0.1");
         assertThat(answer("db.service.consul.", Type.A)).isEqualTo("NXDOMAIN");
         assertThat(answer("a.node.consul.", Type.A)).isEqualTo("NXDOMAIN");
+        for (String name : List.of("web.service.consul.", "any.query.consul.")) {
+            assertThat(ask(name, Type.SRV).getSection(Section.ANSWER)).as(name).hasSize(1);
+        }
     }
 }

@@ -79,7 +79,7 @@ final class AgentServices {
         var scope = Scope.node(node);
         call.answer(new BlockingQuery(
                 RegistryModule.NUMBER,
-                scope.range(),
+                keys -> scope.range().apply(new RegistryView(keys)),
                 keys -> scope.revision().applyAsLong(new RegistryView(keys)),
                 keys -> {
                     var reader = new RegistryReader(call, new RegistryView(keys));

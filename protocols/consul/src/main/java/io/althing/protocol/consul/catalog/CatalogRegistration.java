@@ -7,6 +7,7 @@ import io.althing.protocol.consul.http.JsonFields;
 import io.althing.protocol.consul.json.CheckJson;
 import io.althing.protocol.consul.json.NodeJson;
 import io.althing.protocol.consul.json.ServiceJson;
+import io.althing.protocol.consul.registry.KnownSpellings;
 import io.althing.protocol.consul.registry.RegistryChanges;
 import io.althing.protocol.consul.registry.RegistryProposer;
 import io.althing.registry.RegistryOperation;
@@ -34,15 +35,16 @@ final class CatalogRegistration {
         JsonFields single = fields.object("Check");
         var check = single == null ? null : CheckJson.parseForCatalog(single, node);
         RegistryChanges.read(call, changes -> {
-            if (!isNodeKept || changes.view().node(node) == null) {
-                changes.put(withKnownId(described, changes.view()));
+            var spellings = new KnownSpellings(changes.view());
+            if (!isNodeKept || changes.view().node(changes.view().spellingOfNode(node)) == null) {
+                changes.put(withKnownId(spellings.of(described), changes.view()));
             }
             if (instance != null) {
-                changes.put(instance);
+                changes.put(spellings.of(instance));
             }
-            checks.forEach(changes::put);
+            checks.forEach(each -> changes.put(spellings.of(each)));
             if (check != null) {
-                changes.put(check);
+                changes.put(spellings.of(check));
             }
             changes.write(() -> call.respond(new JsonPrimitive(true)));
         });
@@ -84,6 +86,9 @@ final class CatalogRegistration {
             operation = new RegistryOperation.DeleteNode(node, RegistryOperation.ANY);
         }
         Runnable done = () -> call.respond(new JsonPrimitive(true));
-        RegistryProposer.write(call, List.of(operation), done, _ -> done.run());
+        call.read(store -> {
+            var spellings = new KnownSpellings(call.registry().view(store));
+            RegistryProposer.write(call, List.of(spellings.of(operation)), done, _ -> done.run());
+        });
     }
 }

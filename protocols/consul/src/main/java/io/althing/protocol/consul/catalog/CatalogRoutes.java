@@ -88,7 +88,9 @@ public final class CatalogRoutes {
         Filter filter = Filter.of(call);
         String service = call.part(0);
         RegistryReader.answer(
-                call, Scope.service(service), reader -> catalogForms(reader, filter, reader.instances(service)));
+                call,
+                Scope.service(service),
+                reader -> catalogForms(reader, filter, reader.instancesInAnyCase(service)));
     }
 
     private static void connect(ApiCall call) {
@@ -126,14 +128,15 @@ public final class CatalogRoutes {
     }
 
     private static JsonArray servicesOn(String node, RegistryReader reader, Filter filter) {
-        return filter.apply(reader.view().instancesOn(node).stream()
+        return filter.apply(reader.view().instancesOn(reader.view().spellingOfNode(node)).stream()
                 .filter(instance ->
                         reader.maySeeService(instance.value().definition().service()))
                 .map(ServiceJson::of)
                 .toList());
     }
 
-    private static JsonElement withNode(String name, RegistryReader reader, JsonElement services) {
+    private static JsonElement withNode(String given, RegistryReader reader, JsonElement services) {
+        String name = reader.view().spellingOfNode(given);
         JsonObject node = reader.maySeeNode(name) ? reader.node(name) : null;
         if (node == null) {
             return JsonNull.INSTANCE;

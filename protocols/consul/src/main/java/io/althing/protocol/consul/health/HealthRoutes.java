@@ -37,7 +37,8 @@ public final class HealthRoutes {
         RegistryReader.answer(
                 call,
                 Scope.node(node),
-                reader -> filter.apply(reader.visibleChecks(reader.view().checks(node), null)));
+                reader -> filter.apply(
+                        reader.visibleChecks(reader.view().checks(reader.view().spellingOfNode(node)), null)));
     }
 
     /// The checks of a service's instances, without those of their nodes.
@@ -46,7 +47,7 @@ public final class HealthRoutes {
         String service = call.part(0);
         RegistryReader.answer(call, Scope.service(service), reader -> {
             var checks = new ArrayList<Registered<Check>>();
-            for (Registered<ServiceInstance> instance : reader.instances(service)) {
+            for (Registered<ServiceInstance> instance : reader.instancesInAnyCase(service)) {
                 checks.addAll(reader.view().checks(instance.value().definition().id()));
             }
             return filter.apply(reader.nearestFirst(objects(reader.visibleChecks(checks, null)), "Node"));
@@ -73,7 +74,7 @@ public final class HealthRoutes {
         RegistryReader.answer(
                 call,
                 Scope.service(service),
-                reader -> filter.apply(entries(reader, reader.instances(service), isPassingOnly)));
+                reader -> filter.apply(entries(reader, reader.instancesInAnyCase(service), isPassingOnly)));
     }
 
     private static void connect(ApiCall call) {

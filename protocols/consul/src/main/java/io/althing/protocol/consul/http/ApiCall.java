@@ -109,7 +109,10 @@ public final class ApiCall {
 
     /// The node whose agent passes the request on; empty if the client talks to this member.
     public String otherAgent() {
-        return parameter("agent-node");
+        String node = parameter("agent-node");
+        return node.isEmpty()
+                ? ""
+                : RegistryLocation.LOCAL.view(environment.member().store()).spellingOfNode(node);
     }
 
     /// All values of a parameter that can be repeated.

@@ -6,6 +6,7 @@ import io.althing.protocol.common.ProtocolContext;
 import io.althing.protocol.common.waiting.WaitingCall;
 import io.althing.protocol.consul.http.SharedResponses.Shared;
 import io.althing.store.StoreView;
+import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.VersionCompactedException;
 import io.althing.store.watch.StoreWatcher.PollResult;
@@ -93,7 +94,7 @@ public final class QueryRunner implements AutoCloseable {
         }
 
         private void onReader(Runnable part) {
-            boolean isLong = store().keys(query.module()).count(query.range()) > LONG_READ_KEYS;
+            boolean isLong = store().keys(query.module()).count(range()) > LONG_READ_KEYS;
             execute(isLong ? longReader : readers, call, part);
         }
 
@@ -109,6 +110,10 @@ public final class QueryRunner implements AutoCloseable {
             } finally {
                 sharedResponses.release(sharedAs);
             }
+        }
+
+        private KeyRange range() {
+            return query.range().apply(store().keys(query.module()));
         }
 
         private StoreView store() {
@@ -169,7 +174,7 @@ public final class QueryRunner implements AutoCloseable {
                 Shared shared = sharedResponses.acquire(sharedAs);
                 var changes = context.watch(
                         store().watches(query.module()),
-                        query.range(),
+                        range(),
                         from,
                         events -> onReader(() -> changed(waiting, shared, events)));
                 return () -> {

@@ -13,6 +13,7 @@ import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.kv.TransactionStep.OnKeys;
 import io.althing.protocol.consul.kv.TransactionStep.OnRegistry;
+import io.althing.protocol.consul.registry.KnownSpellings;
 import io.althing.registry.RegistryModule;
 import io.althing.registry.RegistryOperation;
 import io.althing.registry.RegistryRequest;
@@ -67,7 +68,7 @@ final class TransactionCall {
                 }
                 case OnRegistry(var change, var subject, var result) -> {
                     if (change != null) {
-                        changes.add(change);
+                        changes.add(new KnownSpellings(registry).of(change));
                         changePositions.add(i);
                     } else if (changes.isEmpty()) {
                         var found = find(result, registry);

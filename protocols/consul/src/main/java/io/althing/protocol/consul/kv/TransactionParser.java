@@ -163,10 +163,10 @@ final class TransactionParser {
 
     private static @Nullable Registered<Node> find(RegistryView view, String name, String id) {
         if (!name.isEmpty()) {
-            return view.node(name);
+            return view.node(view.spellingOfNode(name));
         }
         return view.nodes().stream()
-                .filter(node -> node.value().id().equals(id))
+                .filter(node -> node.value().id().equalsIgnoreCase(id))
                 .findFirst()
                 .orElse(null);
     }
@@ -185,7 +185,7 @@ final class TransactionParser {
         };
         String subject = "service \"" + id.name() + "\" on node \"" + node + "\"";
         return step(change, subject, view -> {
-            var instance = view.instance(id);
+            var instance = view.instance(view.spelling(id));
             return instance == null ? null : found(name(node, instance), "Service", ServiceJson.of(instance));
         });
     }
@@ -208,17 +208,19 @@ final class TransactionParser {
             default -> throw unknownVerb("Check", verb);
         };
         return step(change, "check \"" + id.name() + "\" on node \"" + id.node() + "\"", view -> {
-            var check = view.check(id);
+            CheckId known = view.spelling(id);
+            var check = view.check(known);
             if (check == null) {
                 return null;
             }
-            var instance = view.instance(new InstanceId(id.node(), check.value().instance()));
+            var instance =
+                    view.instance(new InstanceId(known.node(), check.value().instance()));
             JsonObject json = CheckJson.of(
                     check, instance == null ? null : instance.value().definition());
             if (instance == null) {
                 json.add("ServiceTags", JsonNull.INSTANCE);
             }
-            return found(name(id.node(), instance), "Check", json);
+            return found(name(known.node(), instance), "Check", json);
         });
     }
 

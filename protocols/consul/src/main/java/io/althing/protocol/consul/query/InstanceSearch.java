@@ -15,13 +15,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
 
 /// Finds the instances that a prepared query describes.
 final class InstanceSearch {
     private final RegistryView registry;
     private final PreparedQuery.Target target;
+    private final Predicate<String> isReadable;
 
-    InstanceSearch(RegistryView registry, PreparedQuery.Target target) {
+    InstanceSearch(RegistryView registry, PreparedQuery.Target target, Predicate<String> isReadable) {
+        this.isReadable = isReadable;
         this.registry = registry;
         this.target = target;
     }
@@ -31,7 +34,11 @@ final class InstanceSearch {
     /// @param near the name of that node; empty for none
     List<Registered<ServiceInstance>> find(String near) {
         List<Registered<ServiceInstance>> found = new ArrayList<>();
-        for (Registered<ServiceInstance> instance : registry.instances(target.service())) {
+        var instances = registry.spellingsOfService(target.service()).stream()
+                .filter(isReadable)
+                .flatMap(service -> registry.instances(service).stream())
+                .toList();
+        for (Registered<ServiceInstance> instance : instances) {
             var id = instance.value().definition().id();
             var node = registry.node(id.node());
             if (node != null
@@ -43,7 +50,7 @@ final class InstanceSearch {
         }
         Collections.shuffle(found, ThreadLocalRandom.current());
         found.sort(Comparator.comparing(
-                instance -> !instance.value().definition().id().node().equals(near)));
+                instance -> !instance.value().definition().id().node().equalsIgnoreCase(near)));
         return found;
     }
 

@@ -14,10 +14,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Executes prepared queries. If there are no instances here, it looks for them in the copies of
-/// other data centres, in the order that the query names. Checks no permissions.
+/// other data centres, in the order that the query names.
 public final class PreparedSearch {
     private PreparedSearch() {}
 
@@ -42,15 +43,16 @@ public final class PreparedSearch {
 
     /// @param query as [#find] returns it
     /// @param near the name of the node whose instances come first; empty for none
-    public static Result execute(StoreView store, PreparedQuery query, String near) {
+    /// @param isReadable whether the caller may see the service with this exact name
+    public static Result execute(StoreView store, PreparedQuery query, String near, Predicate<String> isReadable) {
         var registry = RegistryLocation.LOCAL;
-        var instances = new InstanceSearch(registry.view(store), query.target()).find(near);
+        var instances = new InstanceSearch(registry.view(store), query.target(), isReadable).find(near);
         int failovers = 0;
         var others = otherDatacenters(query.target(), store).iterator();
         while (instances.isEmpty() && others.hasNext()) {
             failovers++;
             registry = RegistryLocation.copyOf(others.next());
-            instances = new InstanceSearch(registry.view(store), query.target()).find(near);
+            instances = new InstanceSearch(registry.view(store), query.target(), isReadable).find(near);
         }
         return new Result(registry, failovers, instances);
     }

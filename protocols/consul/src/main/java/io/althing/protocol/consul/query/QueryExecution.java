@@ -9,6 +9,7 @@ import io.althing.protocol.consul.registry.RegistryReader;
 import io.althing.registry.RegistryView;
 import io.althing.store.StoreView;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// The calls that execute and explain prepared queries.
 final class QueryExecution {
@@ -21,11 +22,13 @@ final class QueryExecution {
         call.read(store -> {
             PreparedQuery query = find(call, store);
             String service = query.target().service();
-            if (!call.permissions().allows(RegistryView.serviceName(service))) {
+            Predicate<String> isReadable = name -> call.permissions().allows(RegistryView.serviceName(name));
+            if (!isReadable.test(service)) {
                 throw ApiException.permissionDenied();
             }
             String near = call.parameter("near").isEmpty() ? query.target().near() : call.parameter("near");
-            var found = PreparedSearch.execute(store, query, AGENT.contains(near) ? call.agentNode() : near);
+            var found =
+                    PreparedSearch.execute(store, query, AGENT.contains(near) ? call.agentNode() : near, isReadable);
             var registry = found.registry();
             String datacenter = registry.isCopy()
                     ? registry.datacenter()

@@ -29,10 +29,10 @@ public final class Proxies {
     private static boolean isFor(String service, Instance instance) {
         JsonObject fields = ServiceJson.opaqueFields(instance);
         if (fields.get("Proxy") instanceof JsonObject proxy
-                && service.equals(text(proxy.get("DestinationServiceName")))) {
+                && service.equalsIgnoreCase(text(proxy.get("DestinationServiceName")))) {
             return true;
         }
-        return service.equals(instance.service())
+        return service.equalsIgnoreCase(instance.service())
                 && fields.get("Connect") instanceof JsonObject connect
                 && "true".equals(text(connect.get("Native")));
     }

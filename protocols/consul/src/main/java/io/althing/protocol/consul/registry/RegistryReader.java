@@ -60,7 +60,7 @@ public final class RegistryReader {
         var registry = call.registry();
         call.answer(new BlockingQuery(
                 registry.module(),
-                registry.range(scope.range()),
+                keys -> registry.range(scope.range().apply(registry.view(keys))),
                 keys -> scope.revision().applyAsLong(registry.view(keys)),
                 keys -> {
                     var reader = new RegistryReader(call, registry.view(keys));
@@ -111,6 +111,13 @@ public final class RegistryReader {
         return maySeeService(service)
                 ? view.instances(service).stream().filter(this::isWanted).toList()
                 : List.of();
+    }
+
+    /// As [#instances], of the services with this name in any case.
+    public List<Registered<ServiceInstance>> instancesInAnyCase(String service) {
+        return view.spellingsOfService(service).stream()
+                .flatMap(spelling -> instances(spelling).stream())
+                .toList();
     }
 
     /// Whether an instance has the tags and its node the labels that the request names.
@@ -226,7 +233,7 @@ public final class RegistryReader {
         return near.isEmpty()
                 ? objects
                 : objects.stream()
-                        .sorted(Comparator.comparing(object -> !near.equals(text(object, path))))
+                        .sorted(Comparator.comparing(object -> !near.equalsIgnoreCase(text(object, path))))
                         .toList();
     }
 

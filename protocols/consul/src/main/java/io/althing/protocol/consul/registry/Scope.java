@@ -3,26 +3,50 @@ package io.althing.protocol.consul.registry;
 import io.althing.registry.InstanceChange;
 import io.althing.registry.RegistryView;
 import io.althing.store.data.KeyRange;
+import java.util.List;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /// The part of the registry that a result depends on.
 ///
 /// @param range changes whenever that part does
 /// @param revision the last change of that part
-public record Scope(KeyRange range, ToLongFunction<RegistryView> revision) {
-    public static final Scope NODES = new Scope(RegistryView.changesOfNodes(), RegistryView::revisionOfNodes);
-    public static final Scope SERVICES = new Scope(RegistryView.changesOfServices(), RegistryView::revisionOfServices);
-    public static final Scope CHECKS = new Scope(RegistryView.changesOfChecks(), RegistryView::revisionOfChecks);
+public record Scope(Function<RegistryView, KeyRange> range, ToLongFunction<RegistryView> revision) {
+    public static final Scope NODES = new Scope(_ -> RegistryView.changesOfNodes(), RegistryView::revisionOfNodes);
+    public static final Scope SERVICES =
+            new Scope(_ -> RegistryView.changesOfServices(), RegistryView::revisionOfServices);
+    public static final Scope CHECKS = new Scope(_ -> RegistryView.changesOfChecks(), RegistryView::revisionOfChecks);
 
     /// The instances of all services.
-    public static final Scope INSTANCES = new Scope(InstanceChange.range(), Scope::revisionOfInstances);
+    public static final Scope INSTANCES = new Scope(_ -> InstanceChange.range(), Scope::revisionOfInstances);
 
+    /// The services with this name in any case.
     public static Scope service(String name) {
-        return new Scope(RegistryView.changesOfService(name), view -> view.revisionOfService(name));
+        return new Scope(
+                view -> changesOf(view.spellingsOfService(name)),
+                view -> view.spellingsOfService(name).stream()
+                        .mapToLong(view::revisionOfService)
+                        .max()
+                        .orElseGet(view::revisionOfServices));
     }
 
+    /// With several spellings, which is rare, the range also has the services between them.
+    private static KeyRange changesOf(List<String> spellings) {
+        return spellings.isEmpty()
+                ? RegistryView.changesOfServices()
+                : new KeyRange(
+                        RegistryView.changesOfService(spellings.getFirst()).from(),
+                        RegistryView.changesOfService(spellings.getLast()).to());
+    }
+
+    /// The node with this name in any case.
     public static Scope node(String name) {
-        return new Scope(RegistryView.changesOfNode(name), view -> view.revisionOfNode(name));
+        return new Scope(
+                view -> {
+                    String node = view.spellingOfNode(name);
+                    return view.node(node) == null ? RegistryView.changesOfNodes() : RegistryView.changesOfNode(node);
+                },
+                view -> view.revisionOfNode(view.spellingOfNode(name)));
     }
 
     private static long revisionOfInstances(RegistryView view) {

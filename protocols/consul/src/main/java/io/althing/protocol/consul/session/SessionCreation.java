@@ -10,15 +10,19 @@ import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.JsonFields;
 import io.althing.protocol.consul.kv.ConsulCommands;
+import io.althing.registry.RegistryModule;
 import io.althing.registry.RegistryOperation;
 import io.althing.registry.RegistryRequest;
 import io.althing.registry.RegistryResponse;
+import io.althing.registry.RegistryView;
+import io.althing.registry.model.CheckId;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 
 /// Creates a session, and links its lease to its node and health checks in the same change.
 final class SessionCreation {
@@ -68,14 +72,17 @@ final class SessionCreation {
         List<String> serviceChecks = fields.objects("ServiceChecks").stream()
                 .map(check -> check.text("ID"))
                 .toList();
-        String node = fields.text("Node");
+        var registry = new RegistryView(member.store().keys(RegistryModule.NUMBER));
+        String node = fields.text("Node").isEmpty() ? call.agentNode() : registry.spellingOfNode(fields.text("Node"));
+        UnaryOperator<String> spelling =
+                check -> registry.spelling(new CheckId(node, check)).name();
         return new ConsulSession(
                 UUID.randomUUID(),
                 member.randomId(),
                 fields.text("Name"),
-                node.isEmpty() ? call.agentNode() : node,
-                checks,
-                serviceChecks,
+                node,
+                checks.stream().map(spelling).distinct().toList(),
+                serviceChecks.stream().map(spelling).toList(),
                 lockDelay(fields),
                 deletesKeys(fields.text("Behavior")),
                 ttl(fields));

@@ -29,7 +29,7 @@ public final class SessionRoutes {
                 ApiRoute.put("/v1/session/destroy/{}", SessionRoutes::destroy),
                 ApiRoute.put("/v1/session/renew/{}", SessionRoutes::renew),
                 ApiRoute.get("/v1/session/info/{}", SessionRoutes::info),
-                ApiRoute.get("/v1/session/node/{}", call -> list(call, call.part(0)::equals)),
+                ApiRoute.get("/v1/session/node/{}", call -> list(call, call.part(0)::equalsIgnoreCase)),
                 ApiRoute.get("/v1/session/list", call -> list(call, _ -> true)));
     }
 

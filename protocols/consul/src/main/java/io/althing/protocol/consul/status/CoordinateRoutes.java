@@ -81,8 +81,8 @@ public final class CoordinateRoutes {
     }
 
     private static void node(ApiCall call) {
-        String node = call.part(0);
         RegistryReader.answer(call, Scope.NODES, reader -> {
+            String node = reader.view().spellingOfNode(call.part(0));
             if (!reader.maySeeNode(node) || reader.node(node) == null) {
                 throw ApiException.notFound("there is no node " + node);
             }

@@ -1,0 +1,62 @@
+package io.althing.protocol.consul.registry;
+
+import io.althing.registry.RegistryOperation;
+import io.althing.registry.RegistryView;
+import io.althing.registry.model.Check;
+import io.althing.registry.model.Instance;
+import io.althing.registry.model.InstanceId;
+import io.althing.registry.model.Node;
+
+/// Gives nodes, instances and checks the spelling under which they are registered already. Consul's
+/// catalog ignores the case of their names, and the registry does not.
+public record KnownSpellings(RegistryView view) {
+    public Node of(Node node) {
+        return new Node(
+                view.spellingOfNode(node.name()), node.id(), node.address(), node.taggedAddresses(), node.labels());
+    }
+
+    public Instance of(Instance instance) {
+        return new Instance(
+                view.spelling(instance.id()),
+                instance.service(),
+                instance.address(),
+                instance.port(),
+                instance.tags(),
+                instance.labels(),
+                instance.taggedAddresses(),
+                instance.passingWeight(),
+                instance.warningWeight(),
+                instance.isTagOverrideEnabled());
+    }
+
+    public Check of(Check check) {
+        return new Check(
+                view.spelling(check.id()),
+                check.title(),
+                view.spelling(new InstanceId(check.id().node(), check.instance()))
+                        .name(),
+                check.health(),
+                check.output(),
+                check.notes(),
+                check.definition());
+    }
+
+    /// For the operations of the catalog: those that put or delete.
+    public RegistryOperation of(RegistryOperation operation) {
+        return switch (operation) {
+            case RegistryOperation.PutNode(var node, var ifRevision) ->
+                new RegistryOperation.PutNode(of(node), ifRevision);
+            case RegistryOperation.PutInstance(var instance, var state, var lease, var ifRevision) ->
+                new RegistryOperation.PutInstance(of(instance), state, lease, ifRevision);
+            case RegistryOperation.PutCheck(var check, var ifRevision) ->
+                new RegistryOperation.PutCheck(of(check), ifRevision);
+            case RegistryOperation.DeleteNode(var node, var ifRevision) ->
+                new RegistryOperation.DeleteNode(view.spellingOfNode(node), ifRevision);
+            case RegistryOperation.DeleteInstance(var id, var ifRevision) ->
+                new RegistryOperation.DeleteInstance(view.spelling(id), ifRevision);
+            case RegistryOperation.DeleteCheck(var id, var ifRevision) ->
+                new RegistryOperation.DeleteCheck(view.spelling(id), ifRevision);
+            default -> operation;
+        };
+    }
+}
