@@ -46,7 +46,8 @@ final class HttpPages {
     }
 
     void get(String uri, Consumer<Page> reply) {
-        QueryStringDecoder request = new QueryStringDecoder(uri);
+        QueryStringDecoder request =
+                QueryStringDecoder.builder().semicolonIsNormalChar(true).build(uri);
         String path = request.path();
         if (path.equals("/version")) {
             String cluster = version.replaceAll("^(\\d+\\.\\d+)\\..*$", "$1.0");

@@ -1,5 +1,6 @@
 package io.althing.protocol.consul.http;
 
+import io.althing.protocol.common.endpoint.UrlEncoding;
 import io.althing.store.data.Bytes;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.http.FullHttpRequest;
@@ -20,11 +21,12 @@ record ApiRequest(String path, List<String> parts, Map<String, List<String>> par
     }
 
     static ApiRequest of(FullHttpRequest http, QueryStringDecoder uri, List<String> parts) {
+        var parameters = UrlEncoding.parameters(uri.rawQuery());
         return new ApiRequest(
                 uri.path(),
                 parts,
-                uri.parameters(),
-                token(http, uri.parameters()),
+                parameters,
+                token(http, parameters),
                 Bytes.wrap(ByteBufUtil.getBytes(http.content())));
     }
 

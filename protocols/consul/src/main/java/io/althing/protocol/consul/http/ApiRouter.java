@@ -1,6 +1,7 @@
 package io.althing.protocol.consul.http;
 
 import io.althing.protocol.common.endpoint.HttpExchange;
+import io.althing.protocol.common.endpoint.UrlEncoding;
 import io.althing.registry.datacenter.RegistryLocation;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
@@ -124,22 +125,17 @@ public final class ApiRouter {
         for (int i = 0; i < pattern.length; i++) {
             if (pattern[i].equals(REST)) {
                 var rest = i < path.length ? List.of(path).subList(i, path.length) : List.<String>of();
-                parts.add(decode(String.join("/", rest)));
+                parts.add(UrlEncoding.path(String.join("/", rest)));
                 return parts;
             }
             if (i >= path.length || !pattern[i].equals("{}") && !pattern[i].equals(path[i])) {
                 return null;
             }
             if (pattern[i].equals("{}")) {
-                parts.add(decode(path[i]));
+                parts.add(UrlEncoding.path(path[i]));
             }
         }
         return pattern.length == path.length ? parts : null;
-    }
-
-    /// A plus sign in a path stands for itself.
-    private static String decode(String part) {
-        return QueryStringDecoder.decodeComponent(part.replace("+", "%2B"));
     }
 
     private static void checkScope(Map<String, List<String>> parameters) {

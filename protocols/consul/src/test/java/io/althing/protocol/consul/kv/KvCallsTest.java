@@ -142,4 +142,11 @@ class KvCallsTest {
         assertThat(tree).hasSize(2_560);
         assertThat(tree.get(2_559).getAsJsonObject().get("Key").getAsString()).isEqualTo("many/2559");
     }
+
+    @Test
+    void aSemicolonIsPartOfAParameterAndAKeyMustBeUtf8() throws Exception {
+        put("semicolon/a;b/c", "1");
+        assertThat(CONSUL.get("/v1/kv/semicolon/?keys&separator=;").body()).contains("\"semicolon/a;\"");
+        assertThat(CONSUL.put("/v1/kv/semicolon/%FF", "1").statusCode()).isEqualTo(400);
+    }
 }
