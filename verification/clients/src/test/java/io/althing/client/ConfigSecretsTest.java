@@ -128,7 +128,7 @@ class ConfigSecretsTest {
     }
 
     private static String file(int number) {
-        return "'file': {'format': 'PROPERTIES', 'text': 'user=%s\\npassword={secret:%s}'}"
+        return "'file': {'format': 'PROPERTIES', 'text': 'user=%s\\npassword={althing-encrypt}%s{/althing-encrypt}'}"
                 .formatted(USERS.get(number), SECRETS.get(number));
     }
 

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Consumer;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 
@@ -64,13 +64,34 @@ public final class ConfigAccess implements AutoCloseable {
     /// @return fails with `NOT_FOUND` if the namespace has no file
     public CompletableFuture<EffectiveConfig> read(
             Caller caller, NamespaceId namespace, ConfigClient client, long knownRevision) {
-        return read(
-                caller,
-                ConfigPermission.RELEASES,
-                namespace,
-                unavailable -> checkOwnState(unavailable, knownRevision),
-                reader -> effective(caller, reader, namespace, client));
+        return read(caller, _ -> new Target(namespace, client), knownRevision, (_, config) -> config);
     }
+
+    /// The same for a protocol whose names depend on which namespaces exist.
+    ///
+    /// @param target finds the namespace and the client, in the state that is then read
+    /// @param response makes the result of what the client gets
+    public <T> CompletableFuture<T> read(
+            Caller caller,
+            Function<ConfigReader, Target> target,
+            long knownRevision,
+            BiFunction<Target, EffectiveConfig, T> response) {
+        var result = new CompletableFuture<T>();
+        member.awaitLinearizable(outcome -> onReader(result, () -> {
+            if (outcome instanceof Outcome.Unavailable<StoreView> unavailable) {
+                checkOwnState(unavailable, knownRevision);
+            }
+            result.complete(read(reader -> {
+                var found = target.apply(reader);
+                checkRead(caller, ConfigPermission.RELEASES, found.namespace());
+                return response.apply(found, effective(caller, reader, found.namespace(), found.client()));
+            }));
+        }));
+        return result;
+    }
+
+    /// Which client reads which namespace.
+    public record Target(NamespaceId namespace, ConfigClient client) {}
 
     /// Reads what a client gets after its [#subscribe] has called back. This member has the change,
     /// so it does not ask the leader; a later change calls back again. Only for clients that have
@@ -125,28 +146,14 @@ public final class ConfigAccess implements AutoCloseable {
     /// @param read may throw a [io.grpc.StatusRuntimeException]
     public <T> CompletableFuture<T> query(
             Caller caller, ConfigPermission permission, NamespaceId namespace, Function<ConfigReader, T> read) {
-        return read(
-                caller,
-                permission,
-                namespace,
-                unavailable -> {
-                    throw GrpcErrors.of(unavailable.reason());
-                },
-                read);
+        return linearizable(() -> checkRead(caller, permission, namespace), read);
     }
 
     /// Reads several namespaces, linearizably, for a caller that has logged in. The result must
     /// leave out what [#mayRead] refuses.
     public <T> CompletableFuture<T> list(Caller caller, Function<ConfigReader, T> read) {
-        var result = new CompletableFuture<T>();
-        member.awaitLinearizable(outcome -> onReader(result, () -> {
-            if (outcome instanceof Outcome.Unavailable<StoreView> unavailable) {
-                throw GrpcErrors.of(unavailable.reason());
-            }
-            GrpcErrors.throwIfFailed(member.store().authorizer().checkAuthenticated(caller));
-            result.complete(read(read));
-        }));
-        return result;
+        return linearizable(
+                () -> GrpcErrors.throwIfFailed(member.store().authorizer().checkAuthenticated(caller)), read);
     }
 
     /// Whether a caller has the permission to read this part of a namespace now.
@@ -155,18 +162,13 @@ public final class ConfigAccess implements AutoCloseable {
         return member.store().authorizer().checkRead(caller, range) == null;
     }
 
-    private <T> CompletableFuture<T> read(
-            Caller caller,
-            ConfigPermission permission,
-            NamespaceId namespace,
-            Consumer<Outcome.Unavailable<StoreView>> withoutLeader,
-            Function<ConfigReader, T> read) {
+    private <T> CompletableFuture<T> linearizable(Runnable checkPermission, Function<ConfigReader, T> read) {
         var result = new CompletableFuture<T>();
         member.awaitLinearizable(outcome -> onReader(result, () -> {
             if (outcome instanceof Outcome.Unavailable<StoreView> unavailable) {
-                withoutLeader.accept(unavailable);
+                throw GrpcErrors.of(unavailable.reason());
             }
-            checkRead(caller, permission, namespace);
+            checkPermission.run();
             result.complete(read(read));
         }));
         return result;
@@ -214,7 +216,7 @@ public final class ConfigAccess implements AutoCloseable {
 
     /// Changes the configuration: all operations in one revision, or none.
     ///
-    /// Encrypts secrets of the form `{secret:TEXT}` before the request leaves this member, and those
+    /// Encrypts the marked secrets (see [Secrets]) before the request leaves this member, and those
     /// that the caller has read in the clear and sends back. Checks files with the JSON Schema of
     /// their namespace; `checkedSettings` of the operations can be 0.
     ///

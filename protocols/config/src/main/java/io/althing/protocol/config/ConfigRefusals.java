@@ -44,7 +44,8 @@ public final class ConfigRefusals {
                 Status.FAILED_PRECONDITION.withDescription("the JSON Schema of " + name + " has changed: try again");
             case MALFORMED ->
                 Status.INVALID_ARGUMENT.withDescription(
-                        "the file for " + name + " has an escape \\u without four hexadecimal digits");
+                        "the file for " + name + " has an escape \\u without four hexadecimal digits: write a"
+                                + " backslash as \\\\, or give the file the format text");
             case TOO_LONG ->
                 Status.FAILED_PRECONDITION.withDescription("the canary of " + name
                         + " and its current release are too long for one file: divide it into several namespaces");

@@ -87,13 +87,13 @@ record KnownSecrets(Secrets secrets, ConfigReader reader, Predicate<NamespaceId>
                 .entrySet()) {
             int at = stored.indexOf(secret.getKey(), from);
             from = at + secret.getKey().length();
-            // An encrypted secret can be read only in its own namespace.
-            String hidden = isInherited ? Secrets.clear(secret.getValue()) : secret.getKey();
             if (!result.contains(secret.getKey())) {
                 String start =
                         stored.substring(stored.lastIndexOf('\n', at) + 1, at).stripLeading();
                 for (String clear : isProperties ? forms(secret.getValue()) : List.of(secret.getValue())) {
-                    result = hide(result, start, clear, hidden);
+                    // An encrypted secret can be read only in its own namespace, and has one form.
+                    boolean isSame = !isInherited && clear.equals(secret.getValue());
+                    result = hide(result, start, clear, isSame ? secret.getKey() : Secrets.clear(clear));
                 }
             }
         }
@@ -119,11 +119,13 @@ record KnownSecrets(Secrets secrets, ConfigReader reader, Predicate<NamespaceId>
     /// Replaces a secret where it is behind this text, and no part of a longer word.
     private static String replace(String text, String start, String clear, String hidden) {
         String known = start + clear;
+        var marked = Secrets.positions(text);
         var result = new StringBuilder();
         int from = 0;
         for (int at = text.indexOf(known); at >= 0; at = text.indexOf(known, at + known.length())) {
             int end = at + known.length();
-            if (!isWithinWord(text, at) && !isWithinWord(text, end) && !isWithinSecret(text, at)) {
+            boolean isMarked = !marked.get(at + start.length(), end).isEmpty();
+            if (!isWithinWord(text, at) && !isWithinWord(text, end) && !isMarked) {
                 result.append(text, from, at).append(start).append(hidden);
                 from = end;
             }
@@ -136,12 +138,5 @@ record KnownSecrets(Secrets secrets, ConfigReader reader, Predicate<NamespaceId>
                 && at < text.length()
                 && Character.isLetterOrDigit(text.charAt(at - 1))
                 && Character.isLetterOrDigit(text.charAt(at));
-    }
-
-    /// Whether the client has marked or encrypted it.
-    private static boolean isWithinSecret(String text, int at) {
-        String before = text.substring(text.lastIndexOf('\n', at) + 1, at);
-        int mark = Math.max(before.lastIndexOf("{secret:"), before.lastIndexOf("{cipher:"));
-        return mark >= 0 && before.indexOf('}', mark) < 0;
     }
 }

@@ -9,6 +9,7 @@ import io.althing.config.model.NamespaceId;
 import io.althing.protocol.config.secret.Secrets;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -124,6 +125,9 @@ final class OperationPreparer {
     }
 
     private NamespaceFile encrypt(ConfigReader reader, NamespaceId id, NamespaceFile file) {
+        if (!StandardCharsets.UTF_8.newEncoder().canEncode(file.text())) {
+            throw ConfigRefusals.notValid(id, "has half of a surrogate pair, which UTF-8 cannot encode");
+        }
         boolean hasClear = Secrets.hasClear(file.text());
         if (!hasClear && !Secrets.hasEncrypted(file.text())) {
             return file;
@@ -137,7 +141,7 @@ final class OperationPreparer {
             // Refused now, as programs could not read it.
             if (secrets.hasForeign(id, keys, file.text())) {
                 throw ConfigRefusals.notValid(
-                        id, "has an encrypted secret of another namespace: write it again as {secret:TEXT}");
+                        id, "has an encrypted secret of another namespace: write it again as " + Secrets.clear("TEXT"));
             }
             return hasClear ? secrets.encrypt(id, keys.getLast(), file) : file;
         } catch (IllegalArgumentException e) {

@@ -34,6 +34,7 @@ import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -123,7 +124,7 @@ class SecretsTest {
 
     @Test
     void secretsAreStoredEncryptedAndReadInTheClear() throws Exception {
-        long release = publish("user=shop\npassword={secret:pa\\\\ss $1}\n");
+        long release = publish("user=shop\npassword={althing-encrypt}pa\\\\ss $1{/althing-encrypt}\n");
         assertThat(read(Caller.ANONYMOUS)).isEqualTo(CLEAR);
         String stored = stored(release);
         assertThat(stored).startsWith("user=shop\npassword={cipher:1:").doesNotContain("pa\\\\ss");
@@ -139,19 +140,53 @@ class SecretsTest {
     @Test
     void aSecretThatCannotBeEncryptedCompletelyIsRefused() throws Exception {
         for (String text : List.of(
-                "a={secret:b",
-                "a={secret:b}c}",
-                "a={secret:b}c}{secret:d}",
-                "a={secret:\\u12}",
-                "a={secret:b}\nc={cipher:1:AAAA}")) {
+                "a={althing-encrypt}b",
+                "a={althing-encrypt}b}",
+                "a={althing-encript}b{/althing-encrypt}",
+                "a={althing-encrypt}b{althing-encrypt}c{/althing-encrypt}",
+                "a={althing-encrypt}\\u12{/althing-encrypt}",
+                "a={althing-encrypt}b{/althing-encrypt}\nc={cipher:1:" + "A".repeat(38) + "}")) {
             var error = error(publish(Caller.ANONYMOUS, ORDERS, text));
             assertThat(ConfigRefusals.reason(error)).as(text).isEqualTo(ConfigRefusals.NOT_VALID);
         }
-        long release = publish("a={secret:b}");
+        long release = publish("a={althing-encrypt}b{/althing-encrypt}");
         var payments = NamespaceId.of("payments", "application");
-        get(publish(Caller.ANONYMOUS, payments, "a={secret:c}"));
+        get(publish(Caller.ANONYMOUS, payments, "a={althing-encrypt}c{/althing-encrypt}"));
         assertThat(error(publish(Caller.ANONYMOUS, payments, stored(release))))
                 .hasMessageContaining("of another namespace");
+    }
+
+    @Test
+    void aTextThatLooksLikeASecretIsNone() throws Exception {
+        String text = "key: ${secret:changeme}\njwt: {secret: abc, ttl: 3}\nb=${cipher:1:none}\nc={cipher}AQB4\n";
+        assertThat(storedAgain(text)).isEqualTo(text);
+        assertThat(read(Caller.ANONYMOUS)).isEqualTo(text);
+    }
+
+    @Test
+    void aTextWithKnownSecretsIsReadAsItWasPublished() throws Exception {
+        var pieces = List.of("a=", "}", "{", "\n", " ", "\\\\", "$1", "{cipher:1:", "-encrypt", "long secret", "é");
+        for (int seed = 0; seed < 40; seed++) {
+            var random = new Random(seed);
+            var marked = new StringBuilder();
+            var clear = new StringBuilder();
+            for (int i = 0; i < 12; i++) {
+                String part = pieces.get(random.nextInt(pieces.size())) + pieces.get(random.nextInt(pieces.size()));
+                marked.append(random.nextBoolean() ? Secrets.clear(part) : part);
+                clear.append(part);
+            }
+            for (var text : List.of(marked, clear)) {
+                publish(text.toString());
+                assertThat(read(Caller.ANONYMOUS)).as("seed %d", seed).isEqualTo(clear.toString());
+            }
+        }
+    }
+
+    @Test
+    void aTextThatUtf8CannotEncodeIsRefused() throws Exception {
+        assertThat(error(publish(Caller.ANONYMOUS, ORDERS, "a=" + (char) 0xD800)))
+                .hasMessageContaining("surrogate");
+        assertThat(NamespaceId.isName("a" + (char) 0xD800)).isFalse();
     }
 
     private String storedAgain(String text) throws Exception {
@@ -160,33 +195,35 @@ class SecretsTest {
 
     @Test
     void aSecretThatWasReadInTheClearAndIsSentBackStaysEncrypted() throws Exception {
-        String stored = storedAgain("user=shop\npassword={secret:pa\\u007dss}\npin={secret:12}\ncount=12\n");
+        String stored = storedAgain("user=shop\npassword={althing-encrypt}pa\\u007dss{/althing-encrypt}\n"
+                + "pin={althing-encrypt}12{/althing-encrypt}\ncount=12\n");
         String read = read(Caller.ANONYMOUS);
         assertThat(read).contains("password=pa\\u007dss\npin=12");
         assertThat(storedAgain(read)).isEqualTo(stored);
         assertThat(storedAgain("# new\n" + read + "b=1\n")).isEqualTo("# new\n" + stored + "b=1\n");
         String changed = storedAgain(read.replace("12\n", "12 # PIN\n").replace("password=", "url=db://shop:"));
         assertThat(changed).contains("url=db://shop:{cipher:1:", "pin={cipher:1:", "count=12 # PIN");
-        assertThat(storedAgain("password={secret:pa\\u007dss}\n")).startsWith("password={cipher:1:");
+        assertThat(storedAgain("password={althing-encrypt}pa\\u007dss{/althing-encrypt}\n"))
+                .startsWith("password={cipher:1:");
         assertThat(read(Caller.ANONYMOUS)).isEqualTo("password=pa\\u007dss\n");
     }
 
     @Test
     void anInheritedSecretThatIsSentBackIsEncryptedForTheNamespace() throws Exception {
         var common = NamespaceId.of("platform", "common");
-        get(publish(Caller.ANONYMOUS, common, "password = {secret:pa\\u007dss}\n"));
+        get(publish(Caller.ANONYMOUS, common, "password = {althing-encrypt}pa\\u007dss{/althing-encrypt}\n"));
         var settings = new NamespaceSettings("", false, common, 0, 0, "");
         get(access.write(Caller.ANONYMOUS, "", new ConfigOperation.PutSettings(ORDERS, settings, ConfigOperation.ANY)));
         publish("a=1\n");
         String read = read(Caller.ANONYMOUS);
         assertThat(read).isEqualTo("a=1\npassword=pa}ss\n");
         assertThat(storedAgain(read)).startsWith("a=1\npassword={cipher:1:");
-        assertThat(read(Caller.ANONYMOUS)).isEqualTo("a=1\npassword=pa\\u007dss\n");
+        assertThat(read(Caller.ANONYMOUS)).isEqualTo(read);
     }
 
     @Test
     void onlyUsersWithThePermissionReadSecrets() throws Exception {
-        publish("password={secret:x}");
+        publish("password={althing-encrypt}x{/althing-encrypt}");
         apply(new AuthChange.AddUser("root", ""));
         apply(new AuthChange.GrantRole("root", "root"));
         for (String user : List.of("program", "editor", "other")) {
@@ -203,11 +240,14 @@ class SecretsTest {
         assertThat(read(Caller.of("editor"))).startsWith("password={cipher:1:");
         // The result must not tell whether a guess is right.
         assertThat(guessed(Caller.of("editor"), "password=x")).isEqualTo("password=x");
-        get(publish(Caller.of("editor"), ORDERS, "password={secret:y}"));
+        get(publish(Caller.of("editor"), ORDERS, "password={althing-encrypt}y{/althing-encrypt}"));
         assertThat(read(Caller.of("program"))).isEqualTo("password=y");
         for (var denied : List.of(
-                publish(Caller.of("program"), ORDERS, "a={secret:z}"),
-                publish(Caller.of("other"), NamespaceId.of("new", "application"), "a={secret:z}"),
+                publish(Caller.of("program"), ORDERS, "a={althing-encrypt}z{/althing-encrypt}"),
+                publish(
+                        Caller.of("other"),
+                        NamespaceId.of("new", "application"),
+                        "a={althing-encrypt}z{/althing-encrypt}"),
                 access.readChanged(Caller.of("other"), ORDERS, ConfigClient.NONE),
                 access.read(Caller.of("other"), ORDERS, ConfigClient.NONE, 0))) {
             assertThat(error(denied).getStatus().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
@@ -228,7 +268,7 @@ class SecretsTest {
 
     @Test
     void aNewMasterKeyEncryptsTheDataKeysAndTheHistoryStaysReadable() throws Exception {
-        publish("password={secret:x}");
+        publish("password={althing-encrypt}x{/althing-encrypt}");
         String today = LocalDate.now(ZoneOffset.UTC).toString();
         Files.writeString(keys, FIRST_KEY + today + SECOND_KEY + "9999-01-01" + SECOND_KEY);
         Files.setLastModifiedTime(keys, FileTime.from(Instant.ofEpochSecond(1)));
@@ -239,7 +279,8 @@ class SecretsTest {
                     == 2);
         }
         assertThat(read(Caller.ANONYMOUS)).isEqualTo("password=x");
-        assertThat(stored(publish("password={secret:y}"))).startsWith("password={cipher:2:");
+        assertThat(stored(publish("password={althing-encrypt}y{/althing-encrypt}")))
+                .startsWith("password={cipher:2:");
 
         // A member that has the old key only.
         Files.writeString(keys, FIRST_KEY);

@@ -29,11 +29,14 @@ public record NamespaceId(String organisation, String application, String enviro
         check("namespace", name);
     }
 
-    /// Whether a text can be one of the names.
+    /// Whether a text can be one of the names. Half of a surrogate pair would be stored as `?`.
     public static boolean isName(String text) {
         return !text.isEmpty()
                 && text.length() <= NAME_LENGTH_MAX
-                && text.chars().noneMatch(each -> each == '/' || Character.isISOControl(each));
+                && text.codePoints()
+                        .noneMatch(each -> each == '/'
+                                || Character.isISOControl(each)
+                                || Character.getType(each) == Character.SURROGATE);
     }
 
     private static void check(String what, String name) {

@@ -1,7 +1,6 @@
 package io.althing.protocol.config.secret;
 
 import io.althing.config.model.DataKey;
-import io.althing.config.model.FileFormat;
 import io.althing.config.model.NamespaceFile;
 import io.althing.config.model.NamespaceId;
 import io.althing.protocol.common.ProtocolContext;
@@ -12,6 +11,7 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,16 +25,27 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/// Encrypts and decrypts secrets in files: `{secret:TEXT}` becomes `{cipher:NUMBER:BASE64}`, with
-/// the number of the data key. Both stand for the text as it is written in the file, with its
-/// escapes.
+/// Encrypts and decrypts secrets in files: `{althing-encrypt}TEXT{/althing-encrypt}` becomes
+/// `{cipher:NUMBER:BASE64}`, with the number of the data key. Both stand for the text as it is
+/// written in the file, with its escapes.
+///
+/// The marks have the name of the product, so that no file has them by accident: a shorter one,
+/// such as `{secret:`, occurs in Spring's placeholders and in YAML. Writers of properties, JSON and
+/// XML escape none of their characters.
 ///
 /// AES-256-GCM; the path of the namespace is authenticated, so a secret that is copied into another
 /// namespace cannot be read there. Any thread; methods with an `IOException` may block.
 public final class Secrets {
-    private static final String CLEAR_START = "{secret:";
-    private static final Pattern CLEAR = Pattern.compile("\\{secret:([^}]*)}");
-    private static final Pattern ENCRYPTED = Pattern.compile("\\{cipher:([1-9][0-9]{0,8}):([A-Za-z0-9_-]+)}");
+    private static final String CLEAR_START = "{althing-encrypt}";
+    private static final String CLEAR_END = "{/althing-encrypt}";
+
+    /// Also matches a secret without an end, so that a text is read only once.
+    private static final Pattern CLEAR =
+            Pattern.compile(Pattern.quote(CLEAR_START) + "(.*?)(" + Pattern.quote(CLEAR_END) + "|\\z)", Pattern.DOTALL);
+
+    /// Nonce and tag alone have 38 characters. A shorter text, such as `${cipher:1:none}`, is none.
+    private static final Pattern ENCRYPTED = Pattern.compile("\\{cipher:([1-9][0-9]{0,8}):([A-Za-z0-9_-]{38,})}");
+
     private static final String ENCRYPTION = "AES/GCM/NoPadding";
     private static final int KEY_BYTES = 32;
     private static final int NONCE_BYTES = 12;
@@ -91,9 +102,18 @@ public final class Secrets {
         return open;
     }
 
-    /// Whether a text has secrets that are not encrypted yet.
+    /// Whether a text has a mark of a secret that is not encrypted yet.
     public static boolean hasClear(String text) {
-        return text.contains(CLEAR_START);
+        return text.contains(CLEAR_START) || text.contains(CLEAR_END);
+    }
+
+    /// Returns the positions in a text that belong to a marked or an encrypted secret.
+    public static BitSet positions(String text) {
+        var positions = new BitSet();
+        for (Pattern pattern : List.of(CLEAR, ENCRYPTED)) {
+            pattern.matcher(text).results().forEach(secret -> positions.set(secret.start(), secret.end()));
+        }
+        return positions;
     }
 
     public static boolean hasEncrypted(String text) {
@@ -133,38 +153,26 @@ public final class Secrets {
 
     /// Encrypts all secrets that are in the clear.
     ///
-    /// @throws IllegalArgumentException if a secret has no end, or may go on after it. The message
+    /// @throws IllegalArgumentException if the marks are not in pairs. The message
     ///     continues a sentence that begins with the file
     public NamespaceFile encrypt(NamespaceId namespace, DataKey dataKey, NamespaceFile file) throws IOException {
         String text = file.text();
-        if (text.lastIndexOf(CLEAR_START) > text.lastIndexOf('}')) {
-            throw new IllegalArgumentException("has a secret without a closing }");
-        }
         var key = key(dataKey);
         var matcher = CLEAR.matcher(text);
         var result = new StringBuilder(text.length() + 128);
         while (matcher.find()) {
-            if (file.format() == FileFormat.PROPERTIES && hasStrayBrace(text, matcher.end())) {
-                throw new IllegalArgumentException(
-                        "has a } behind the end of a secret: inside of a secret, write it as" + " \\u007d");
+            if (matcher.group(2).isEmpty() || hasClear(matcher.group(1))) {
+                throw new IllegalArgumentException("has a " + CLEAR_START + " without its " + CLEAR_END);
             }
             byte[] encrypted = encrypt(namespace, key, matcher.group(1));
             String encoded = Base64.getUrlEncoder().withoutPadding().encodeToString(encrypted);
             matcher.appendReplacement(result, "{cipher:" + dataKey.number() + ":" + encoded + "}");
         }
-        return file.withText(matcher.appendTail(result).toString());
-    }
-
-    /// Whether the rest of the line closes a brace that it has not opened: probably a part of the
-    /// secret, which would stay in the clear. The next secret is checked for itself.
-    private static boolean hasStrayBrace(String text, int from) {
-        int next = text.indexOf(CLEAR_START, from);
-        int to = next < 0 ? text.length() : next;
-        int depth = 0;
-        for (int i = from; i < to && text.charAt(i) != '\n' && depth >= 0; i++) {
-            depth += text.charAt(i) == '{' ? 1 : text.charAt(i) == '}' ? -1 : 0;
+        String encrypted = matcher.appendTail(result).toString();
+        if (hasClear(encrypted)) {
+            throw new IllegalArgumentException("has a " + CLEAR_END + " without its " + CLEAR_START);
         }
-        return depth < 0;
+        return file.withText(encrypted);
     }
 
     private byte[] encrypt(NamespaceId namespace, SecretKey key, String text) {
@@ -218,10 +226,8 @@ public final class Secrets {
     }
 
     /// Marks a secret for [#encrypt].
-    ///
-    /// @param text without a closing brace
     public static String clear(String text) {
-        return CLEAR_START + text + "}";
+        return CLEAR_START + text + CLEAR_END;
     }
 
     /// Whether a text has encrypted secrets that are not of this namespace, or damaged.
@@ -248,9 +254,6 @@ public final class Secrets {
     private static @Nullable String decrypt(NamespaceId namespace, SecretKey key, String encoded) {
         try {
             byte[] encrypted = Base64.getUrlDecoder().decode(encoded);
-            if (encrypted.length < NONCE_BYTES) {
-                return null;
-            }
             byte[] nonce = Arrays.copyOf(encrypted, NONCE_BYTES);
             byte[] text = cipher(Cipher.DECRYPT_MODE, namespace, key, nonce)
                     .doFinal(encrypted, NONCE_BYTES, encrypted.length - NONCE_BYTES);
