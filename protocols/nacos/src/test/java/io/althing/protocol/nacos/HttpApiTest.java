@@ -93,4 +93,57 @@ class HttpApiTest {
         assertThat(send("GET", "/v1/ns/instance/list", "")).startsWith("400 ").contains("name of the service");
         assertThat(send("GET", "/v1/unknown", "")).startsWith("404 ");
     }
+
+    @Test
+    void aFormIsSplitAtAmpersandsOnly() throws Exception {
+        assertThat(send("POST", "/v1/cs/configs", "dataId=form&group=G&content=x;y=1#z"))
+                .isEqualTo("200 true");
+        assertThat(send("GET", "/v1/cs/configs?dataId=form&group=G", "")).isEqualTo("200 x;y=1#z");
+    }
+
+    @Test
+    void whatWouldBeChangedOrIgnoredIsRefused() throws Exception {
+        String file = "/v1/cs/configs?group=a&dataId=refused";
+        assertThat(send("POST", file, "content=%B2%E2")).startsWith("400 ").contains("UTF-8");
+        assertThat(send("POST", file, "content=1&content=2")).startsWith("400 ").contains("several values");
+        assertThat(send("POST", file, "content=1&tenant=a&namespaceId=b")).contains("several values");
+        assertThat(send("POST", file, "content=1&grayName=new"))
+                .startsWith("400 ")
+                .contains("grayName");
+        assertThat(send("POST", file, "content=1&beta=true")).startsWith("400 ").contains("betaIps");
+        assertThat(send("POST", file, "content=1&tag=a,b")).startsWith("400 ").contains("comma");
+        assertThat(send("GET", file + "&show=all", "")).startsWith("400 ").contains("show");
+        assertThat(send("GET", file + "&search=blur", "")).startsWith("400 ").contains("search");
+        assertThat(send("GET", file, "")).startsWith("404 ");
+    }
+
+    @Test
+    void theEndOfABetaReleaseLeavesTheFile() throws Exception {
+        String file = "/v1/cs/configs?group=a&dataId=stays";
+        send("POST", file, "content=1");
+        send("DELETE", file + "&beta=True", "");
+        assertThat(send("GET", file, "")).isEqualTo("200 1");
+    }
+
+    @Test
+    void aMissingFileOrTagIsReportedAsByNacos() throws Exception {
+        assertThat(send("GET", "/v2/cs/config?group=a&dataId=none", ""))
+                .startsWith("404 ")
+                .contains("\"code\":20004");
+        assertThat(send("GET", "/v3/client/cs/config?groupName=a&dataId=none", ""))
+                .startsWith("200 ")
+                .contains("\"code\":20004");
+        String file = "/v1/cs/configs?group=a&dataId=untagged";
+        send("POST", file, "content=1");
+        assertThat(send("GET", file + "&tag=new", "")).startsWith("404 ");
+        send("POST", file, "content=2&tag=new");
+        assertThat(send("GET", file + "&tag=new", "")).isEqualTo("200 2");
+    }
+
+    @Test
+    void aListOfInstancesNamesItsGroupAndAcceptsAClusterTwice() throws Exception {
+        assertThat(send("GET", "/v1/ns/instance/list?serviceName=web&clusters=a,a", ""))
+                .startsWith("200 ")
+                .contains("\"name\":\"DEFAULT_GROUP@@web\"");
+    }
 }

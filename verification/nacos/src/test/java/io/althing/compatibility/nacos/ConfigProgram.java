@@ -38,6 +38,16 @@ public final class ConfigProgram extends ClientProgram {
         event.run();
         await(received, "a: beta"::equals);
 
+        String text = "key: ${secret:changeme}\njwt: {secret: abc, ttl: 3}\npath=C:\\users\\x\n";
+        check(writer.publishConfig("exact.properties", GROUP, text, "properties"), true);
+        var tenant = settings(addresses);
+        tenant.setProperty("namespace", "default");
+        ConfigService ofTenant = NacosFactory.createConfigService(tenant);
+        check(ofTenant.publishConfig("exact.properties", GROUP, "a=1"), true);
+        check(ofTenant.getConfig("exact.properties", GROUP, TIMEOUT_MILLIS), "a=1");
+        check(reader.getConfig("exact.properties", GROUP, TIMEOUT_MILLIS), text);
+        ofTenant.shutDown();
+
         check(writer.removeConfig(FILE, GROUP), true);
         writer.shutDown();
         reader.shutDown();

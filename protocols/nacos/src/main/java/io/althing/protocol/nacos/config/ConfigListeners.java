@@ -59,7 +59,7 @@ final class ConfigListeners {
     private CompletableFuture<Boolean> isChanged(
             Call<ConfigBatchListenRequest> call, ConfigClient client, NamespaceId namespace, ConfigListenContext file) {
         String known = Objects.requireNonNullElse(file.getMd5(), "");
-        return configs.find(call.caller(), namespace, client)
+        return configs.find(call.caller(), namespace, client, "")
                 .thenApply(found -> {
                     follow(call.connection(), client, namespace, file, found);
                     return !found.map(ConfigFile::md5).orElse("").equals(known);

@@ -83,7 +83,7 @@ public final class ConfigRequests {
     private CompletableFuture<ConfigQueryResponse> query(Call<ConfigQueryRequest> call) {
         ConfigQueryRequest request = call.request();
         var namespace = configs.namespace(request.getTenant(), request.getGroup(), request.getDataId());
-        return configs.find(call.caller(), namespace, client(call, request.getTag()))
+        return configs.find(call.caller(), namespace, client(call, request.getTag()), text(request.getTag()))
                 .thenApply(found -> found.map(ConfigRequests::response)
                         .orElseGet(() -> ConfigQueryResponse.buildFailResponse(
                                 ConfigQueryResponse.CONFIG_NOT_FOUND, "config data not exist")));

@@ -7,6 +7,7 @@ import io.althing.config.model.CanaryRule;
 import io.althing.config.model.ConfigClient;
 import io.althing.config.model.NamespaceId;
 import io.althing.config.model.Release;
+import io.althing.config.model.ReleaseKind;
 import io.althing.protocol.config.ConfigAccess;
 import io.althing.protocol.config.ConfigSubscription;
 import io.althing.protocol.config.SentReleases;
@@ -28,6 +29,11 @@ import org.jspecify.annotations.Nullable;
 /// with a [StatusRuntimeException].
 public final class Configs {
     private static final String PUBLIC_TENANT = "public";
+
+    /// The environment of the tenant `default`, which in Nacos is a tenant like any other: the
+    /// environment `default` is that of the public tenant. Nacos has no tenants with `@`.
+    private static final String OF_DEFAULT_TENANT = "@" + NamespaceId.DEFAULT;
+
     private static final String DEFAULT_GROUP = "DEFAULT_GROUP";
 
     /// The name of the canary of a beta release; a release for a tag has the tag behind [#TAG].
@@ -50,22 +56,35 @@ public final class Configs {
     /// @param group null or empty for the default group
     /// @throws IllegalArgumentException if a name is not valid, such as an empty `dataId`
     public NamespaceId namespace(@Nullable String tenant, @Nullable String group, @Nullable String dataId) {
-        String environment = tenant == null ? "" : tenant.strip();
-        boolean isPublic = environment.isEmpty() || environment.equals(PUBLIC_TENANT);
+        String given = tenant == null ? "" : tenant.trim();
+        String environment = switch (given) {
+            case "", PUBLIC_TENANT -> NamespaceId.DEFAULT;
+            case NamespaceId.DEFAULT -> OF_DEFAULT_TENANT;
+            case OF_DEFAULT_TENANT ->
+                throw new IllegalArgumentException(
+                        OF_DEFAULT_TENANT + " is the environment of the tenant default: name that tenant");
+            default -> given;
+        };
         return new NamespaceId(
                 organisation,
                 group == null || group.isBlank() ? DEFAULT_GROUP : group,
-                isPublic ? NamespaceId.DEFAULT : environment,
+                environment,
                 NamespaceId.DEFAULT,
                 dataId == null ? "" : dataId);
     }
 
     /// Reads a file, and notes that the client has it.
     ///
+    /// @param tag that the request names. As in Nacos, the file for all clients is then no result;
+    ///     empty for none
     /// @return empty if there is no such file
-    public CompletableFuture<Optional<ConfigFile>> find(Caller caller, NamespaceId namespace, ConfigClient client) {
+    public CompletableFuture<Optional<ConfigFile>> find(
+            Caller caller, NamespaceId namespace, ConfigClient client, String tag) {
         return access.read(caller, namespace, client, 0)
                 .thenApply(config -> {
+                    if (!tag.isBlank() && config.release().kind() != ReleaseKind.CANARY) {
+                        return Optional.<ConfigFile>empty();
+                    }
                     sent.add(client, config);
                     return Optional.of(ConfigFile.of(config));
                 })
@@ -92,6 +111,9 @@ public final class Configs {
         if (!publication.betaIps().isBlank() || !publication.tag().isBlank()) {
             if (!publication.casMd5().isEmpty()) {
                 throw new IllegalArgumentException("a beta release cannot depend on an MD5 sum: leave out casMd5");
+            }
+            if (publication.tag().contains(",")) {
+                throw new IllegalArgumentException("a tag has no comma: publish the file once for each tag");
             }
             boolean isBeta = !publication.betaIps().isBlank();
             var rule = new CanaryRule(

@@ -1,5 +1,6 @@
 package io.althing.protocol.nacos.config;
 
+import io.althing.config.PropertiesText;
 import io.althing.config.model.FileFormat;
 import io.althing.config.model.NamespaceFile;
 import java.util.Locale;
@@ -51,7 +52,19 @@ public record Publication(
     /// the end of the name decides then.
     private FileFormat format(String dataId) {
         FileFormat given = formatOf(type);
-        return given == FileFormat.TEXT ? formatOf(dataId.substring(dataId.lastIndexOf('.') + 1)) : given;
+        FileFormat format = given == FileFormat.TEXT ? formatOf(dataId.substring(dataId.lastIndexOf('.') + 1)) : given;
+        return format == FileFormat.PROPERTIES && !hasItems() ? FileFormat.TEXT : format;
+    }
+
+    /// Nacos stores any text as properties, and its clients in other languages have other rules for
+    /// backslashes. A text that Java cannot read has no items for the other protocols.
+    private boolean hasItems() {
+        try {
+            PropertiesText.parse(text);
+            return true;
+        } catch (IllegalArgumentException _) {
+            return false;
+        }
     }
 
     private static FileFormat formatOf(String type) {

@@ -1,5 +1,6 @@
 package io.althing.protocol.nacos.http;
 
+import com.alibaba.nacos.api.model.v2.ErrorCode;
 import com.alibaba.nacos.api.model.v2.Result;
 import io.althing.protocol.common.endpoint.ResponseBodies;
 import io.althing.protocol.common.grpc.ResponseBudget;
@@ -34,10 +35,20 @@ record HttpAnswer(int status, String type, byte[] body, Map<String, String> head
         return json(Result.success(data));
     }
 
-    /// An error in that form.
+    /// An error in that form, with the code that Nacos has for errors of this status.
     static HttpAnswer failure(int status, String text) {
+        ErrorCode code = switch (status) {
+            case 400 -> ErrorCode.PARAMETER_VALIDATE_ERROR;
+            case 403 -> ErrorCode.ACCESS_DENIED;
+            case 404 -> ErrorCode.RESOURCE_NOT_FOUND;
+            case 409 -> ErrorCode.RESOURCE_CONFLICT;
+            default -> ErrorCode.SERVER_ERROR;
+        };
         return new HttpAnswer(
-                status, "application/json; charset=utf-8", Messages.json(new Result<>(status, text, "")), Map.of());
+                status,
+                "application/json; charset=utf-8",
+                Messages.json(new Result<>(code.getCode(), text, "")),
+                Map.of());
     }
 
     /// @param bodies limits the memory of responses that clients have not received yet

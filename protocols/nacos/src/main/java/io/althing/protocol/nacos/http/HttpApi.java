@@ -1,6 +1,7 @@
 package io.althing.protocol.nacos.http;
 
 import com.alibaba.nacos.api.naming.pojo.ServiceInfo;
+import com.alibaba.nacos.api.naming.utils.NamingUtils;
 import io.althing.config.model.ConfigClient;
 import io.althing.config.model.NamespaceId;
 import io.althing.node.Member;
@@ -52,8 +53,12 @@ public final class HttpApi {
         routes.put("GET /nacos/v3/client/cs/config", call -> find(call, HttpApi::described));
         routes.put("POST /nacos/v3/admin/cs/config", call -> publish(call, HttpAnswer.result(true)));
         routes.put("DELETE /nacos/v3/admin/cs/config", call -> remove(call, HttpAnswer.result(true)));
-        routes.put("GET /nacos/v1/ns/instance/list", call -> instances(call, HttpAnswer::json));
-        routes.put("GET /nacos/v2/ns/instance/list", call -> instances(call, HttpAnswer::result));
+        routes.put(
+                "GET /nacos/v1/ns/instance/list",
+                call -> instances(call, service -> HttpAnswer.json(grouped(service))));
+        routes.put(
+                "GET /nacos/v2/ns/instance/list",
+                call -> instances(call, service -> HttpAnswer.result(grouped(service))));
         routes.put(
                 "GET /nacos/v3/client/ns/instance/list",
                 call -> instances(call, service -> HttpAnswer.result(service.getHosts())));
@@ -122,7 +127,8 @@ public final class HttpApi {
     }
 
     private CompletableFuture<HttpAnswer> find(HttpCall call, Function<ConfigFile, HttpAnswer> answer) {
-        if (isBeta(call)) {
+        call.refuse("use `ctl config list`, `show` or `export`", "search", "show", "export", "exportV2");
+        if (call.isSet("beta")) {
             return findBeta(call);
         }
         var labels = new TreeSet<String>();
@@ -130,17 +136,25 @@ public final class HttpApi {
         labels.add(call.header(ConfigRequests.TAG_HEADER));
         labels.remove("");
         String address = call.client().address();
-        return configs.find(caller(call), namespace(call), new ConfigClient(address, address, "", labels))
-                .thenApply(found -> found.map(answer)
-                        .orElseGet(() -> failure(
-                                new NacosError(404, "config data not exist"),
-                                call.route().contains("/v1/"))));
+        var client = new ConfigClient(address, address, "", labels);
+        return configs.find(caller(call), namespace(call), client, call.parameter("tag"))
+                .thenApply(found -> found.map(answer).orElseGet(() -> missing(call)));
+    }
+
+    /// Version 3 of Nacos' API has this error in the body only.
+    private static HttpAnswer missing(HttpCall call) {
+        var answer = failure(
+                new NacosError(404, "config data not exist"), call.route().contains("/v1/"));
+        return call.route().contains("/v3/") ? new HttpAnswer(200, answer.type(), answer.body(), Map.of()) : answer;
     }
 
     private static HttpAnswer plain(ConfigFile file) {
         var text = HttpAnswer.text(200, file.text());
-        return new HttpAnswer(
-                text.status(), text.type(), text.body(), Map.of("Content-MD5", file.md5(), "Config-Type", file.type()));
+        var headers = new TreeMap<>(Map.of("Content-MD5", file.md5(), "Config-Type", file.type()));
+        if (!file.dataKey().isEmpty()) {
+            headers.put("Encrypted-Data-Key", file.dataKey());
+        }
+        return new HttpAnswer(text.status(), text.type(), text.body(), headers);
     }
 
     private static HttpAnswer described(ConfigFile file) {
@@ -148,6 +162,12 @@ public final class HttpApi {
     }
 
     private CompletableFuture<HttpAnswer> publish(HttpCall call, HttpAnswer done) {
+        call.refuse("use the header betaIps, or the parameter tag", "grayName", "grayRuleExp", "betaIps");
+        call.refuse("send it as a header", "casMd5");
+        call.refuse("use `ctl config import`", "import", "clone");
+        if (call.isSet("beta") && call.header("betaIps").isBlank()) {
+            throw new IllegalArgumentException("a beta release needs the header betaIps");
+        }
         var publication = new Publication(
                 call.parameter("content"),
                 call.parameter("type"),
@@ -160,12 +180,9 @@ public final class HttpApi {
         return configs.publish(caller(call), namespace(call), publication).thenApply(_ -> done);
     }
 
-    private static boolean isBeta(HttpCall call) {
-        return call.parameter("beta").equals("true");
-    }
-
     private CompletableFuture<HttpAnswer> remove(HttpCall call, HttpAnswer done) {
-        if (isBeta(call)) {
+        call.refuse("name one file with dataId and group, and a tag with tag", "delType", "grayName");
+        if (call.isSet("beta")) {
             // Nacos sends this form also in version 1 of the API.
             return configs.endBeta(caller(call), namespace(call), "").thenApply(_ -> HttpAnswer.result(true));
         }
@@ -180,7 +197,13 @@ public final class HttpApi {
                         call.parameter("groupName"),
                         call.parameter("serviceName"),
                         call.parameter("clusters", "clusterName"),
-                        call.parameter("healthyOnly").equals("true"))
+                        call.isSet("healthyOnly"))
                 .thenApply(answer);
+    }
+
+    /// With HTTP, Nacos has the group in front of the name.
+    private static ServiceInfo grouped(ServiceInfo service) {
+        service.setName(NamingUtils.getGroupedName(service.getName(), service.getGroupName()));
+        return service;
     }
 }

@@ -29,6 +29,12 @@ final class Instances {
     /// Only for a weight that is no whole number.
     private static final String WEIGHT_LABEL = "nacos.weight";
 
+    /// Only for an id that the client has chosen.
+    private static final String ID_LABEL = "nacos.id";
+
+    /// Stands in front of names of metadata that would be taken for one of these labels.
+    private static final String ESCAPE = "nacos.metadata.";
+
     private static final int WEIGHT_MAX = 0xFFFF;
     private static final Pattern CLUSTER_NAME = Pattern.compile("[0-9A-Za-z_-]{1,64}");
 
@@ -46,8 +52,11 @@ final class Instances {
         }
         String address = ip + ":" + instance.getPort();
         String cluster = cluster(instance);
+        // Behind a colon, a number would be taken for the port of a longer IPv6 address.
+        String separator = cluster.chars().allMatch(Character::isDigit) ? "#" : ":";
         return new InstanceId(
-                node(service), cluster.equals(Constants.DEFAULT_CLUSTER_NAME) ? address : address + ":" + cluster);
+                node(service),
+                cluster.equals(Constants.DEFAULT_CLUSTER_NAME) ? address : address + separator + cluster);
     }
 
     /// Clients separate the names of clusters with commas.
@@ -65,7 +74,10 @@ final class Instances {
     static io.althing.registry.model.Instance registered(ServiceId service, Instance instance) {
         SortedMap<String, String> labels = new TreeMap<>();
         Objects.requireNonNullElse(instance.getMetadata(), Map.<String, String>of())
-                .forEach((name, value) -> labels.put(name, Objects.requireNonNullElse(value, "")));
+                .forEach((name, value) -> labels.put(label(name), Objects.requireNonNullElse(value, "")));
+        if (instance.getInstanceId() != null && !instance.getInstanceId().isEmpty()) {
+            labels.put(ID_LABEL, instance.getInstanceId());
+        }
         if (!cluster(instance).equals(Constants.DEFAULT_CLUSTER_NAME)) {
             labels.put(CLUSTER_LABEL, cluster(instance));
         }
@@ -84,6 +96,12 @@ final class Instances {
                 weight,
                 weight,
                 false);
+    }
+
+    private static String label(String name) {
+        boolean isTaken = name.startsWith(ESCAPE)
+                || List.of(CLUSTER_LABEL, WEIGHT_LABEL, ID_LABEL).contains(name);
+        return isTaken ? ESCAPE + name : name;
     }
 
     /// At least 1 unless it is 0, which means no calls.
@@ -113,12 +131,13 @@ final class Instances {
     /// draining is not enabled, so that clients call others.
     static Instance found(ServiceId service, ServiceInstance registered) {
         var definition = registered.definition();
-        var metadata = new HashMap<>(definition.labels());
-        String cluster = Objects.requireNonNullElse(metadata.remove(CLUSTER_LABEL), Constants.DEFAULT_CLUSTER_NAME);
-        String weight = metadata.remove(WEIGHT_LABEL);
+        var labels = new HashMap<>(definition.labels());
+        String cluster = Objects.requireNonNullElse(labels.remove(CLUSTER_LABEL), Constants.DEFAULT_CLUSTER_NAME);
+        String weight = labels.remove(WEIGHT_LABEL);
         var instance = new Instance();
-        instance.setInstanceId(
-                registered.host() + "#" + definition.port() + "#" + cluster + "#" + service.groupedName());
+        instance.setInstanceId(Objects.requireNonNullElse(
+                labels.remove(ID_LABEL),
+                registered.host() + "#" + definition.port() + "#" + cluster + "#" + service.groupedName()));
         instance.setIp(registered.host());
         instance.setPort(definition.port());
         instance.setWeight(weight == null ? definition.passingWeight() : weight(weight, definition.passingWeight()));
@@ -127,7 +146,8 @@ final class Instances {
         instance.setEphemeral(registered.lease() != 0);
         instance.setClusterName(cluster);
         instance.setServiceName(service.groupedName());
-        instance.setMetadata(metadata);
+        labels.forEach((name, value) ->
+                instance.addMetadata(name.startsWith(ESCAPE) ? name.substring(ESCAPE.length()) : name, value));
         return instance;
     }
 }

@@ -31,8 +31,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Requests of Nacos' `NamingService`.
 public final class NamingRequests implements AutoCloseable {
-    private static final int PAGE_SIZE_MAX = 1_000;
-
     private final ProtocolContext context;
     private final ServiceReader reader;
     private final RegistryWrites writes;
@@ -158,7 +156,8 @@ public final class NamingRequests implements AutoCloseable {
         String group = Objects.requireNonNullElse(request.getGroupName(), Constants.DEFAULT_GROUP);
         return reader.latest(() -> {
             List<String> names = reader.names(call.caller(), ServiceId.namespace(request.getNamespace()), group);
-            int size = Math.clamp(request.getPageSize(), 0, PAGE_SIZE_MAX);
+            // Clients ask for all services with one huge page. The response budget limits its memory.
+            int size = Math.max(0, request.getPageSize());
             return ServiceListResponse.buildSuccessResponse(
                     names.size(),
                     names.stream()

@@ -14,16 +14,23 @@ record ServiceId(String namespace, String group, String name) {
     /// @param namespace null or empty for the public one
     /// @param group null or empty for the default group
     /// @param name may have the group in front: `group@@name`
-    /// @throws IllegalArgumentException if there is no name
+    /// @throws IllegalArgumentException if there is no name, or an `@` could be taken for a part of
+    ///     the separator. Nacos refuses such names, too
     static ServiceId of(@Nullable String namespace, @Nullable String group, @Nullable String name) {
         String given = name == null ? "" : name;
         int end = given.indexOf(SEPARATOR);
         String bare = end < 0 ? given : given.substring(end + SEPARATOR.length());
-        if (bare.isBlank() || bare.contains(SEPARATOR)) {
-            throw new IllegalArgumentException("the name of the service is empty, or has @@ in it: \"" + given + "\"");
+        if (bare.isBlank() || bare.startsWith("@") || bare.contains(SEPARATOR)) {
+            throw new IllegalArgumentException(
+                    "the name of the service is empty, begins with @, or has @@ in it: \"" + given + "\"");
         }
         String groupOrDefault = group == null || group.isBlank() ? Constants.DEFAULT_GROUP : group;
-        return new ServiceId(namespace(namespace), end < 0 ? groupOrDefault : given.substring(0, end), bare);
+        var service = new ServiceId(namespace(namespace), end < 0 ? groupOrDefault : given.substring(0, end), bare);
+        if (service.group.isEmpty() || service.group.contains("@") || service.namespace.contains("@")) {
+            throw new IllegalArgumentException("a namespace and a group need names without @, not \""
+                    + service.namespace + "\" and \"" + service.group + "\"");
+        }
+        return service;
     }
 
     static String namespace(@Nullable String given) {

@@ -73,7 +73,7 @@ final class ServiceReader {
     private ServiceInfo read(RegistryView registry, ServiceId service, String clusters, boolean isHealthyOnly) {
         // Before the read: clients ignore a list that is older than theirs.
         long now = clock.millis();
-        Set<String> wanted = clusters.isBlank() ? Set.of() : Set.of(clusters.split(",", -1));
+        Set<String> wanted = clusters.isBlank() ? Set.of() : Set.copyOf(List.of(clusters.split(",", -1)));
         List<Instance> hosts = new ArrayList<>();
         for (var registered : registry.instances(service.registryName())) {
             Instance instance = Instances.found(service, registered.value());

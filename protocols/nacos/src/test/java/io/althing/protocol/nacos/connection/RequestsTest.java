@@ -8,7 +8,10 @@ import com.alibaba.nacos.api.config.remote.response.ConfigChangeBatchListenRespo
 import com.alibaba.nacos.api.exception.NacosException;
 import com.alibaba.nacos.api.naming.pojo.Instance;
 import com.alibaba.nacos.api.naming.remote.NamingRemoteConstants;
+import com.alibaba.nacos.api.naming.remote.request.BatchInstanceRequest;
 import com.alibaba.nacos.api.naming.remote.request.InstanceRequest;
+import com.alibaba.nacos.api.naming.remote.request.ServiceListRequest;
+import com.alibaba.nacos.api.naming.remote.response.ServiceListResponse;
 import com.alibaba.nacos.api.remote.request.Request;
 import com.alibaba.nacos.api.remote.response.Response;
 import io.althing.config.ConfigPermission;
@@ -23,6 +26,10 @@ import io.althing.protocol.nacos.config.Configs;
 import io.althing.protocol.nacos.config.Publication;
 import io.althing.protocol.nacos.naming.NamingRequests;
 import io.althing.protocol.nacos.wire.NacosError;
+import io.althing.registry.RegistryOperation;
+import io.althing.registry.RegistryRequest;
+import io.althing.registry.model.InstanceId;
+import io.althing.registry.model.InstanceState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.command.AuthChange;
@@ -30,6 +37,8 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -99,9 +108,23 @@ class RequestsTest {
 
     @Test
     void aLabelThatIsNoWeightDoesNotHideAService() throws Exception {
-        var labelled = instance();
-        labelled.addMetadata("nacos.weight", "heavy");
-        sendInstance(NamingRemoteConstants.REGISTER_INSTANCE, labelled);
+        sendInstance(NamingRemoteConstants.REGISTER_INSTANCE, instance());
+        // As a client of another protocol can label it.
+        var labelled = new io.althing.registry.model.Instance(
+                new InstanceId("nacos-web", "10.0.0.1:80"),
+                "web",
+                "10.0.0.1",
+                80,
+                List.of(),
+                new TreeMap<>(Map.of("nacos.weight", "heavy")),
+                new TreeMap<>(),
+                1,
+                1,
+                false);
+        var put = new RegistryOperation.PutInstance(labelled, InstanceState.UP, 0, RegistryOperation.ANY);
+        var applied = new CompletableFuture<Object>();
+        member.write(new RegistryRequest(List.of(put)).command(), applied::complete);
+        assertThat(await(applied)).asString().contains("Done");
         assertThat(instances()).extracting(Instance::getWeight).containsExactly(1.0);
     }
 
@@ -142,5 +165,37 @@ class RequestsTest {
         assertThat(response.getChangedConfigs()).hasSize(1);
         assertThat(response.getChangedConfigs().getFirst().getGroup()).isEqualTo("a");
         assertThat(requests.listenerCount()).isEqualTo(1);
+    }
+
+    @Test
+    void instancesAreReadAsTheyWereRegistered() throws Exception {
+        var one = instance();
+        one.setIp("::1");
+        one.setClusterName("90");
+        one.setInstanceId("own");
+        var other = instance();
+        other.setIp("::1:80");
+        other.setPort(90);
+        other.setClusterName("DEFAULT");
+        other.setMetadata(Map.of("nacos.cluster", "a", "nacos.weight", "7", "nacos.metadata.nacos.weight", "8"));
+        var batch = new BatchInstanceRequest(
+                "", "web", "DEFAULT_GROUP", NamingRemoteConstants.BATCH_REGISTER_INSTANCE, List.of(one, other));
+        send(naming.handlers(), ROOT, batch);
+        assertThat(instances())
+                .usingRecursiveFieldByFieldElementComparatorOnFields("ip", "port", "clusterName", "weight", "metadata")
+                .containsExactlyInAnyOrder(one, other);
+        assertThat(instances()).extracting(Instance::getInstanceId).contains("own");
+    }
+
+    @Test
+    void aPageOfServicesHasTheSizeThatTheClientAsksFor() throws Exception {
+        for (int i = 0; i < 1_001; i++) {
+            var request = new InstanceRequest(
+                    "", "web" + i, "DEFAULT_GROUP", NamingRemoteConstants.REGISTER_INSTANCE, instance());
+            send(naming.handlers(), ROOT, request);
+        }
+        var all = new ServiceListRequest("", "DEFAULT_GROUP", 1, Integer.MAX_VALUE);
+        assertThat(((ServiceListResponse) send(naming.handlers(), ROOT, all)).getServiceNames())
+                .hasSize(1_001);
     }
 }

@@ -3,6 +3,8 @@ package io.althing.protocol.nacos.naming;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.HashMap;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ServiceIdTest {
@@ -28,5 +30,28 @@ class ServiceIdTest {
         assertThat(ServiceId.of("", "DEFAULT_GROUP", "a@@web")).isEqualTo(ServiceId.of("", "a", "web"));
         assertThatThrownBy(() -> ServiceId.of("", "a", "x@@y@@z")).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> ServiceId.of("", "a", null)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void twoServicesNeverHaveOneNameInTheRegistry() {
+        var parts =
+                List.of("", "public", "default", "DEFAULT_GROUP", "a", "A", "a@", "@a", "a@@a", "@@a", "a@@@a", "a@a");
+        var services = new HashMap<String, ServiceId>();
+        for (String namespace : parts) {
+            for (String group : parts) {
+                for (String name : parts) {
+                    ServiceId service;
+                    try {
+                        service = ServiceId.of(namespace, group, name);
+                    } catch (IllegalArgumentException _) {
+                        continue;
+                    }
+                    assertThat(services.computeIfAbsent(service.registryName(), _ -> service))
+                            .isEqualTo(service);
+                    assertThat(ServiceId.ofRegistry(service.registryName())).isEqualTo(service);
+                }
+            }
+        }
+        assertThat(services).containsKeys("a", "A", "a@", "a@a", "default@@DEFAULT_GROUP@@a");
     }
 }
