@@ -75,9 +75,13 @@ final class ConfigKeys {
 
     /// All keys of the kind that begin with these names.
     static KeyRange range(char kind, List<String> names) {
+        return KeyRange.prefix(Bytes.wrap(prefix(kind, names)));
+    }
+
+    static byte[] prefix(char kind, List<String> names) {
         var out = new ByteWriter(64).writeByte(kind);
         names.forEach(name -> name(out, name));
-        return KeyRange.prefix(Bytes.wrap(out.toByteArray()));
+        return out.toByteArray();
     }
 
     static KeyRange range(char kind, NamespaceId namespace) {

@@ -282,6 +282,11 @@ public final class ConfigReader {
                 .toList();
     }
 
+    /// Returns a search for names in any case, for one thread.
+    public NameSpelling spelling() {
+        return new NameSpelling(keys);
+    }
+
     /// The range to watch for changes of [#namespaces] and of what their clients get.
     public static KeyRange changesOfNamespaces(List<String> names) {
         return ConfigKeys.range(ConfigKeys.CURRENT, names);

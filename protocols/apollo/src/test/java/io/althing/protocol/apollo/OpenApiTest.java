@@ -3,10 +3,14 @@ package io.althing.protocol.apollo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import io.althing.config.ConfigOperation;
+import io.althing.config.model.FileFormat;
+import io.althing.config.model.NamespaceFile;
 import io.althing.config.model.NamespaceId;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -175,5 +179,126 @@ class OpenApiTest {
         assertThat(List.of(apollo.json("/openapi/v1/apps").toString()))
                 .containsExactly(
                         "[{\"appId\":\"orders\",\"name\":\"orders\"},{\"appId\":\"platform\",\"name\":\"platform\"}]");
+    }
+
+    @Test
+    void aNewFileHasNoItemUntilOneIsCreated() throws Exception {
+        ok("POST", "/openapi/v1/apps/orders/appnamespaces", "{\"name\":\"limits\",\"format\":\"yaml\"}");
+        String limits = NAMESPACE.replace("application", "limits.yaml");
+        assertThat(apollo.get(limits + "/items/content").statusCode()).isEqualTo(404);
+        ok("POST", limits + "/items", item("content", ""));
+        assertThat(call("POST", limits + "/items", item("content", "a: 1")).body())
+                .contains("exists already");
+        ok("DELETE", limits + "/items/content", "");
+        ok("POST", limits + "/items", item("content", "a: 1"));
+        release(limits + "/releases");
+        assertThat(apollo.get("/configfiles/raw/orders/default/limits.yaml").body())
+                .isEqualTo("a: 1");
+
+        // A branch without the item has the text of the release.
+        release(branch(limits, "\"clientIpList\":[\"*\"]") + "/releases");
+        assertThat(apollo.get("/configfiles/raw/orders/default/limits.yaml").body())
+                .isEqualTo("a: 1");
+    }
+
+    /// Creates a branch with a rule, and returns its path.
+    private String branch(String namespace, String rule) throws Exception {
+        String path = namespace + "/branches/"
+                + ApolloFixture.json(call("POST", namespace + "/branches", ""))
+                        .getAsJsonObject()
+                        .get("clusterName")
+                        .getAsString();
+        ok("PUT", path + "/rules", "{\"ruleItems\":[{" + rule + "}]}");
+        return path;
+    }
+
+    private static String itemsOf(String branch) {
+        String cluster = branch.substring(branch.lastIndexOf('/'));
+        return NAMESPACE.replace("clusters/default", "clusters" + cluster) + "/items";
+    }
+
+    @Test
+    void namesAreNotCaseSensitiveAndKeepTheirFirstSpelling() throws Exception {
+        String path = ENVIRONMENT + "/apps/SampleApp/clusters/East/namespaces/TEST1.Redis";
+        ok("POST", path + "/items", item("a", "1"));
+        ok("POST", path.toLowerCase(Locale.ROOT) + "/items", item("b", "2"));
+        release(path.toLowerCase(Locale.ROOT) + "/releases");
+        assertThat(apollo.reader().namespaces(List.of(), null, 9))
+                .containsExactly(new NamespaceId("default", "SampleApp", "default", "East", "TEST1.Redis"));
+        for (String read : List.of("SAMPLEAPP/east/test1.redis", "sampleapp/DEFAULT/test1.REDIS?dataCenter=EAST")) {
+            assertThat(apollo.get("/configfiles/" + read).body()).isEqualTo("a=1\nb=2\n");
+        }
+        assertThat(apollo.json(ENVIRONMENT + "/apps/sampleapp/clusters/east/namespaces")
+                        .toString())
+                .contains("TEST1.Redis");
+        assertThat(apollo.json("/openapi/v1/apps/sampleapp/envclusters").toString())
+                .contains("East");
+        assertThat(apollo.json("/openapi/v1/apps?appIds=sampleapp").toString()).contains("SampleApp");
+
+        ok("POST", "/openapi/v1/apps/Platform/appnamespaces", "{\"name\":\"Kafka\",\"isPublic\":true}");
+        apollo.publish(new NamespaceId("default", "Platform", "default", "West", "Kafka"), "c=3");
+        assertThat(apollo.get("/configfiles/shop/west/kafka").body()).isEqualTo("c=3\n");
+    }
+
+    @Test
+    void aClientHearsOfANamespaceThatItSpellsDifferently() throws Exception {
+        long release = apollo.publish(NamespaceId.of("Orders", "Limits"), "a=1");
+        assertThat(ApolloFixture.await(apollo.poll("[{\"namespaceName\":\"LIMITS\",\"notificationId\":-1}]"))
+                        .body())
+                .contains("\"namespaceName\":\"LIMITS\",\"notificationId\":" + release);
+    }
+
+    @Test
+    void aNamespaceIsCreatedOnceAndHasTheFormatOfItsName() throws Exception {
+        String path = "/openapi/v1/apps/platform/appnamespaces";
+        ok("POST", path, "{\"name\":\"redis\",\"isPublic\":true}");
+        assertThat(call("POST", path, "{\"name\":\"REDIS\"}").body()).contains("exists already");
+        assertThat(apollo.reader().settings(NamespaceId.of("platform", "redis")).isPublic())
+                .isTrue();
+        assertThat(call("POST", path, "{\"name\":\"a.json\",\"format\":\"properties\"}")
+                        .statusCode())
+                .isEqualTo(400);
+    }
+
+    @Test
+    void aMergeHasTheItemsOfTheBranchThatWereNotReleased() throws Exception {
+        apollo.publish(ApolloFixture.ORDERS, "a=1");
+        String branch = branch(NAMESPACE, "\"clientLabelList\":[\"*\"]");
+        ok("POST", itemsOf(branch), item("b", "2"));
+        release(branch + "/releases");
+        assertThat(read("?label=any")).isEqualTo("{\"a\":\"1\",\"b\":\"2\"}");
+        ok("POST", itemsOf(branch), item("c", "3"));
+        release(branch + "/merge");
+        assertThat(read("")).isEqualTo("{\"a\":\"1\",\"b\":\"2\",\"c\":\"3\"}");
+        assertThat(apollo.reader().current(ApolloFixture.ORDERS).canaries()).isEmpty();
+    }
+
+    @Test
+    void aRuleThatWouldReachOtherApplicationsIsRefused() throws Exception {
+        apollo.publish(ApolloFixture.ORDERS, "a=1");
+        String rules = branch(NAMESPACE, "\"clientAppId\":\"ORDERS\"") + "/rules";
+        assertThat(call("PUT", rules, "{\"ruleItems\":[{\"clientAppId\":\"shop\",\"clientIpList\":[\"*\"]}]}")
+                        .body())
+                .contains("leave out clientAppId");
+    }
+
+    @Test
+    void aDraftWithoutChangesDoesNotUndoARelease() throws Exception {
+        ok("POST", "/openapi/v1/apps/orders/appnamespaces", "{\"name\":\"limits\",\"format\":\"yaml\"}");
+        var file = new NamespaceFile(FileFormat.YAML, "a: 1");
+        apollo.write(new ConfigOperation.Publish(NamespaceId.of("orders", "limits.yaml"), file, -1, 0));
+        release(NAMESPACE.replace("application", "limits.yaml") + "/releases");
+        assertThat(apollo.get("/configfiles/raw/orders/default/limits.yaml").body())
+                .isEqualTo("a: 1");
+    }
+
+    @Test
+    void applicationsAndClustersExistOnceTheyAreCreated() throws Exception {
+        String clusters = ENVIRONMENT + "/apps/shop/clusters";
+        assertThat(apollo.get(clusters + "/east").statusCode()).isEqualTo(404);
+        ok("POST", "/openapi/v1/apps", "{\"app\":{\"appId\":\"shop\"}}");
+        assertThat(apollo.json("/openapi/v1/apps").toString()).contains("shop");
+        ok("POST", clusters, "{\"name\":\"east\"}");
+        ok("GET", clusters + "/east", "");
     }
 }

@@ -207,6 +207,23 @@ class ApolloClientTest {
     }
 
     @Test
+    void aProgramReadsACreatedItemWithNamesInAnotherCase() {
+        create("orders", "Routes", "yaml", false);
+        var item = new OpenItemDTO();
+        item.setKey("content");
+        item.setValue("key: ${secret:changeme}");
+        item.setDataChangeCreatedBy("apollo");
+        scripts().createItem("Orders", ENVIRONMENT, CLUSTER, "routes.yaml", item);
+        var release = new NamespaceReleaseDTO();
+        release.setReleaseTitle("a test");
+        release.setReleasedBy("apollo");
+        scripts().publishNamespace("Orders", ENVIRONMENT, CLUSTER, "routes.yaml", release);
+        System.setProperty("apollo.accesskey.ORDERS.secret", System.getProperty("apollo.access-key.secret"));
+        assertThat(ConfigService.getConfig("ORDERS", "ROUTES.yaml").getProperty("key", ""))
+                .isEqualTo("${secret:changeme}");
+    }
+
+    @Test
     void aProgramInheritsFromAPublicNamespace() throws Exception {
         create("platform", "redis", "properties", true);
         release("platform", "redis", "host", "db1");

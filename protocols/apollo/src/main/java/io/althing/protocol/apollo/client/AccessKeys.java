@@ -16,9 +16,10 @@ import java.time.InstantSource;
 import java.util.HexFormat;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
 
 /// Access keys, with which applications sign their requests. The user of an application has its
-/// appId as name.
+/// appId as name, in any case.
 ///
 /// No key is stored: members compute it from the hash of the user's password, so it is another one
 /// as soon as the password is.
@@ -65,13 +66,24 @@ public final class AccessKeys {
             return Caller.of(certificateUser);
         }
         checkTime(request.header(Signature.HTTP_HEADER_TIMESTAMP));
-        var user = auth.user(application);
+        var user = user(auth, application);
         String signature = authorization.substring(authorization.indexOf(':') + 1);
         if (user == null || !user.hasPassword() || !isSigned(request, of(user), signature)) {
             throw unauthenticated("the signature is not valid: set apollo.access-key.secret of the application \""
                     + application + "\" to the access key of the user with this name");
         }
-        return Caller.of(application);
+        return Caller.of(user.name());
+    }
+
+    /// Returns the user of an application; null if it has none. The same spelling is preferred.
+    public static @Nullable User user(AuthState auth, String application) {
+        User same = auth.user(application);
+        return same != null
+                ? same
+                : auth.users().values().stream()
+                        .filter(user -> user.name().equalsIgnoreCase(application))
+                        .findFirst()
+                        .orElse(null);
     }
 
     private void checkTime(String timestamp) {

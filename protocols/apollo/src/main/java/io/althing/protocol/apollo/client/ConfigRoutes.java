@@ -2,6 +2,7 @@ package io.althing.protocol.apollo.client;
 
 import com.ctrip.framework.apollo.core.dto.ApolloConfig;
 import com.ctrip.framework.apollo.core.dto.ApolloNotificationMessages;
+import io.althing.config.ConfigReader;
 import io.althing.config.EffectiveConfig;
 import io.althing.config.PropertiesText;
 import io.althing.config.model.ConfigClient;
@@ -49,10 +50,17 @@ public final class ConfigRoutes {
         var caller = accessKeys.caller(request, application);
         NamespaceId id = namespaces.id(request.environment(), application, request.part(1), request.part(2));
         var client = client(request);
-        return access.read(caller, id, client, knownRevision(request)).thenApply(config -> {
-            sentReleases.add(client, config);
+        return access.read(caller, reader -> target(reader, id, client), knownRevision(request), (target, config) -> {
+            sentReleases.add(target.client(), config);
             return response.apply(config);
         });
+    }
+
+    /// Returns namespace and client with the names as they are stored. A data centre is a cluster.
+    static ConfigAccess.Target target(ConfigReader reader, NamespaceId id, ConfigClient client) {
+        var stored = Namespaces.stored(reader, id, client.zone());
+        String zone = Namespaces.cluster(reader, stored, client.zone());
+        return new ConfigAccess.Target(stored, new ConfigClient(client.id(), client.ip(), zone, client.labels()));
     }
 
     /// The program that sends a request, as it describes itself.
@@ -87,7 +95,7 @@ public final class ConfigRoutes {
         NamespaceId found = config.release().namespace();
         var response = new ApolloConfig(
                 application,
-                found.application().equals(application) ? found.cluster() : request.part(1),
+                found.application().equalsIgnoreCase(application) ? found.cluster() : request.part(1),
                 request.part(2),
                 config.version());
         response.setConfigurations(Namespaces.items(config));

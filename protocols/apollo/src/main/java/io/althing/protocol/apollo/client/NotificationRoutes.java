@@ -3,6 +3,7 @@ package io.althing.protocol.apollo.client;
 import com.ctrip.framework.apollo.core.dto.ApolloConfigNotification;
 import com.google.gson.reflect.TypeToken;
 import io.althing.config.ConfigPermission;
+import io.althing.config.ConfigReader;
 import io.althing.config.model.ConfigClient;
 import io.althing.config.model.NamespaceId;
 import io.althing.node.metrics.WaitingCallMetrics;
@@ -15,6 +16,7 @@ import io.althing.protocol.common.waiting.WaitingCall;
 import io.althing.protocol.config.ConfigAccess;
 import io.althing.protocol.config.ConfigSubscription;
 import io.althing.store.auth.Caller;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,24 +65,27 @@ public final class NotificationRoutes {
             throw ApiRequest.invalid("each of the notifications needs a namespaceName");
         }
         String cluster = request.parameter("cluster");
+        var client = ConfigRoutes.client(request);
         var interests = known.stream()
                 .map(each -> new Interest(
                         each.getNamespaceName(),
                         namespaces.id(request.environment(), application, cluster, each.getNamespaceName()),
+                        client,
                         each.getNotificationId()))
                 .toList();
-        // A client still hears of its others if it may not read one of them.
-        var readable = interests.stream()
-                .filter(each -> access.mayRead(caller, ConfigPermission.RELEASES, each.id()))
-                .toList();
-        var poll = new Poll(caller, ConfigRoutes.client(request), readable.isEmpty() ? interests : readable);
+        var poll = new Poll(caller, interests);
         poll.begin();
         return poll.response;
     }
 
     /// @param name as the client writes it
     /// @param known the revision that the client has been told; -1 for none
-    private record Interest(String name, NamespaceId id, long known) {
+    private record Interest(String name, NamespaceId id, ConfigClient client, long known) {
+        Interest stored(ConfigReader reader) {
+            var target = ConfigRoutes.target(reader, id, client);
+            return new Interest(name, target.namespace(), target.client(), known);
+        }
+
         ApolloConfigNotification notification(long revision) {
             var notification = new ApolloConfigNotification(name, revision);
             // The client sends this back when it reads the namespace.
@@ -89,17 +94,19 @@ public final class NotificationRoutes {
         }
     }
 
+    /// @param readable the namespaces that the client may read, with their names as they are stored
+    /// @param changes that the client does not know
+    private record State(List<Interest> readable, List<ApolloConfigNotification> changes) {}
+
     /// One request. Its response has all namespaces that have changed; none after the longest time.
     private final class Poll implements StreamObserver<List<ApolloConfigNotification>> {
         private final CompletableFuture<ApiResponse> response = new CompletableFuture<>();
         private final Caller caller;
-        private final ConfigClient client;
         private final List<Interest> interests;
         private final WaitingCall<List<ApolloConfigNotification>> call;
 
-        Poll(Caller caller, ConfigClient client, List<Interest> interests) {
+        Poll(Caller caller, List<Interest> interests) {
             this.caller = caller;
-            this.client = client;
             this.interests = interests;
             this.call = context.waitingCalls().movable(this, waitingCallMetrics);
         }
@@ -110,43 +117,50 @@ public final class NotificationRoutes {
                     call.cancel();
                 }
             });
-            changes().whenComplete((changes, error) -> {
+            access.list(caller, this::read).whenComplete((state, error) -> {
                 if (error != null) {
                     call.onError(error);
-                } else if (changes.isEmpty()) {
+                } else if (state.changes().isEmpty()) {
                     call.setTimeout(waitMax.toMillis(), () -> call.onNext(List.of()));
-                    call.hold(this::subscribe);
+                    call.hold(() -> subscribe(state.readable()));
                 } else {
-                    call.onNext(changes);
+                    call.onNext(state.changes());
                 }
             });
         }
 
-        /// The changes that the client does not know, by the latest state of the cluster.
-        private CompletableFuture<List<ApolloConfigNotification>> changes() {
-            var reads = interests.stream().map(this::change).toList();
-            return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
-                    .thenApply(_ -> reads.stream()
-                            .map(CompletableFuture::join)
-                            .flatMap(List::stream)
-                            .toList());
-        }
-
-        /// A revision from the future is that of an earlier cluster, before a backup was restored.
-        private CompletableFuture<List<ApolloConfigNotification>> change(Interest interest) {
-            return access.query(caller, ConfigPermission.RELEASES, interest.id(), reader -> {
-                long revision = reader.revision(interest.id(), client);
-                boolean isNew = revision > Math.max(0, interest.known()) || interest.known() > reader.storeRevision();
-                return isNew ? List.of(interest.notification(revision)) : List.of();
-            });
+        /// A client still hears of its other namespaces if it may not read one of them.
+        private State read(ConfigReader reader) {
+            var readable = interests.stream()
+                    .map(each -> each.stored(reader))
+                    .filter(each -> access.mayRead(caller, ConfigPermission.RELEASES, each.id()))
+                    .toList();
+            if (readable.isEmpty()) {
+                throw Status.PERMISSION_DENIED
+                        .withDescription("the user may read none of these namespaces: it needs READ for config/"
+                                + interests.getFirst().id().path())
+                        .asRuntimeException();
+            }
+            var changes = new ArrayList<ApolloConfigNotification>();
+            for (Interest interest : readable) {
+                long revision = reader.revision(interest.id(), interest.client());
+                // A revision from the future is that of an earlier cluster, before a backup was restored.
+                if (revision > Math.max(0, interest.known()) || interest.known() > reader.storeRevision()) {
+                    changes.add(interest.notification(revision));
+                }
+            }
+            return new State(readable, changes);
         }
 
         /// @return ends the subscriptions
-        private Runnable subscribe() {
+        private Runnable subscribe(List<Interest> readable) {
             List<ConfigSubscription> subscriptions = new ArrayList<>();
-            for (Interest interest : interests) {
+            for (Interest interest : readable) {
                 subscriptions.add(access.subscribe(
-                        interest.id(), client, Math.max(0, interest.known()), revision -> changed(interest, revision)));
+                        interest.id(),
+                        interest.client(),
+                        Math.max(0, interest.known()),
+                        revision -> changed(interest, revision)));
             }
             return () -> subscriptions.forEach(ConfigSubscription::close);
         }
@@ -156,10 +170,10 @@ public final class NotificationRoutes {
             if (interests.size() == 1) {
                 call.onNext(List.of(interest.notification(revision)));
             } else {
-                changes()
-                        .whenComplete((changes, error) -> call.onNext(
-                                error == null && !changes.isEmpty()
-                                        ? changes
+                access.list(caller, this::read)
+                        .whenComplete((state, error) -> call.onNext(
+                                error == null && !state.changes().isEmpty()
+                                        ? state.changes()
                                         : List.of(interest.notification(revision))));
             }
         }

@@ -7,6 +7,9 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.lang.reflect.Type;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +46,17 @@ public record ApiRequest(
     ///
     /// @throws StatusRuntimeException if it is none
     public <T> T body(Class<T> type) {
-        T value = parse(body.toString(), type);
+        T value;
+        try {
+            value = parse(
+                    StandardCharsets.UTF_8
+                            .newDecoder()
+                            .decode(ByteBuffer.wrap(body.array()))
+                            .toString(),
+                    type);
+        } catch (CharacterCodingException _) {
+            throw invalid("the body is not text in UTF-8: convert it before it is sent");
+        }
         if (value == null) {
             throw invalid("the request needs a body in JSON");
         }

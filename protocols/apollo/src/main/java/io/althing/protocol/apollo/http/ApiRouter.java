@@ -2,6 +2,7 @@ package io.althing.protocol.apollo.http;
 
 import io.althing.protocol.common.endpoint.HttpExchange;
 import io.althing.protocol.common.endpoint.ResponseBodies;
+import io.althing.protocol.common.endpoint.UrlEncoding;
 import io.althing.protocol.common.grpc.HttpStatus;
 import io.althing.protocol.common.grpc.ResponseBudget;
 import io.althing.store.command.MemoryBudget;
@@ -122,9 +123,9 @@ public final class ApiRouter {
             if (values != null) {
                 var request = new ApiRequest(
                         http.uri(),
-                        isPlain ? "" : decode(path[1]),
+                        isPlain ? "" : UrlEncoding.path(path[1]),
                         values,
-                        uri.parameters(),
+                        UrlEncoding.parameters(uri.rawQuery()),
                         http.headers(),
                         Bytes.wrap(ByteBufUtil.getBytes(http.content())),
                         exchange.client());
@@ -145,16 +146,11 @@ public final class ApiRouter {
         List<String> values = new ArrayList<>();
         for (int i = 0; i < pattern.length; i++) {
             if (pattern[i].equals("{}")) {
-                values.add(decode(parts.get(i)));
+                values.add(UrlEncoding.path(parts.get(i)));
             } else if (!pattern[i].equals(parts.get(i))) {
                 return null;
             }
         }
         return values;
-    }
-
-    /// A plus sign in a path stands for itself.
-    private static String decode(String part) {
-        return QueryStringDecoder.decodeComponent(part.replace("+", "%2B"));
     }
 }

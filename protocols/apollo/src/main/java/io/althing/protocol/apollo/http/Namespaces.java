@@ -1,16 +1,19 @@
 package io.althing.protocol.apollo.http;
 
 import com.ctrip.framework.apollo.core.enums.ConfigFileFormat;
+import io.althing.config.ConfigReader;
 import io.althing.config.EffectiveConfig;
 import io.althing.config.PropertiesText;
 import io.althing.config.model.FileFormat;
 import io.althing.config.model.NamespaceFile;
 import io.althing.config.model.NamespaceId;
 import io.althing.config.model.Release;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Translates between Apollo's names and contents of namespaces and those of the cluster.
 ///
@@ -19,6 +22,9 @@ import java.util.TreeMap;
 public record Namespaces(String organisation, String environment) {
     /// The only item of a file that has no items.
     private static final String CONTENT = "content";
+
+    /// The label of an empty file whose item exists. Other empty files have no item.
+    private static final String EMPTY_CONTENT = "apollo-empty-content";
 
     private static final String PROPERTIES = "." + ConfigFileFormat.Properties.getValue();
 
@@ -34,6 +40,44 @@ public record Namespaces(String organisation, String environment) {
                 environmentOf(environment),
                 cluster,
                 isProperties ? name.substring(0, name.length() - PROPERTIES.length()) : name);
+    }
+
+    /// Returns the names as they are stored: Apollo does not distinguish upper from lower case. A
+    /// name that is not stored yet stays as it is.
+    ///
+    /// @param zone whose cluster the client reads if its own has no file; empty for none
+    public static NamespaceId stored(ConfigReader reader, NamespaceId id, String zone) {
+        var spelling = reader.spelling();
+        String application = application(reader, id.organisation(), id.application());
+        String name = Stream.of(id.cluster(), zone, NamespaceId.DEFAULT)
+                .flatMap(each -> spelling.of(List.of(id.organisation(), application, id.environment()), each).stream())
+                .flatMap(each ->
+                        spelling
+                                .of(List.of(id.organisation(), application, id.environment(), each), id.name())
+                                .stream())
+                .findFirst()
+                .or(() -> spelling.ofPublic(id))
+                .orElse(id.name());
+        var named = new NamespaceId(id.organisation(), application, id.environment(), id.cluster(), name);
+        return named.inCluster(cluster(reader, named, id.cluster()));
+    }
+
+    /// Returns the name of an application as it is stored.
+    public static String application(ConfigReader reader, String organisation, String name) {
+        return reader.spelling().of(List.of(organisation), name).orElse(name);
+    }
+
+    /// Returns the name of a cluster as the application of a namespace has it, else as the owner of
+    /// the public namespace has it.
+    public static String cluster(ConfigReader reader, NamespaceId id, String name) {
+        if (name.equalsIgnoreCase(NamespaceId.DEFAULT)) {
+            return NamespaceId.DEFAULT;
+        }
+        return Stream.of(id.application(), reader.publicOwner(id))
+                .flatMap(
+                        each -> reader.spelling().of(List.of(id.organisation(), each, id.environment()), name).stream())
+                .findFirst()
+                .orElse(name);
     }
 
     /// The environment as the cluster names it.
@@ -62,9 +106,11 @@ public record Namespaces(String organisation, String environment) {
     }
 
     public static SortedMap<String, String> items(NamespaceFile file) {
-        return file.format() == FileFormat.PROPERTIES
-                ? PropertiesText.parse(file.text())
-                : new TreeMap<>(Map.of(CONTENT, file.text()));
+        if (file.format() == FileFormat.PROPERTIES) {
+            return PropertiesText.parse(file.text());
+        }
+        boolean hasItem = !file.text().isEmpty() || file.labels().containsKey(EMPTY_CONTENT);
+        return new TreeMap<>(hasItem ? Map.of(CONTENT, file.text()) : Map.of());
     }
 
     /// The same file with other items.
@@ -78,6 +124,8 @@ public record Namespaces(String organisation, String environment) {
             throw new IllegalArgumentException(
                     "a namespace in " + file.format() + " has a text instead of items: it is the item \"content\"");
         }
-        return file.withText(items.getOrDefault(CONTENT, ""));
+        var labels = new TreeMap<>(file.labels());
+        labels.compute(EMPTY_CONTENT, (_, _) -> "".equals(items.get(CONTENT)) ? "true" : null);
+        return new NamespaceFile(file.format(), items.getOrDefault(CONTENT, ""), labels);
     }
 }

@@ -1,24 +1,28 @@
 package io.althing.protocol.apollo.openapi;
 
+import com.ctrip.framework.apollo.core.ConfigConsts;
 import io.althing.config.ConfigPermission;
 import io.althing.config.model.NamespaceId;
 import io.althing.protocol.apollo.client.AccessKeys;
 import io.althing.protocol.apollo.http.ApiRequest;
 import io.althing.protocol.apollo.http.ApiResponse;
 import io.althing.protocol.apollo.http.ApiRoute;
+import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.protocol.common.grpc.GrpcErrors;
 import io.althing.store.auth.Caller;
+import io.grpc.Status;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Lists applications, their clusters and access keys. Applications and clusters exist as soon as
-/// they have a namespace, so to create one does nothing.
+/// they have a namespace, so a new one gets an empty draft of `application`, as in Apollo.
 final class AppRoutes {
-    private record App(String appId, String name) {}
+    private record App(@Nullable String appId, @Nullable String name) {}
 
     private record EnvironmentClusters(String env, SortedSet<String> clusters) {}
 
@@ -30,76 +34,119 @@ final class AppRoutes {
     /// A cluster as scripts create it.
     private record Body(@Nullable String name) {}
 
-    private final OpenApi api;
+    /// An application as scripts create it.
+    private record NewApp(@Nullable App app) {}
 
-    AppRoutes(OpenApi api) {
+    private final OpenApi api;
+    private final DraftEditor drafts;
+
+    AppRoutes(OpenApi api, DraftEditor drafts) {
         this.api = api;
+        this.drafts = drafts;
     }
 
     List<ApiRoute> all() {
         return List.of(
                 api.route("GET", "/apps", this::apps),
                 api.route("GET", "/apps/authorized", this::apps),
-                api.route("POST", "/apps", (_, _) -> CompletableFuture.completedFuture(ApiResponse.OK)),
+                api.route("POST", "/apps", this::createApp),
                 api.route("GET", "/apps/{}/envclusters", this::clusters),
                 api.route("GET", "/apps/{}/envs/{}/accesskeys", this::accessKeys),
-                api.route("GET", "/envs/{}/apps/{}/clusters/{}", (request, _) -> cluster(request, request.part(2))),
-                api.route("POST", "/envs/{}/apps/{}/clusters", (request, _) -> {
-                    String name = request.body(Body.class).name();
-                    if (name == null || !NamespaceId.isName(name)) {
-                        throw ApiRequest.invalid("a cluster needs a name without slashes");
-                    }
-                    return cluster(request, name);
-                }));
+                api.route("GET", "/envs/{}/apps/{}/clusters/{}", this::cluster),
+                api.route("POST", "/envs/{}/apps/{}/clusters", this::createCluster));
     }
 
-    private static CompletableFuture<ApiResponse> cluster(ApiRequest request, String name) {
-        return CompletableFuture.completedFuture(ApiResponse.json(new Cluster(request.part(1), name)));
+    private CompletableFuture<ApiResponse> createApp(ApiRequest request, Caller caller) {
+        App app = request.body(NewApp.class).app();
+        if (app == null || app.appId() == null) {
+            throw ApiRequest.invalid("an application needs an app with an appId");
+        }
+        return create(caller, request.environment(), app.appId(), NamespaceId.DEFAULT)
+                .thenApply(_ -> ApiResponse.OK);
     }
 
-    private CompletableFuture<List<NamespaceId>> namespaces(Caller caller, List<String> names) {
-        return api.access()
-                .list(
-                        caller,
-                        reader -> reader.namespaces(names, null, Integer.MAX_VALUE).stream()
-                                .filter(id -> !BranchRoutes.isBranch(id.cluster())
-                                        && api.access().mayRead(caller, ConfigPermission.RELEASES, id))
-                                .toList());
+    private CompletableFuture<ApiResponse> createCluster(ApiRequest request, Caller caller) {
+        String name = request.body(Body.class).name();
+        if (name == null || BranchRoutes.isBranch(name)) {
+            throw ApiRequest.invalid("a cluster needs a name that is not that of a branch");
+        }
+        return create(caller, request.part(0), request.part(1), name).thenApply(AppRoutes::json);
+    }
+
+    /// Does nothing if the cluster has the namespace `application`.
+    private CompletableFuture<NamespaceId> create(
+            Caller caller, String environment, String application, String cluster) {
+        var given = api.namespaces().id(environment, application, cluster, ConfigConsts.NAMESPACE_APPLICATION);
+        return api.stored(caller, given)
+                .thenCompose(id -> drafts.create(caller, id).thenApply(_ -> id));
+    }
+
+    private static ApiResponse json(NamespaceId inCluster) {
+        return ApiResponse.json(new Cluster(inCluster.application(), inCluster.cluster()));
+    }
+
+    private CompletableFuture<ApiResponse> cluster(ApiRequest request, Caller caller) {
+        String environment = api.namespaces().environmentOf(request.part(0));
+        return namespaces(caller, request.part(1))
+                .thenApply(all -> all.stream()
+                        .filter(id -> id.environment().equals(environment)
+                                && id.cluster().equalsIgnoreCase(request.part(2)))
+                        .findFirst()
+                        .map(AppRoutes::json)
+                        .orElseThrow(() -> Status.NOT_FOUND
+                                .withDescription(
+                                        "the application has no cluster " + request.part(2) + " in " + environment)
+                                .asRuntimeException()));
+    }
+
+    /// Returns the namespaces that the caller may read.
+    ///
+    /// @param application null for all
+    private CompletableFuture<List<NamespaceId>> namespaces(Caller caller, @Nullable String application) {
+        String organisation = api.namespaces().organisation();
+        return api.access().list(caller, reader -> {
+            var names = application == null
+                    ? List.of(organisation)
+                    : List.of(organisation, Namespaces.application(reader, organisation, application));
+            return reader.namespaces(names, null, Integer.MAX_VALUE).stream()
+                    .filter(id -> !BranchRoutes.isBranch(id.cluster())
+                            && api.access().mayRead(caller, ConfigPermission.RELEASES, id))
+                    .toList();
+        });
     }
 
     private CompletableFuture<ApiResponse> apps(ApiRequest request, Caller caller) {
         String wanted = request.parameter("appIds");
-        return namespaces(caller, List.of(api.namespaces().organisation()))
+        return namespaces(caller, null)
                 .thenApply(all -> ApiResponse.json(all.stream()
                         .map(NamespaceId::application)
                         .distinct()
                         .filter(id -> wanted.isEmpty()
-                                || List.of(wanted.split(",", -1)).contains(id))
+                                || Stream.of(wanted.split(",", -1)).anyMatch(id::equalsIgnoreCase))
                         .map(id -> new App(id, id))
                         .toList()));
     }
 
     private CompletableFuture<ApiResponse> clusters(ApiRequest request, Caller caller) {
-        return namespaces(caller, List.of(api.namespaces().organisation(), request.part(0)))
-                .thenApply(all -> {
-                    var clusters = new TreeMap<String, SortedSet<String>>();
-                    all.forEach(id -> clusters.computeIfAbsent(id.environment(), _ -> new TreeSet<>())
-                            .add(id.cluster()));
-                    return ApiResponse.json(clusters.entrySet().stream()
-                            .map(each -> new EnvironmentClusters(each.getKey(), each.getValue()))
-                            .toList());
-                });
+        return namespaces(caller, request.part(0)).thenApply(all -> {
+            var clusters = new TreeMap<String, SortedSet<String>>();
+            all.forEach(id -> clusters.computeIfAbsent(id.environment(), _ -> new TreeSet<>())
+                    .add(id.cluster()));
+            return ApiResponse.json(clusters.entrySet().stream()
+                    .map(each -> new EnvironmentClusters(each.getKey(), each.getValue()))
+                    .toList());
+        });
     }
 
     /// Only the application's own user and root see the key. There is none while authentication is
     /// off.
     private CompletableFuture<ApiResponse> accessKeys(ApiRequest request, Caller caller) {
         String application = request.part(0);
-        if (!application.equals(caller.user())) {
+        var auth = api.member().store().auth();
+        var user = AccessKeys.user(auth, application);
+        if (user == null || !user.name().equals(caller.user())) {
             GrpcErrors.throwIfFailed(api.member().store().authorizer().checkRoot(caller));
         }
-        var auth = api.member().store().auth();
-        var user = auth.user(application);
         return CompletableFuture.completedFuture(ApiResponse.json(
                 !auth.isEnabled() || user == null || !user.hasPassword()
                         ? List.of()

@@ -3,10 +3,12 @@ package io.althing.protocol.apollo.openapi;
 import io.althing.config.ConfigOperation;
 import io.althing.config.ConfigPermission;
 import io.althing.config.ConfigReader;
+import io.althing.config.model.Canary;
 import io.althing.config.model.CanaryRule;
 import io.althing.config.model.NamespaceFile;
 import io.althing.config.model.NamespaceId;
 import io.althing.config.model.NamespaceSettings;
+import io.althing.protocol.apollo.http.ApiRequest;
 import io.althing.protocol.apollo.http.ApiResponse;
 import io.althing.protocol.apollo.http.ApiRoute;
 import io.althing.protocol.apollo.http.Namespaces;
@@ -22,6 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Releases a namespace to some clients first: Apollo's gray releases, which are a canary.
@@ -30,7 +33,13 @@ import org.jspecify.annotations.Nullable;
 /// scripts edit them. The draft also has the rule.
 final class BranchRoutes {
     private static final String CANARY = "canary";
-    private static final String SUFFIX = "-" + CANARY;
+
+    /// Apollo has no clusters with `~`, so a branch never takes the place of one.
+    private static final String SUFFIX = "~" + CANARY;
+
+    /// For all clients, among the IP addresses or the labels.
+    private static final String ALL = "*";
+
     private static final String IPS = "apollo-ips";
     private static final String LABELS = "apollo-labels";
 
@@ -50,19 +59,49 @@ final class BranchRoutes {
     /// The items that clients of the branch do not get.
     private record Deletion(@Nullable Set<String> grayDelKeys) {}
 
+    /// @param release the revision of what all clients get; 0 for none
     /// @param released what all clients get
     /// @param branch the items of the branch
-    /// @param isReleased whether some clients get the branch
-    private record State(NamespaceFile released, Edited branch, boolean isReleased) {
+    /// @param canary null if no client gets the branch
+    /// @param canaryFile what its clients got when the branch was released
+    /// @param isPublic whether other applications inherit the namespace
+    private record State(
+            long release,
+            NamespaceFile released,
+            Edited branch,
+            @Nullable Canary canary,
+            @Nullable NamespaceFile canaryFile,
+            boolean isPublic) {
         static State of(ConfigReader reader, NamespaceId id) {
+            var current = reader.current(id);
+            var canary = current.canary(CANARY);
+            var ofCanary = canary == null ? null : reader.release(id, canary.release());
             return new State(
+                    current.release(),
                     Edited.released(reader, id),
                     Edited.of(reader, BranchRoutes.branch(id)),
-                    reader.current(id).canary(CANARY) != null);
+                    canary,
+                    ofCanary == null ? null : ofCanary.file(),
+                    reader.settings(id).isPublic());
         }
 
+        boolean isReleased() {
+            return canary != null;
+        }
+
+        /// A canary that `ctl` has started has its rule, too.
         CanaryRule rule() {
-            return new CanaryRule(label(IPS), label(LABELS), Collections.emptySortedSet(), 0);
+            return canary != null
+                    ? canary.rule()
+                    : new CanaryRule(label(IPS), label(LABELS), Collections.emptySortedSet(), 0);
+        }
+
+        /// What all clients get, with the items of the branch.
+        NamespaceFile merged(Set<String> withoutKeys) {
+            var items = new TreeMap<>(Namespaces.items(released));
+            items.putAll(Namespaces.items(branch.file()));
+            items.keySet().removeAll(withoutKeys);
+            return Namespaces.withItems(released, items);
         }
 
         private SortedSet<String> label(String name) {
@@ -106,7 +145,7 @@ final class BranchRoutes {
                 method,
                 "/branches/{}" + path,
                 call -> read(call).thenCompose(state -> {
-                    if (!call.part(0).equals(branch(call.id()).cluster())
+                    if (!call.part(0).equalsIgnoreCase(branch(call.id()).cluster())
                             || !state.branch().exists() && !state.isReleased()) {
                         throw Status.NOT_FOUND
                                 .withDescription("the namespace has no branch " + call.part(0))
@@ -149,13 +188,13 @@ final class BranchRoutes {
             operations.add(new ConfigOperation.EndCanary(call.id(), CANARY, false));
         }
         if (state.branch().exists()) {
-            operations.add(deleteDraft(call));
+            operations.add(deleteDraft(call, state));
         }
         return write(call, "", operations.toArray(ConfigOperation[]::new)).thenApply(_ -> ApiResponse.OK);
     }
 
-    private static ConfigOperation deleteDraft(Call call) {
-        return new ConfigOperation.DeleteDraft(branch(call.id()), ConfigOperation.ANY);
+    private static ConfigOperation deleteDraft(Call call, State state) {
+        return new ConfigOperation.DeleteDraft(branch(call.id()), state.branch().draft());
     }
 
     private static ApiResponse rules(Call call, State state) {
@@ -166,7 +205,7 @@ final class BranchRoutes {
                 id.cluster(),
                 id.name(),
                 call.part(0),
-                List.of(new RuleItem(id.application(), rule.ips(), rule.labels()))));
+                List.of(new RuleItem(state.isPublic() ? null : id.application(), rule.ips(), rule.labels()))));
     }
 
     private CompletableFuture<ApiResponse> putRules(Call call, State state) {
@@ -174,8 +213,21 @@ final class BranchRoutes {
         var ips = new TreeSet<String>();
         var labels = new TreeSet<String>();
         for (RuleItem item : items == null ? List.<RuleItem>of() : items) {
+            String application = item.clientAppId();
+            if (application != null
+                    && (state.isPublic()
+                            || !application.equalsIgnoreCase(call.id().application()))) {
+                throw ApiRequest.invalid("a rule applies to all applications that read the namespace, and cannot be"
+                        + " limited to " + application + ": leave out clientAppId, and name addresses or labels");
+            }
             ips.addAll(item.clientIpList() == null ? Set.of() : item.clientIpList());
             labels.addAll(item.clientLabelList() == null ? Set.of() : item.clientLabelList());
+        }
+        if (Stream.concat(ips.stream(), labels.stream()).anyMatch(each -> each.contains(","))) {
+            throw ApiRequest.invalid("an IP address or a label has no comma: list each one by itself");
+        }
+        if (labels.contains(ALL)) {
+            ips.add(ALL);
         }
         var branch = state.branch();
         var all = new TreeMap<>(branch.file().labels());
@@ -192,21 +244,27 @@ final class BranchRoutes {
     }
 
     private CompletableFuture<ApiResponse> release(Call call, State state, Set<String> withoutKeys) {
-        var items = new TreeMap<>(Namespaces.items(state.released()));
-        items.putAll(Namespaces.items(state.branch().file()));
-        items.keySet().removeAll(withoutKeys);
-        var start = new ConfigOperation.StartCanary(
-                call.id(), CANARY, Namespaces.withItems(state.released(), items), state.rule(), 0, 0, 0);
+        var start =
+                new ConfigOperation.StartCanary(call.id(), CANARY, state.merged(withoutKeys), state.rule(), 0, 0, 0);
         return write(call, ReleaseJson.reason(call.request()), start)
                 .thenCompose(revision -> ReleaseRoutes.released(api, call, revision));
     }
 
-    /// Releases for all clients what those of the branch have.
+    /// Releases the items of the branch for all clients: as in Apollo, also those that no client has
+    /// got yet.
     private CompletableFuture<ApiResponse> merge(Call call, State state) {
         var operations = new ArrayList<ConfigOperation>();
-        operations.add(new ConfigOperation.EndCanary(call.id(), CANARY, true));
-        if (state.branch().exists() && !call.request().parameter("deleteBranch").equals("false")) {
-            operations.add(deleteDraft(call));
+        var merged = state.merged(Set.of());
+        // A promotion needs no further approval.
+        boolean isPromoted = !state.branch().exists() || merged.equals(state.canaryFile());
+        if (state.isReleased()) {
+            operations.add(new ConfigOperation.EndCanary(call.id(), CANARY, isPromoted));
+        }
+        if (!isPromoted) {
+            operations.add(new ConfigOperation.Publish(call.id(), merged, state.release(), 0));
+        }
+        if (state.branch().exists() && !call.request().parameter("deleteBranch").equalsIgnoreCase("false")) {
+            operations.add(deleteDraft(call, state));
         }
         return write(call, ReleaseJson.reason(call.request()), operations.toArray(ConfigOperation[]::new))
                 .thenCompose(revision -> ReleaseRoutes.released(api, call, revision));

@@ -60,7 +60,10 @@ final class DraftEditor {
 
         /// Where both have changed an item, the draft counts.
         private static NamespaceFile rebase(NamespaceFile base, NamespaceFile draft, NamespaceFile released) {
-            return draft.format() == FileFormat.PROPERTIES
+            if (draft.equals(base)) {
+                return released;
+            }
+            return draft.format() == FileFormat.PROPERTIES && released.format() == FileFormat.PROPERTIES
                     ? draft.withText(PropertiesText.rebase(base.text(), draft.text(), released.text()))
                     : draft;
         }
@@ -82,6 +85,16 @@ final class DraftEditor {
     CompletableFuture<Long> edit(Caller caller, NamespaceId id, UnaryOperator<NamespaceFile> change) {
         return repeat(
                 () -> read(caller, id).thenCompose(edited -> save(caller, id, edited, change.apply(edited.file()))),
+                ATTEMPTS_MAX);
+    }
+
+    /// Saves an empty draft, unless the namespace exists.
+    CompletableFuture<Long> create(Caller caller, NamespaceId id) {
+        return repeat(
+                () -> read(caller, id)
+                        .thenCompose(edited -> edited.exists()
+                                ? CompletableFuture.completedFuture(edited.draft())
+                                : save(caller, id, edited, edited.file())),
                 ATTEMPTS_MAX);
     }
 

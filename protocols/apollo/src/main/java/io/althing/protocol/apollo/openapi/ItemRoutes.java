@@ -112,7 +112,7 @@ final class ItemRoutes {
 
     private CompletableFuture<ApiResponse> put(Call call, String key) {
         var item = item(call, key);
-        boolean isNewAllowed = call.request().parameter("createIfNotExists").equals("true");
+        boolean isNewAllowed = call.request().parameter("createIfNotExists").equalsIgnoreCase("true");
         return edit(call, items -> {
             if (!isNewAllowed) {
                 existing(items, key);

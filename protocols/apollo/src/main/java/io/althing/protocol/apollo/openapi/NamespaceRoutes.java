@@ -1,8 +1,10 @@
 package io.althing.protocol.apollo.openapi;
 
+import com.ctrip.framework.apollo.core.ConfigConsts;
 import com.ctrip.framework.apollo.core.enums.ConfigFileFormat;
 import io.althing.config.ConfigOperation;
 import io.althing.config.ConfigPermission;
+import io.althing.config.model.FileFormat;
 import io.althing.config.model.NamespaceFile;
 import io.althing.config.model.NamespaceId;
 import io.althing.config.model.NamespaceSettings;
@@ -52,12 +54,11 @@ final class NamespaceRoutes {
     }
 
     private CompletableFuture<ApiResponse> list(ApiRequest request, Caller caller) {
-        var names = List.of(
-                api.namespaces().organisation(),
-                request.part(1),
-                api.namespaces().environmentOf(request.part(0)),
-                request.part(2));
+        var given = api.namespaces()
+                .id(request.part(0), request.part(1), request.part(2), ConfigConsts.NAMESPACE_APPLICATION);
         return api.access().list(caller, reader -> {
+            var stored = Namespaces.stored(reader, given, "");
+            var names = List.of(stored.organisation(), stored.application(), stored.environment(), stored.cluster());
             var all = new ArrayList<NamespaceJson>();
             for (NamespaceId id : reader.namespaces(names, null, Integer.MAX_VALUE)) {
                 var edited = Edited.of(reader, id);
@@ -89,24 +90,39 @@ final class NamespaceRoutes {
             throw ApiRequest.invalid("a namespace needs a name, and a format that Apollo has");
         }
         String comment = body.comment() == null ? "" : body.comment();
-        boolean hasSuffix = body.name().endsWith("." + format) || format.equals(ConfigFileFormat.Properties.getValue());
+        boolean isProperties = format.equalsIgnoreCase(ConfigFileFormat.Properties.getValue());
+        boolean hasSuffix = isProperties || body.name().endsWith("." + format);
         var id = api.namespaces()
                 .id(
                         request.environment(),
                         request.part(0),
                         NamespaceId.DEFAULT,
                         hasSuffix ? body.name() : body.name() + "." + format);
+        if (isProperties && Namespaces.format(id.name()) != FileFormat.PROPERTIES) {
+            throw ApiRequest.invalid(
+                    "the name " + id.name() + " ends like another format than properties: name that format");
+        }
+        return api.stored(caller, id).thenCompose(stored -> create(caller, stored, format, body.isPublic(), comment));
+    }
+
+    /// A namespace that has items and no settings gets them: scripts need not create it first.
+    private CompletableFuture<ApiResponse> create(
+            Caller caller, NamespaceId id, String format, boolean isPublic, String comment) {
         return api.access()
                 .query(caller, ConfigPermission.SETTINGS, id, reader -> {
                     var operations = new ArrayList<ConfigOperation>();
-                    if (!Edited.of(reader, id).exists()) {
+                    boolean exists = Edited.of(reader, id).exists();
+                    if (exists && reader.settingsRevision(id) != 0) {
+                        throw ApiRequest.invalid("the namespace " + id.name() + " exists already");
+                    }
+                    if (!exists) {
                         var file = new NamespaceFile(Namespaces.format(id.name()), "");
                         operations.add(new ConfigOperation.SaveDraft(id, file, 0, 0));
                     }
                     var before = reader.settings(id);
                     var settings = new NamespaceSettings(
                             comment,
-                            body.isPublic(),
+                            isPublic,
                             before.parent(),
                             before.approvals(),
                             before.releasesKept(),
@@ -115,7 +131,6 @@ final class NamespaceRoutes {
                     return operations.toArray(ConfigOperation[]::new);
                 })
                 .thenCompose(operations -> api.access().write(caller, comment, operations))
-                .thenApply(_ ->
-                        ApiResponse.json(new Created(id.application(), id.name(), format, body.isPublic(), comment)));
+                .thenApply(_ -> ApiResponse.json(new Created(id.application(), id.name(), format, isPublic, comment)));
     }
 }

@@ -34,7 +34,7 @@ public record OpenApi(Member member, ConfigAccess access, Namespaces namespaces,
     public List<ApiRoute> routes() {
         var drafts = new DraftEditor(access);
         return Stream.of(
-                        new AppRoutes(this).all(),
+                        new AppRoutes(this, drafts).all(),
                         new NamespaceRoutes(this).all(),
                         new ItemRoutes(this, drafts).all(),
                         new ReleaseRoutes(this, drafts).all(),
@@ -67,7 +67,12 @@ public record OpenApi(Member member, ConfigAccess access, Namespaces namespaces,
     ApiRoute ofNamespace(String method, String path, Function<Call, CompletableFuture<ApiResponse>> handler) {
         return route(method, NAMESPACE + path, (request, caller) -> {
             var id = namespaces.id(request.part(0), request.part(1), request.part(2), request.part(3));
-            return handler.apply(new Call(request, caller, id));
+            return stored(caller, id).thenCompose(stored -> handler.apply(new Call(request, caller, stored)));
         });
+    }
+
+    /// Returns the names as they are stored, whatever the case in which a script writes them.
+    CompletableFuture<NamespaceId> stored(Caller caller, NamespaceId id) {
+        return access.list(caller, reader -> Namespaces.stored(reader, id, ""));
     }
 }

@@ -36,6 +36,9 @@ final class ReleaseRoutes {
     }
 
     private CompletableFuture<ApiResponse> release(Call call) {
+        if (BranchRoutes.isBranch(call.id().cluster())) {
+            throw ApiRequest.invalid("this cluster is a branch: release it with …/branches/NAME/releases");
+        }
         return drafts.release(call.caller(), call.id(), ReleaseJson.reason(call.request()))
                 .thenCompose(revision -> released(api, call, revision));
     }
