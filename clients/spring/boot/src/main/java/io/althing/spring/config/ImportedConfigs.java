@@ -89,7 +89,17 @@ final class ImportedConfigs implements ApplicationListener<ApplicationContextEve
         return options;
     }
 
+    /// The documents of a file are merged, so one that is meant for a profile would apply to all.
     private static Map<String, Object> read(ConfigFile file) throws IOException {
+        Map<String, Object> values = values(file);
+        if (values.keySet().stream().anyMatch(key -> key.startsWith("spring.config.activate."))) {
+            throw new IllegalArgumentException(
+                    "the file has spring.config.activate: give the values of each profile an environment of its own");
+        }
+        return values;
+    }
+
+    private static Map<String, Object> values(ConfigFile file) throws IOException {
         return switch (file.format()) {
             case PROPERTIES -> new TreeMap<>(file.items());
             // JSON is YAML, too.

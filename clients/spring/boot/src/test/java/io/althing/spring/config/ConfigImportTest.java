@@ -161,4 +161,13 @@ class ConfigImportTest {
             assertThat(context.getBean(Pool.class).getSize()).isEqualTo(1);
         }
     }
+
+    @Test
+    void aDocumentForAnotherProfileIsNotApplied(TestCluster cluster, Althing althing) {
+        String text = "pool.size: 2\n---\nspring.config.activate.on-profile: production\npool.size: 3\n";
+        publish(althing, ConfigName.of("documents", "application"), Format.YAML, text);
+        assertThatThrownBy(() ->
+                        run(cluster, "--spring.config.import=althing:documents").close())
+                .hasStackTraceContaining("environment of its own");
+    }
 }

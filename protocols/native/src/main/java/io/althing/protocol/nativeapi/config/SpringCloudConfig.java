@@ -10,6 +10,7 @@ import io.althing.protocol.common.ProtocolContext;
 import io.althing.protocol.common.authentication.TokenCallers;
 import io.althing.protocol.common.endpoint.HttpExchange;
 import io.althing.protocol.common.endpoint.HttpRoute;
+import io.althing.protocol.common.endpoint.UrlEncoding;
 import io.althing.protocol.common.grpc.GrpcErrors;
 import io.althing.protocol.common.grpc.HttpStatus;
 import io.althing.protocol.config.ConfigAccess;
@@ -32,6 +33,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /// The HTTP API of Spring Cloud Config's server, `GET /config/{applications}/{profiles}[/{label}]`:
 /// profiles are environments, and the label is a cluster. As there, the application named
@@ -41,6 +43,7 @@ public final class SpringCloudConfig {
     private static final String SHARED = "application";
     private static final String BASIC = "Basic ";
     private static final String BEARER = "Bearer ";
+    private static final String NO_FILES = "files are not served here: use `ctl config render`";
     private static final int NAMESPACES_MAX = 50;
 
     private final ConfigAccess access;
@@ -48,11 +51,17 @@ public final class SpringCloudConfig {
 
     /// @param names of the request, in its order
     private record Query(List<String> names, List<String> profiles, String label) {
-        /// @param path after `/config/`
+        /// @param path after `/config/`, still encoded
         static Query of(String path) {
-            var parts = List.of(path.split("/", -1));
+            var parts = Stream.of(path.split("/", -1)).map(UrlEncoding::path).toList();
             if (parts.size() < 2 || parts.size() > 3) {
                 throw new IllegalArgumentException("the path must be /config/{application}/{profile}[/{label}]");
+            }
+            if (parts.get(1).matches(".*\\.(ya?ml|properties|json)")) {
+                throw new IllegalArgumentException(NO_FILES);
+            }
+            if (parts.size() == 3 && parts.get(2).contains(",")) {
+                throw new IllegalArgumentException("several labels are not supported: name one cluster");
             }
             return new Query(
                     List.of(parts.get(0).split(",")),
@@ -64,6 +73,7 @@ public final class SpringCloudConfig {
         List<NamespaceId> namespaces() {
             var environments = new ArrayList<>(profiles);
             Collections.reverse(environments);
+            environments.removeIf(NamespaceId.DEFAULT::equals);
             environments.add(NamespaceId.DEFAULT);
             var applications = new ArrayList<>(names);
             Collections.reverse(applications);
@@ -100,7 +110,11 @@ public final class SpringCloudConfig {
         List<NamespaceId> namespaces;
         String token;
         try {
-            String path = new QueryStringDecoder(request.uri()).path();
+            var uri = new QueryStringDecoder(request.uri());
+            if (UrlEncoding.parameters(uri.rawQuery()).containsKey("useDefaultLabel")) {
+                throw new IllegalArgumentException(NO_FILES);
+            }
+            String path = uri.rawPath();
             query = Query.of(path.substring(Math.min(path.length(), PATH.length() + 1)));
             namespaces = query.namespaces();
             token = token(request.headers());
@@ -173,6 +187,10 @@ public final class SpringCloudConfig {
         for (EffectiveConfig config : configs) {
             var values = new JsonObject();
             FlatValues.of(config.file()).forEach(values::addProperty);
+            if (values.keySet().stream().anyMatch(key -> key.startsWith("spring.config.activate."))) {
+                throw new IllegalArgumentException(config.release().namespace().path()
+                        + " has spring.config.activate: give the values of each profile an environment of its own");
+            }
             var source = new JsonObject();
             source.addProperty("name", "althing:" + config.release().namespace().path());
             source.add("source", values);

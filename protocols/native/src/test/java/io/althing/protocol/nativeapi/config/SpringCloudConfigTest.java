@@ -21,6 +21,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.InstantSource;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -89,5 +90,35 @@ class SpringCloudConfigTest {
         var response = get("/config/orders/default");
         assertThat(response.statusCode()).isEqualTo(400);
         assertThat(response.body()).contains("too many values");
+    }
+
+    private String firstSource(String path) throws Exception {
+        var sources = JsonParser.parseString(get(path).body()).getAsJsonObject().getAsJsonArray("propertySources");
+        return sources.get(0).getAsJsonObject().get("source").toString();
+    }
+
+    @Test
+    void yamlHasTheValuesThatSpringFindsInIt() throws Exception {
+        publish("orders", "default", FileFormat.YAML, "a: &a {x: 1.10}\nb: {<<: *a, y: ~, '[k.1]': 2}\nc: []\n");
+        assertThat(firstSource("/config/orders/default"))
+                .isEqualTo("{\"a.x\":\"1.10\",\"b.x\":\"1.10\",\"b.y\":\"\",\"b[k.1]\":\"2\",\"c\":\"\"}");
+    }
+
+    @Test
+    void aProfileIsPreferredToTheDefaultInAnyOrder() throws Exception {
+        publish("orders", "default", FileFormat.PROPERTIES, "a=default");
+        publish("orders", "test", FileFormat.PROPERTIES, "a=test");
+        assertThat(firstSource("/config/orders/test,default")).isEqualTo("{\"a\":\"test\"}");
+    }
+
+    @Test
+    void whatIsNotServedIsRefused() throws Exception {
+        publish("orders", "default", FileFormat.PROPERTIES, "a=1");
+        for (String path :
+                List.of("main/orders-test.yml", "orders/default/a.conf?useDefaultLabel", "orders/default/a,b")) {
+            assertThat(get("/config/" + path).statusCode()).as(path).isEqualTo(400);
+        }
+        publish("orders", "default", FileFormat.PROPERTIES, "a=1\n#---\nspring.config.activate.on-profile=prod\na=2");
+        assertThat(get("/config/orders/default").body()).contains("spring.config.activate", "environment");
     }
 }
