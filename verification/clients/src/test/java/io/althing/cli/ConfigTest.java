@@ -86,7 +86,11 @@ class ConfigTest {
         assertThat(folder.resolve("default/git/test/default/routes..json")).hasContent("{}");
         assertThat(ran("config", "import", folder.toString()).out()).contains("has these files already");
 
-        Path file = folder.resolve("default/git/default/default/application.properties");
+        Path file = folder.resolve("default/git/default/default/application..properties");
+        Path misnamed = Files.move(file, file.resolveSibling("application.properties"));
+        assertThat(cliRunner.run("config", "import", folder.toString()).err())
+                .contains("rename the file to application..properties");
+        Files.delete(misnamed);
         Files.writeString(file, "a=2\n");
         Files.writeString(file.resolveSibling("new.yaml"), "b: 1\n");
         assertThat(ran("config", "diff", folder.toString()).out()).contains("-a=1", "+a=2", "+b: 1");
@@ -114,5 +118,27 @@ class ConfigTest {
                 .contains("there is no file none.txt");
         assertThat(cliRunner.run("config", "rollback", "--app", "none").err()).contains("has no release");
         assertThat(cliRunner.run("config", "get").err()).contains("--app");
+    }
+
+    @Test
+    void valuesOfYamlAreRenderedAsTheyAreWritten() {
+        cliRunner.piping(
+                "base: &base {version: 1.10}\napp: {<<: *base, id: 1e3, none: ~}\n".getBytes(StandardCharsets.UTF_8));
+        ran("config", "publish", "--app", "written", "--format", "yaml", "-");
+        assertThat(ran("config", "render", "--app", "written").lines())
+                .containsExactly("APP_ID=1e3", "APP_NONE=", "APP_VERSION=1.10", "BASE_VERSION=1.10");
+    }
+
+    @Test
+    void twoItemsDoNotBecomeOneVariable() {
+        publish("twice", "db.url=1\ndb-url=2\n");
+        assertThat(cliRunner.run("config", "render", "--app", "twice").err()).contains("db-url", "db.url", "DB_URL");
+    }
+
+    @Test
+    void inputThatIsNotUtf8IsRefused() {
+        cliRunner.piping("a=é".getBytes(StandardCharsets.ISO_8859_1));
+        assertThat(cliRunner.run("config", "publish", "--app", "latin", "-").err())
+                .contains("not text in UTF-8");
     }
 }

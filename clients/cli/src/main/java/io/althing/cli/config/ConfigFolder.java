@@ -8,6 +8,7 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -18,9 +19,9 @@ import java.util.stream.Stream;
 /// A folder of configuration, such as in a Git repository: one file for each namespace, at
 /// `ORGANISATION/APPLICATION/ENVIRONMENT/CLUSTER/`.
 ///
-/// Files of properties have the name of the namespace and the ending `.properties`. Other files
-/// have the name of the namespace, which usually ends like its format; if it does not, the ending
-/// follows after two dots. Characters that file systems do not accept are encoded as `%3A`.
+/// A file has the name of its namespace. If that does not end like its format, the ending follows
+/// after two dots: `application..properties`. Characters that file systems do not accept are
+/// encoded as `%3A`.
 record ConfigFolder(Path folder) {
     private static final int NAMES = 5;
     private static final String ADDED = "..";
@@ -28,23 +29,31 @@ record ConfigFolder(Path folder) {
 
     /// Returns the files by namespace. Hidden files and folders are ignored.
     ///
-    /// @throws IllegalArgumentException if a file is at another depth
+    /// @throws IllegalArgumentException if a file is at another depth, or two are the same namespace
     Map<ConfigName, ConfigFile> read() throws IOException {
         Map<ConfigName, ConfigFile> files =
                 new TreeMap<>((one, other) -> one.path().compareTo(other.path()));
+        Map<ConfigName, Path> paths = new HashMap<>();
         try (Stream<Path> all = Files.walk(folder)) {
             for (Path each : all.filter(Files::isRegularFile).toList()) {
                 Path relative = folder.relativize(each);
                 if (Stream.iterate(relative, Objects::nonNull, Path::getParent)
                         .noneMatch(part -> String.valueOf(part.getFileName()).startsWith("."))) {
-                    add(files, relative, Files.readString(each));
+                    ConfigName name = name(relative);
+                    Path other = paths.put(name, relative);
+                    if (other != null) {
+                        throw new IllegalArgumentException(
+                                "the files " + other + " and " + relative + " are the same namespace: delete one");
+                    }
+                    Format format = Format.ofFile(decoded(String.valueOf(relative.getFileName())));
+                    files.put(name, new ConfigFile(format, Files.readString(each)));
                 }
             }
         }
         return files;
     }
 
-    private static void add(Map<ConfigName, ConfigFile> files, Path relative, String text) {
+    private static ConfigName name(Path relative) {
         if (relative.getNameCount() != NAMES) {
             throw new IllegalArgumentException("the file " + relative
                     + " is not at ORGANISATION/APPLICATION/ENVIRONMENT/CLUSTER/FILE: move it, or give another folder");
@@ -54,17 +63,9 @@ record ConfigFolder(Path folder) {
                 .map(i -> decoded(relative.getName(i).toString()))
                 .toList();
         String file = names.getLast();
-        Format format = Format.ofFile(file);
-        int added = file.lastIndexOf(ADDED);
-        String name = file;
-        if (added > 0 && Format.ofFile(file).extension().equals(file.substring(added + ADDED.length()))) {
-            name = file.substring(0, added);
-        } else if (format == Format.PROPERTIES) {
-            name = file.substring(0, file.lastIndexOf('.'));
-        }
-        files.put(
-                new ConfigName(names.get(0), names.get(1), names.get(2), names.get(3), name),
-                new ConfigFile(format, text));
+        String added = ADDED + Format.ofFile(file).extension();
+        String name = file.endsWith(added) ? file.substring(0, file.length() - added.length()) : file;
+        return new ConfigName(names.get(0), names.get(1), names.get(2), names.get(3), name);
     }
 
     void write(ConfigName name, ConfigFile file) throws IOException {
@@ -76,8 +77,8 @@ record ConfigFolder(Path folder) {
     /// Returns the path of a namespace within the folder.
     static Path path(ConfigName name, Format format) {
         String own = name.name();
-        boolean isClear = format != Format.PROPERTIES && Format.ofFile(own) == format && !own.contains(ADDED);
-        String file = isClear ? own : own + (format == Format.PROPERTIES ? "." : ADDED) + format.extension();
+        boolean isClear = Format.ofFile(own) == format && !own.contains(ADDED);
+        String file = isClear ? own : own + ADDED + format.extension();
         return Path.of(
                 encoded(name.organisation()),
                 encoded(name.application()),

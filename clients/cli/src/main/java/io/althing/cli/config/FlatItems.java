@@ -1,16 +1,22 @@
 package io.althing.cli.config;
 
 import io.althing.client.config.ConfigFile;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
+import org.snakeyaml.engine.v2.nodes.Tag;
+import org.snakeyaml.engine.v2.schema.CoreSchema;
 
-/// The values of a file by their paths, such as `servers[0].port`.
+/// The values of a file by their paths, such as `servers[0].port`. Values stay as they are
+/// written: read as a number, the version `1.10` would become `1.1`.
 final class FlatItems {
     private FlatItems() {}
 
@@ -23,7 +29,11 @@ final class FlatItems {
             case YAML, JSON -> {
                 SortedMap<String, String> items = new TreeMap<>();
                 try {
-                    add(items, "", new Load(LoadSettings.builder().build()).loadFromString(file.text()));
+                    new Compose(LoadSettings.builder()
+                                    .setSchema(new CoreSchema())
+                                    .build())
+                            .composeString(file.text())
+                            .ifPresent(root -> add(items, "", root));
                 } catch (YamlEngineException e) {
                     throw new IllegalArgumentException("the file is malformed: " + e.getMessage(), e);
                 }
@@ -35,17 +45,24 @@ final class FlatItems {
         };
     }
 
-    private static void add(Map<String, String> items, String path, @Nullable Object value) {
-        switch (value) {
-            case Map<?, ?> map ->
-                map.forEach((key, each) -> add(items, path.isEmpty() ? String.valueOf(key) : path + "." + key, each));
-            case List<?> list -> {
-                for (int i = 0; i < list.size(); i++) {
-                    add(items, path + "[" + i + "]", list.get(i));
+    private static void add(Map<String, String> items, String path, Node node) {
+        switch (node) {
+            case MappingNode map -> {
+                for (NodeTuple member : map.getValue()) {
+                    if (!(member.getKeyNode() instanceof ScalarNode key)) {
+                        throw new IllegalArgumentException(
+                                "the file has a key that is a list or a map: put it in quotes");
+                    }
+                    add(items, path.isEmpty() ? key.getValue() : path + "." + key.getValue(), member.getValueNode());
                 }
             }
-            case null -> items.put(path, "");
-            default -> items.put(path, String.valueOf(value));
+            case SequenceNode list -> {
+                for (int i = 0; i < list.getValue().size(); i++) {
+                    add(items, path + "[" + i + "]", list.getValue().get(i));
+                }
+            }
+            case ScalarNode scalar when !scalar.getTag().equals(Tag.NULL) -> items.put(path, scalar.getValue());
+            default -> items.put(path, "");
         }
     }
 }

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// Commands that copy configuration between the cluster and a folder.
 final class FolderCommands {
@@ -49,6 +50,7 @@ final class FolderCommands {
         files.forEach((name, file) -> {
             List<Release> current = althing.configAdmin().describe(name).await().releases();
             if (current.isEmpty()) {
+                checkNotMisnamed(althing, name, files.keySet());
                 differences.add(new Difference(name, file, 0, ""));
                 return;
             }
@@ -64,6 +66,24 @@ final class FolderCommands {
             }
         });
         return differences;
+    }
+
+    /// The file `application.properties` is probably meant for the namespace `application` if only
+    /// that one exists. A new namespace beside it would reach none of its programs.
+    private static void checkNotMisnamed(Althing althing, ConfigName name, Set<ConfigName> inFolder) {
+        String ending = "." + ConfigFile.Format.PROPERTIES.extension();
+        if (!name.name().endsWith(ending) || name.name().equals(ending)) {
+            return;
+        }
+        ConfigName shorter =
+                ConfigName.parse(name.path().substring(0, name.path().length() - ending.length()));
+        if (!inFolder.contains(shorter)
+                && !althing.configAdmin().describe(shorter).await().releases().isEmpty()) {
+            throw CommandFailure.failed("the file " + name + " would be a new namespace beside " + shorter.name()
+                    + ": to change that one, rename the file to "
+                    + ConfigFolder.path(shorter, ConfigFile.Format.PROPERTIES).getFileName()
+                    + "; to have both, export that one into the folder, too");
+        }
     }
 
     static final class Export extends ClusterCommand {

@@ -9,6 +9,7 @@ import io.althing.client.config.ConfigAdmin.CanaryRule;
 import io.althing.client.config.ConfigAdmin.Publication;
 import io.althing.client.config.ConfigFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -121,12 +122,16 @@ final class PublishCommand extends NamespaceCommand {
         String text;
         try {
             text = isInput
-                    ? new String(commonOptions.terminal().in().readAllBytes(), StandardCharsets.UTF_8)
+                    ? StandardCharsets.UTF_8
+                            .newDecoder()
+                            .decode(ByteBuffer.wrap(
+                                    commonOptions.terminal().in().readAllBytes()))
+                            .toString()
                     : Files.readString(Path.of(file));
         } catch (NoSuchFileException _) {
             throw CommandFailure.misused("there is no file " + file);
         } catch (CharacterCodingException _) {
-            throw CommandFailure.misused("the file " + file + " is not text in UTF-8");
+            throw CommandFailure.misused((isInput ? "the input" : "the file " + file) + " is not text in UTF-8");
         }
         return new ConfigFile(given == null ? usual : given, text);
     }

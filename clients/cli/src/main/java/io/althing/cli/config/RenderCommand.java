@@ -11,8 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -90,12 +92,20 @@ final class RenderCommand extends NamespaceCommand {
             return Json.object(members.toArray()) + "\n";
         }
         StringBuilder lines = new StringBuilder();
-        items.forEach((key, value) -> lines.append(line(key, value)).append('\n'));
+        Map<String, String> keys = new HashMap<>();
+        items.forEach((key, value) -> {
+            String variable = (prefix + key).replaceAll("[^A-Za-z0-9]+", "_").toUpperCase(Locale.ROOT);
+            String other = keys.put(variable, key);
+            if (other != null) {
+                throw CommandFailure.failed("the items " + other + " and " + key + " are both the variable " + variable
+                        + ": rename one, or use --as json");
+            }
+            lines.append(line(key, variable, value)).append('\n');
+        });
         return lines.toString();
     }
 
-    private String line(String key, String value) {
-        String variable = (prefix + key).replaceAll("[^A-Za-z0-9]+", "_").toUpperCase(Locale.ROOT);
+    private String line(String key, String variable, String value) {
         if (target == Target.SHELL) {
             return "export " + variable + "='" + value.replace("'", "'\\''") + "'";
         }
