@@ -14,9 +14,10 @@ import io.althing.protocol.common.grpc.ByteStrings;
 import io.althing.store.data.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.util.Locale;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.TreeMap;
-import java.util.zip.CRC32;
 import java.util.zip.GZIPInputStream;
 
 /// Translates messages. What RocketMQ's clients want back, and messages here have no field for, is in
@@ -181,13 +182,17 @@ public final class MessageCodec {
                 .build();
     }
 
-    /// Clients discard messages without one.
+    /// Clients discard messages without a digest. RocketMQ sends MD5. The API also has CRC32, but the
+    /// clients for Java, Python and Node.js each expect another text for it.
     private static Digest digest(Bytes body) {
-        var crc = new CRC32();
-        crc.update(body.array());
-        return Digest.newBuilder()
-                .setType(DigestType.CRC32)
-                .setChecksum(Long.toHexString(crc.getValue()).toUpperCase(Locale.ROOT))
-                .build();
+        try {
+            byte[] md5 = MessageDigest.getInstance("MD5").digest(body.array());
+            return Digest.newBuilder()
+                    .setType(DigestType.MD5)
+                    .setChecksum(HexFormat.of().withUpperCase().formatHex(md5))
+                    .build();
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("this JDK lacks MD5, which RocketMQ's clients need", e);
+        }
     }
 }
