@@ -17,7 +17,7 @@ final class MessagingCodec {
     private static final int SAVE_GROUP = 3;
     private static final int DELETE_GROUP = 4;
     private static final int PUBLISH = 5;
-    private static final int PREPARE = 6;
+    private static final int PREPARE_WITHOUT_SENDER = 6;
     private static final int END_PREPARED = 7;
     private static final int TAKE_CHECK = 8;
     private static final int CANCEL_SCHEDULED = 9;
@@ -32,6 +32,7 @@ final class MessagingCodec {
     private static final int REPLAY_DEAD_LETTERS = 18;
     private static final int RUN_DUE = 19;
     private static final int GIVE_BACK = 20;
+    private static final int PREPARE = 21;
 
     private MessagingCodec() {}
 
@@ -63,9 +64,10 @@ final class MessagingCodec {
                 RecordCodec.writeAll(out, messages, each -> RecordCodec.write(out, each));
                 out.writeText(producer).writeVarint(sequence).writeVarint(deliverAt);
             }
-            case MessagingOperation.Prepare(var id, var topic, var message, var checkAfter) ->
+            case MessagingOperation.Prepare(var id, var topic, var message, var checkAfter, var sender) ->
                 RecordCodec.write(out.writeByte(PREPARE).writeText(id).writeText(topic), message)
-                        .writeVarint(checkAfter);
+                        .writeVarint(checkAfter)
+                        .writeText(sender);
             case MessagingOperation.EndPrepared(var id, var isCommit) ->
                 out.writeByte(END_PREPARED).writeText(id).writeByte(Flags.of(isCommit));
             case MessagingOperation.TakeCheck(var id, var checks) ->
@@ -149,9 +151,13 @@ final class MessagingCodec {
                         in.readText(),
                         in.readVarint(),
                         in.readVarint());
-            case PREPARE ->
+            case PREPARE, PREPARE_WITHOUT_SENDER ->
                 new MessagingOperation.Prepare(
-                        in.readText(), in.readText(), RecordCodec.readMessage(in), in.readVarint());
+                        in.readText(),
+                        in.readText(),
+                        RecordCodec.readMessage(in),
+                        in.readVarint(),
+                        number == PREPARE ? in.readText() : "");
             case END_PREPARED -> new MessagingOperation.EndPrepared(in.readText(), RecordCodec.readFlag(in));
             case TAKE_CHECK -> new MessagingOperation.TakeCheck(in.readText(), (int) in.readVarint());
             case CANCEL_SCHEDULED -> new MessagingOperation.CancelScheduled(in.readVarint(), in.readVarint());

@@ -61,19 +61,21 @@ public final class MessagingModule implements StateMachineModule {
         return new MessagingResponse.Done(keys.revision(), results);
     }
 
-    /// The messages of a consumer that is gone are delivered again. There is no time here, so the leader
-    /// does it at once.
+    /// The messages of a consumer that is gone are delivered again: the leader does it at once. Its
+    /// group keeps its filter for a while, as it may connect to another member.
     @Override
     public void leaseEnded(long lease, boolean isExpiry, Workspace keys) {
         for (Bytes key : keys.leaseKeys(lease)) {
+            String topic = MessagingKeys.first(key);
+            String group = MessagingKeys.second(key);
+            var subscription = new MessagingReader(keys).subscription(topic, group);
+            if (subscription != null) {
+                new GroupFilters(keys, keys.timeMillis(subscription.usedMillis)).markUsed(topic, group, subscription);
+            }
             var pair = keys.get(key);
             if (pair != null && MessagingKeys.kind(key) == MessagingKeys.DELIVERY) {
                 keys.put(key, pair.value());
-                var task = new DueTask(
-                        DueTask.Kind.END_DELIVERY,
-                        MessagingKeys.first(key),
-                        MessagingKeys.second(key),
-                        MessagingKeys.number(key));
+                var task = new DueTask(DueTask.Kind.END_DELIVERY, topic, group, MessagingKeys.number(key));
                 keys.put(MessagingKeys.timer(0, task), Bytes.EMPTY);
             }
         }

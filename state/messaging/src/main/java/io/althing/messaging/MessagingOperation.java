@@ -68,8 +68,18 @@ public sealed interface MessagingOperation {
     ///
     /// @param id of the transaction, unique; 1 to 128 characters
     /// @param checkAfterMillis after which time without decision the sender is asked; at most a day
-    record Prepare(String id, String topic, Message message, long checkAfterMillis) implements MessagingOperation {
+    /// @param sender the id of the client to ask; at most 512 characters, empty if it has none
+    record Prepare(String id, String topic, Message message, long checkAfterMillis, String sender)
+            implements MessagingOperation {
+        private static final int SENDER_LENGTH_MAX = 512;
+
+        /// Without the id of a sender.
+        public Prepare(String id, String topic, Message message, long checkAfterMillis) {
+            this(id, topic, message, checkAfterMillis, "");
+        }
+
         public Prepare {
+            MessagingNames.checkText("id of a client", sender, SENDER_LENGTH_MAX);
             message.checkProperties();
             MessagingNames.checkText("id of a transaction", id, Message.TEXT_LENGTH_MAX);
             if (id.isEmpty() || checkAfterMillis < 1) {
@@ -95,8 +105,8 @@ public sealed interface MessagingOperation {
 
     /// Takes messages for a consumer. Result: [MessagingResponse.Taken].
     ///
-    /// @param filter see [io.althing.messaging.filter.MessageFilter]; that of the last request counts for
-    ///     the whole group
+    /// @param filter see [io.althing.messaging.filter.MessageFilter]. It counts for the whole group, and
+    ///     is refused while it leaves out messages that other consumers want
     /// @param messagesMax 1 to 1,000
     /// @param bytesMax of all messages; at most 4 MiB count, and a single message can have more
     /// @param expiresAfterMillis messages without acknowledgement are delivered again then; at most a day
@@ -190,6 +200,9 @@ public sealed interface MessagingOperation {
     /// @param delayMillis until then, at most a year; negative for the delay of the group after so many
     ///     attempts
     record Reject(String topic, String group, List<Handle> handles, long delayMillis) implements OfSubscription {
+        /// As `delayMillis`: the delay of the group.
+        public static final long DELAY_OF_GROUP = -1;
+
         public Reject {
             handles = checked(handles);
         }

@@ -51,7 +51,9 @@ public sealed interface MessagingResponse extends ModuleResponse {
         BAD_FILTER,
         NO_SUCH_QUEUE,
         /// The quota of the topic does not allow more messages.
-        TOPIC_FULL
+        TOPIC_FULL,
+        /// Other consumers of the group want messages that the filter leaves out.
+        OTHER_FILTER
     }
 
     sealed interface Result {}

@@ -17,7 +17,6 @@ import io.althing.messaging.entry.RecordCodec;
 import io.althing.messaging.entry.StoredDelivery;
 import io.althing.messaging.entry.Subscription;
 import io.althing.messaging.entry.Waiter;
-import io.althing.messaging.filter.MessageFilter;
 import io.althing.messaging.model.ConsumerGroup;
 import io.althing.messaging.model.Message;
 import io.althing.messaging.model.Position;
@@ -39,6 +38,7 @@ final class MessagingWriter {
     private final TopicWriter topics;
     private final QueueWriter queues;
     private final PreparedWriter prepared;
+    private final GroupFilters filters;
     private int numbers;
 
     MessagingWriter(Workspace keys, long nowMillis) {
@@ -48,6 +48,7 @@ final class MessagingWriter {
         this.topics = new TopicWriter(keys);
         this.queues = new QueueWriter(keys, nowMillis);
         this.prepared = new PreparedWriter(keys, nowMillis);
+        this.filters = new GroupFilters(keys, nowMillis);
     }
 
     Result execute(MessagingOperation operation) throws RefusalException {
@@ -203,6 +204,9 @@ final class MessagingWriter {
             throw new RefusalException(Reason.NO_SUCH_GROUP, operation.group());
         }
         var subscription = topics.subscription(topic, group, number());
+        if (isOfConsumer(operation)) {
+            filters.markUsed(topic.name(), group.name(), subscription);
+        }
         var dispatcher = new Dispatcher(keys, nowMillis, topic, group, subscription);
         var deliveries = new DeliveryWriter(keys, nowMillis, dispatcher);
         return switch (operation) {
@@ -221,7 +225,7 @@ final class MessagingWriter {
             }
             case MessagingOperation.SeekTime seek -> {
                 topics.forgetDeliveries(topic.name(), group.name(), subscription);
-                var moved = new Subscription(subscription.filter, number(), subscription.next);
+                var moved = new Subscription(subscription.filter, number(), subscription.next, subscription.usedMillis);
                 for (int queue = 0; queue < topic.queues(); queue++) {
                     moved.next[queue] = reader.offsetAt(topic.name(), queue, seek.toMillis());
                 }
@@ -244,23 +248,19 @@ final class MessagingWriter {
         };
     }
 
+    private static boolean isOfConsumer(OfSubscription operation) {
+        return !(operation instanceof MessagingOperation.SeekTime
+                || operation instanceof MessagingOperation.SeekOffset
+                || operation instanceof ReplayDeadLetters);
+    }
+
     private Taken take(Topic topic, Take take) throws RefusalException {
         if (take.lease() != 0 && !keys.hasClientLease(take.lease())) {
             throw new RefusalException(Reason.NO_SUCH_LEASE, take.group());
         }
-        try {
-            MessageFilter.parse(take.filter());
-        } catch (IllegalArgumentException e) {
-            throw new RefusalException(Reason.BAD_FILTER, String.valueOf(e.getMessage()));
-        }
         var group = topics.groupOrNew(take.group(), topic);
-        var subscription = topics.subscription(topic, group, number());
-        boolean isOtherFilter = !subscription.filter.equals(take.filter());
-        var dispatcher = new Dispatcher(
-                keys, nowMillis, topic, group, isOtherFilter ? subscription.withFilter(take.filter()) : subscription);
-        if (isOtherFilter) {
-            dispatcher.save();
-        }
+        var subscription = filters.select(take, topics.subscription(topic, group, number()));
+        var dispatcher = new Dispatcher(keys, nowMillis, topic, group, subscription);
         var existing = take.id() == 0 ? null : reader.delivery(topic.name(), group.name(), take.id());
         if (existing != null) {
             // The request is repeated.

@@ -45,9 +45,9 @@ public final class PreparedReader {
     /// Returns prepared messages whose senders have to be asked by now, the first ones first. It looks at a
     /// limited number of them.
     ///
-    /// @param topics those whose senders can be asked. Messages of others stay due, so continue behind them
+    /// @param canAsk whether a producer can be asked now. Other messages stay due, so continue behind them
     /// @param from [DueChecks#next] of the last call; empty for the beginning
-    public DueChecks dueChecks(long nowMillis, Predicate<String> topics, Bytes from, int limit) {
+    public DueChecks dueChecks(long nowMillis, Predicate<PreparedMessage> canAsk, Bytes from, int limit) {
         var all = MessagingKeys.until(MessagingKeys.CHECK, nowMillis);
         var rest = all.contains(from) ? new KeyRange(from, all.to()) : all;
         var due = new ArrayList<PreparedMessage>();
@@ -59,8 +59,12 @@ public final class PreparedReader {
             String id = MessagingKeys.idOfCheck(pair.key());
             var entry = entry(id);
             var message = entry == null ? null : entry.message();
-            if (entry != null && message != null && topics.test(entry.topic())) {
-                due.add(new PreparedMessage(id, entry.topic(), message, entry.checks(), entry.checkMillis()));
+            if (entry != null && message != null) {
+                var prepared = new PreparedMessage(
+                        id, entry.topic(), message, entry.checks(), entry.checkMillis(), entry.sender());
+                if (canAsk.test(prepared)) {
+                    due.add(prepared);
+                }
             }
         }
         return new DueChecks(due, Bytes.EMPTY);

@@ -44,7 +44,13 @@ final class PreparedWriter {
         }
         long checkMillis = Delays.end(nowMillis, prepare.checkAfterMillis(), Delays.ANSWER_MAX);
         var entry = new PreparedEntry(
-                State.OPEN, prepare.topic(), prepare.message(), 0, prepare.checkAfterMillis(), checkMillis);
+                State.OPEN,
+                prepare.topic(),
+                prepare.message(),
+                0,
+                prepare.checkAfterMillis(),
+                checkMillis,
+                prepare.sender());
         save(prepare.id(), entry);
         var forget = new DueTask(DueTask.Kind.FORGET_PREPARED, prepare.id(), "", 0);
         keys.put(MessagingKeys.timer(nowMillis + KEPT_MILLIS, forget), Bytes.EMPTY);
@@ -96,7 +102,8 @@ final class PreparedWriter {
                                 entry.message(),
                                 checks + 1,
                                 entry.checkAfterMillis(),
-                                nowMillis + CHECK_MILLIS));
+                                nowMillis + CHECK_MILLIS,
+                                entry.sender()));
     }
 
     /// Deletes a message whose sender did not decide for a day, or the outcome of one.

@@ -124,7 +124,7 @@ final class TopicWriter {
         if (existing != null) {
             return existing;
         }
-        var created = new Subscription("", generation, new long[topic.queues()]);
+        var created = new Subscription("", generation, new long[topic.queues()], 0);
         keys.put(
                 MessagingKeys.named(MessagingKeys.SUBSCRIPTION, topic.name(), group.name()),
                 RecordCodec.encode(created));

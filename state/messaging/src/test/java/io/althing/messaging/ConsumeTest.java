@@ -15,6 +15,7 @@ import io.althing.messaging.model.TopicType;
 import io.althing.store.command.Command;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 final class ConsumeTest {
@@ -158,6 +159,61 @@ final class ConsumeTest {
         assertThat(texts(messaging.reader().delivery(TOPIC, GROUP, taken.waiting())))
                 .containsExactly("yes");
         assertThat(messaging.refusal(MessagingFixture.take(5, "||", 0, false))).isEqualTo(Reason.BAD_FILTER);
+    }
+
+    private MessagingResponse.Taken take(String filter, long lease) {
+        return (MessagingResponse.Taken) messaging
+                .done(MessagingFixture.take(5, filter, lease, lease != 0))
+                .getFirst();
+    }
+
+    private void assertRefused(String filter) {
+        var refused = messaging.refused(MessagingFixture.take(5, filter, 0, false));
+        assertThat(refused.reason()).isEqualTo(Reason.OTHER_FILTER);
+        assertThat(refused.name()).isEqualTo("mail reads orders with the filter \"A||B\"");
+    }
+
+    @Test
+    void aWiderFilterTakesEffectAtOnce() {
+        long narrow = take("A", messaging.lease()).waiting();
+        long wide = take("A||B", messaging.lease()).waiting();
+        assertThat(messaging.reader().isWaiting(TOPIC, GROUP, narrow)).isFalse();
+        assertRefused("A");
+        assertRefused("B||C");
+        assertRefused("sql:TAGS = 'A'");
+        take(" B || A", 0);
+
+        messaging.publish(tagged("b", "B"));
+
+        assertThat(texts(messaging.reader().delivery(TOPIC, GROUP, wide))).containsExactly("b");
+    }
+
+    @Test
+    void aFilterStaysUntilItsConsumersAreGoneForSomeTime() {
+        long waiting = take("A||B", messaging.lease()).waiting();
+        messaging.pass(600_000);
+        assertRefused("A");
+        messaging.publish(tagged("b", "B"));
+        messaging.pass(29_000);
+        assertRefused("A");
+        var delivery = Objects.requireNonNull(messaging.reader().delivery(TOPIC, GROUP, waiting));
+        messaging.acknowledge(handles(delivery));
+        messaging.pass(29_000);
+        assertRefused("A");
+
+        messaging.pass(1_000);
+        messaging.publish(tagged("b", "B"), tagged("a", "A"));
+
+        assertThat(texts(take("A", 0).delivery())).containsExactly("a");
+    }
+
+    @Test
+    void aFilterStaysWhileItsConsumerConnectsToAnotherMember() {
+        long lease = messaging.lease();
+        take("A||B", lease);
+        messaging.pass(600_000);
+        messaging.revoke(lease);
+        assertRefused("A");
     }
 
     @Test

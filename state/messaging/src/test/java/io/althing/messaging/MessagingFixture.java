@@ -128,6 +128,12 @@ final class MessagingFixture {
         return id;
     }
 
+    /// Ends a lease in a log entry that has the current time.
+    void revoke(long lease) {
+        store.apply(1, ++index, nowMillis, List.of(new Command.RevokeLease(lease)));
+        store.publish();
+    }
+
     static List<String> texts(@Nullable Delivery delivery) {
         return delivery == null
                 ? List.of()

@@ -102,7 +102,7 @@ final class PublishTest {
         assertThat(messaging
                         .reader()
                         .prepared()
-                        .dueChecks(messaging.nowMillis, topic -> !topic.equals(TOPIC), Bytes.EMPTY, 10)
+                        .dueChecks(messaging.nowMillis, each -> !each.topic().equals(TOPIC), Bytes.EMPTY, 10)
                         .messages())
                 .isEmpty();
         for (int i = 0; i <= 15; i++) {
@@ -189,8 +189,14 @@ final class PublishTest {
         messaging.done(new Prepare("t1", TOPIC, message("a", ""), 2_000));
         messaging.nowMillis += 2_000;
 
-        var first = messaging.reader().prepared().dueChecks(messaging.nowMillis, TOPIC::equals, Bytes.EMPTY, 10);
-        var second = messaging.reader().prepared().dueChecks(messaging.nowMillis, TOPIC::equals, first.next(), 10);
+        var first = messaging
+                .reader()
+                .prepared()
+                .dueChecks(messaging.nowMillis, each -> each.topic().equals(TOPIC), Bytes.EMPTY, 10);
+        var second = messaging
+                .reader()
+                .prepared()
+                .dueChecks(messaging.nowMillis, each -> each.topic().equals(TOPIC), first.next(), 10);
 
         assertThat(first.messages()).isEmpty();
         assertThat(second.messages()).extracting(each -> each.id()).containsExactly("t1");

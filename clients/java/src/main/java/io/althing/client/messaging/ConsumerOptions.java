@@ -5,8 +5,8 @@ import java.time.Duration;
 /// How a consumer gets messages. Immutable.
 ///
 /// @param group the consumers of a group share the messages of a topic
-/// @param filter tags, such as `paid || cancelled`; empty for all. That of the last consumer counts for
-///     the whole group
+/// @param filter tags, such as `paid || cancelled`; empty for all. It counts for the whole group.
+///     While other consumers want messages that it leaves out, this one gets none and logs why
 /// @param concurrency how many messages are processed at the same time
 /// @param maxBytes of the bodies of messages that are being processed or wait for it in this program
 /// @param processingTime a message that takes longer is delivered to another consumer, too

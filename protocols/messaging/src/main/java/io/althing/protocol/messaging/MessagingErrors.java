@@ -24,8 +24,8 @@ public final class MessagingErrors {
                 Status.NOT_FOUND.withDescription(
                         "there is no topic " + name + ": create it, for example with ctl topic create " + name);
             case NO_SUCH_GROUP ->
-                Status.NOT_FOUND.withDescription(
-                        "there is no consumer group " + name + ": it begins to exist with its first consumer");
+                Status.NOT_FOUND.withDescription("there is no consumer group " + name
+                        + ": start a consumer, or create it with ctl group create " + name);
             case EXISTS -> Status.ALREADY_EXISTS.withDescription(name + " exists with other settings");
             case BEING_DELETED ->
                 Status.FAILED_PRECONDITION.withDescription(
@@ -45,6 +45,10 @@ public final class MessagingErrors {
                                 + " acknowledged");
             case NO_SUCH_LEASE -> Status.NOT_FOUND.withDescription("the lease of the consumer has ended");
             case BAD_FILTER -> Status.INVALID_ARGUMENT.withDescription("the filter cannot be used: " + name);
+            case OTHER_FILTER ->
+                Status.FAILED_PRECONDITION.withDescription("the consumer group " + name
+                        + ", and its consumers would lose what this filter leaves out: use the same filter or another"
+                        + " group, or stop them and wait for 30 s after their last delivery has ended");
             case NO_SUCH_QUEUE -> Status.INVALID_ARGUMENT.withDescription("the topic " + name + " has no such queue");
             case TOPIC_FULL ->
                 Status.RESOURCE_EXHAUSTED.withDescription("the topic is full: " + name

@@ -12,6 +12,7 @@ import apache.rocketmq.v2.AckMessageEntry;
 import apache.rocketmq.v2.AckMessageRequest;
 import apache.rocketmq.v2.ChangeInvisibleDurationRequest;
 import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.DigestType;
 import apache.rocketmq.v2.Encoding;
 import apache.rocketmq.v2.EndTransactionRequest;
 import apache.rocketmq.v2.FilterExpression;
@@ -238,9 +239,56 @@ class RequestsTest {
         assertThat(dead.getSystemProperties().getDeadLetterQueue().getTopic()).isEqualTo("orders");
     }
 
+    /// The checksum is that of `printf order-3 | md5sum`.
+    @Test
+    void theDigestIsMd5InUpperCase() {
+        send("order-3");
+        var digest = receive(seconds(60)).getSystemProperties().getBodyDigest();
+        assertThat(digest.getType()).isEqualTo(DigestType.MD5);
+        assertThat(digest.getChecksum()).isEqualTo("F93E03B37135AE237598681BCD60ABF2");
+    }
+
+    @Test
+    void anInvisibleDurationOfZeroReturnsAMessage() {
+        send("a");
+        var change = ChangeInvisibleDurationRequest.newBuilder()
+                .setTopic(TOPIC)
+                .setGroup(GROUP)
+                .setReceiptHandle(receive(seconds(600)).getSystemProperties().getReceiptHandle())
+                .setInvisibleDuration(seconds(0));
+        assertThat(fixture.client()
+                        .changeInvisibleDuration(change.build())
+                        .getStatus()
+                        .getCode())
+                .isEqualTo(Code.OK);
+        assertThat(receive(seconds(60)).getSystemProperties().getDeliveryAttempt())
+                .isEqualTo(2);
+    }
+
+    /// Early clients have no field for the time.
+    @Test
+    void aRequestWithoutAPollingTimeWaits() {
+        send("a");
+        receive(seconds(1));
+        assertThat(codeOfReceive(ReceiveMessageRequest.newBuilder().setInvisibleDuration(seconds(60))))
+                .isEqualTo(Code.OK);
+    }
+
+    @Test
+    void aTagIsNeverReadAsACondition() {
+        send(message("a", properties(MessageType.NORMAL).setTag("sql:insert")));
+        var request = ReceiveMessageRequest.newBuilder()
+                .setInvisibleDuration(seconds(60))
+                .setFilterExpression(
+                        FilterExpression.newBuilder().setType(FilterType.TAG).setExpression("sql:insert"));
+        assertThat(codeOfReceive(request)).isEqualTo(Code.OK);
+    }
+
     @Test
     void receivingHasErrorsOfItsOwn() {
-        var valid = ReceiveMessageRequest.newBuilder().setInvisibleDuration(seconds(60));
+        var valid = ReceiveMessageRequest.newBuilder()
+                .setInvisibleDuration(seconds(60))
+                .setLongPollingTimeout(seconds(0));
         assertThat(codeOfReceive(valid)).isEqualTo(Code.MESSAGE_NOT_FOUND);
         assertThat(codeOfReceive(ReceiveMessageRequest.newBuilder())).isEqualTo(Code.ILLEGAL_INVISIBLE_TIME);
         assertThat(codeOfReceive(valid.setFilterExpression(

@@ -65,10 +65,9 @@ final class RocketMqFixture implements AutoCloseable {
                 .withDeadlineAfter(60, TimeUnit.SECONDS);
     }
 
-    MessagingServiceGrpc.MessagingServiceStub asyncClient() {
+    MessagingServiceGrpc.MessagingServiceStub asyncClient(String id) {
         return MessagingServiceGrpc.newStub(channel)
-                .withInterceptors(
-                        MetadataUtils.newAttachHeadersInterceptor(metadata(Map.of("x-mq-client-id", "client"))));
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(metadata(Map.of("x-mq-client-id", id))));
     }
 
     private static Metadata metadata(Map<String, String> headers) {

@@ -23,6 +23,7 @@ import apache.rocketmq.v2.TelemetryCommand;
 import com.google.protobuf.Duration;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,9 +52,13 @@ class SessionsTest {
     }
 
     private void send(String body, MessageType type) {
+        send("client", body, type);
+    }
+
+    private void send(String client, String body, MessageType type) {
         var system = properties(type)
                 .setOrphanedTransactionRecoveryDuration(Duration.newBuilder().setNanos(1_000_000));
-        var response = fixture.client()
+        var response = fixture.client(Map.of("x-mq-client-id", client))
                 .sendMessage(SendMessageRequest.newBuilder()
                         .addMessages(RocketMqFixture.message(body, system))
                         .build());
@@ -100,7 +105,14 @@ class SessionsTest {
         assertThat(heartbeat()).isEqualTo(Code.UNRECOGNIZED_CLIENT_TYPE);
         try (var consumer = new TelemetryClient(fixture, CONSUMER)) {
             var settings = consumer.next().getSettings();
-            assertThat(settings.getBackoffPolicy().getMaxAttempts()).isEqualTo(16);
+            // RocketMQ's defaults: 16 retries, whose delays add up to 6,346 s.
+            assertThat(settings.getBackoffPolicy().getMaxAttempts()).isEqualTo(17);
+            var delays = settings.getBackoffPolicy().getCustomizedBackoff().getNextList();
+            assertThat(IntStream.range(0, 16)
+                            .mapToLong(retry -> delays.get(Math.min(retry, delays.size() - 1))
+                                    .getSeconds())
+                            .sum())
+                    .isBetween(6_346L, 6_500L);
             assertThat(settings.getSubscription().getReceiveBatchSize()).isPositive();
             assertThat(heartbeat()).isEqualTo(Code.OK);
         }
@@ -200,6 +212,44 @@ class SessionsTest {
             assertThat(asked.getMessage().getTopic()).isEqualTo(TOPIC);
             assertThat(asked.getTransactionId())
                     .isEqualTo(asked.getMessage().getSystemProperties().getMessageId());
+        }
+    }
+
+    private static String nextQuestion(TelemetryClient producer) throws InterruptedException {
+        var command = producer.next();
+        return command.hasSettings()
+                ? nextQuestion(producer)
+                : command.getRecoverOrphanedTransactionCommand()
+                        .getMessage()
+                        .getBody()
+                        .toStringUtf8();
+    }
+
+    @Test
+    void eachSenderIsAskedAboutItsOwnMessages() throws Exception {
+        try (var first = new TelemetryClient(fixture, "first", PRODUCER);
+                var second = new TelemetryClient(fixture, "second", PRODUCER)) {
+            first.next();
+            second.next();
+            send("first", "of the first", MessageType.TRANSACTION);
+            send("second", "of the second", MessageType.TRANSACTION);
+            assertThat(nextQuestion(first)).isEqualTo("of the first");
+            assertThat(nextQuestion(second)).isEqualTo("of the second");
+        }
+    }
+
+    /// For this member, a sender that connects again is the same as one at another member.
+    @Test
+    void otherProducersAreNotAskedWhileTheSenderCanStillConnect() throws Exception {
+        send("sender", "of the sender", MessageType.TRANSACTION);
+        try (var other = new TelemetryClient(fixture, "other", PRODUCER)) {
+            send("other", "of the other", MessageType.TRANSACTION);
+            assertThat(nextQuestion(other)).isEqualTo("of the other");
+            // Producers need not name their topics.
+            var withoutTopics = PRODUCER.toBuilder().setPublishing(Publishing.getDefaultInstance());
+            try (var sender = new TelemetryClient(fixture, "sender", withoutTopics.build())) {
+                assertThat(nextQuestion(sender)).isEqualTo("of the sender");
+            }
         }
     }
 

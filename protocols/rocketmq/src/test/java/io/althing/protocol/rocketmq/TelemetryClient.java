@@ -13,7 +13,11 @@ final class TelemetryClient implements StreamObserver<TelemetryCommand>, AutoClo
     private final StreamObserver<TelemetryCommand> requests;
 
     TelemetryClient(RocketMqFixture fixture, Settings settings) {
-        requests = fixture.asyncClient().telemetry(this);
+        this(fixture, "client", settings);
+    }
+
+    TelemetryClient(RocketMqFixture fixture, String id, Settings settings) {
+        requests = fixture.asyncClient(id).telemetry(this);
         requests.onNext(TelemetryCommand.newBuilder().setSettings(settings).build());
     }
 

@@ -7,8 +7,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param message null once it is decided
 /// @param checkMillis when a sender is asked next; 0 for never
+/// @param sender the id of the client that has prepared the message; empty if it is not known
 public record PreparedEntry(
-        State state, String topic, @Nullable Message message, int checks, long checkAfterMillis, long checkMillis) {
+        State state,
+        String topic,
+        @Nullable Message message,
+        int checks,
+        long checkAfterMillis,
+        long checkMillis,
+        String sender) {
     /// Ordinals are on disk.
     public enum State {
         OPEN,
@@ -17,6 +24,6 @@ public record PreparedEntry(
     }
 
     public PreparedEntry decided(boolean isCommit) {
-        return new PreparedEntry(isCommit ? State.COMMITTED : State.ROLLED_BACK, topic, null, checks, 0, 0);
+        return new PreparedEntry(isCommit ? State.COMMITTED : State.ROLLED_BACK, topic, null, checks, 0, 0, "");
     }
 }

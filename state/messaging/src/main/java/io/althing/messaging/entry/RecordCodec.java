@@ -134,7 +134,7 @@ public final class RecordCodec {
         for (long each : subscription.next) {
             out.writeVarint(each);
         }
-        return end(out);
+        return end(out.writeVarint(subscription.usedMillis));
     }
 
     public static Subscription subscription(KeyValue pair) {
@@ -145,7 +145,7 @@ public final class RecordCodec {
         for (int i = 0; i < next.length; i++) {
             next[i] = in.readVarint();
         }
-        return new Subscription(filter, generation, next);
+        return new Subscription(filter, generation, next, in.remaining() == 0 ? 0 : in.readVarint());
     }
 
     public static Bytes encode(Waiter waiter) {
@@ -229,7 +229,7 @@ public final class RecordCodec {
                 .writeVarint(entry.checks())
                 .writeVarint(entry.checkAfterMillis())
                 .writeVarint(entry.checkMillis());
-        return end(message == null ? out : write(out, message));
+        return end(message == null ? out : write(out, message).writeText(entry.sender()));
     }
 
     public static PreparedEntry prepared(KeyValue pair) {
@@ -240,7 +240,8 @@ public final class RecordCodec {
         long checkAfterMillis = in.readVarint();
         long checkMillis = in.readVarint();
         var message = state == PreparedEntry.State.OPEN ? readMessage(in) : null;
-        return new PreparedEntry(state, topic, message, checks, checkAfterMillis, checkMillis);
+        String sender = in.remaining() == 0 ? "" : in.readText();
+        return new PreparedEntry(state, topic, message, checks, checkAfterMillis, checkMillis, sender);
     }
 
     public static Bytes encode(ProducerWindow window) {

@@ -13,13 +13,17 @@ public final class Subscription {
     /// The offset of the next new message, by queue.
     public final long[] next;
 
-    public Subscription(String filter, long generation, long[] next) {
+    /// When a consumer was last seen with this filter, since 1970, to a few seconds; 0 for never.
+    public long usedMillis;
+
+    public Subscription(String filter, long generation, long[] next, long usedMillis) {
+        this.usedMillis = usedMillis;
         this.filter = filter;
         this.generation = generation;
         this.next = next;
     }
 
     public Subscription withFilter(String other) {
-        return new Subscription(other, generation, Arrays.copyOf(next, next.length));
+        return new Subscription(other, generation, Arrays.copyOf(next, next.length), 0);
     }
 }

@@ -1,6 +1,7 @@
 package io.althing.messaging.filter;
 
 import io.althing.messaging.model.Message;
+import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -17,8 +18,12 @@ public final class MessageFilter implements Predicate<Message> {
 
     private final Predicate<Message> condition;
 
-    private MessageFilter(Predicate<Message> condition) {
+    /// The tags, or the text of the condition after `||`, which no tag has. Empty for all messages.
+    private final Set<String> alternatives;
+
+    private MessageFilter(Predicate<Message> condition, Set<String> alternatives) {
         this.condition = condition;
+        this.alternatives = alternatives;
     }
 
     /// @throws IllegalArgumentException that names the part that is wrong
@@ -28,11 +33,13 @@ public final class MessageFilter implements Predicate<Message> {
                     "a filter has at most " + LENGTH_MAX + " characters, not " + text.length());
         }
         if (text.isBlank() || text.strip().equals("*")) {
-            return new MessageFilter(_ -> true);
+            return new MessageFilter(_ -> true, new TreeSet<>());
         }
         if (text.startsWith(SQL)) {
             var condition = SqlCondition.parse(text.substring(SQL.length()));
-            return new MessageFilter(message -> condition.test(message) == Truth.TRUE);
+            return new MessageFilter(
+                    message -> condition.test(message) == Truth.TRUE,
+                    Collections.singleton("||" + text.substring(SQL.length()).strip()));
         }
         Set<String> tags = new TreeSet<>();
         for (String tag : text.split("\\|\\|", -1)) {
@@ -41,7 +48,13 @@ public final class MessageFilter implements Predicate<Message> {
             }
             tags.add(tag.strip());
         }
-        return new MessageFilter(message -> tags.contains(message.tag()));
+        return new MessageFilter(message -> tags.contains(message.tag()), tags);
+    }
+
+    /// Whether this filter certainly selects all messages that the other one does. Conditions are
+    /// compared by their text.
+    public boolean covers(MessageFilter other) {
+        return alternatives.isEmpty() || !other.alternatives.isEmpty() && alternatives.containsAll(other.alternatives);
     }
 
     @Override

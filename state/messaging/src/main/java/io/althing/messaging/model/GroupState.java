@@ -7,7 +7,7 @@ package io.althing.messaging.model;
 /// @param retries messages to be delivered again, or whose turn has come
 /// @param blocked messages behind another one with the same order key
 /// @param consumers requests that wait for messages
-/// @param filter of the last consumer
+/// @param filter of its consumers
 public record GroupState(
         String topic,
         String group,

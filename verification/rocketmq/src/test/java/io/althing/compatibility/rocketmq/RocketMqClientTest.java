@@ -4,10 +4,14 @@ import static io.althing.compatibility.rocketmq.RocketMqCluster.PROVIDER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.althing.testkit.process.ForeignPrograms;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,8 +39,9 @@ import org.apache.rocketmq.client.java.exception.NotFoundException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/// RocketMQ's client for Java, unchanged, with three members. Push consumers stay open until the process
+/// RocketMQ's clients, unchanged, with three members. Push consumers stay open until the process
 /// ends: to close one takes as long as its last request for messages waits.
 class RocketMqClientTest {
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -316,6 +321,67 @@ class RocketMqClientTest {
         var transaction = producer.beginTransaction();
         producer.send(message("payments", text).build(), transaction);
         return transaction;
+    }
+
+    @Test
+    void theClientForPythonGetsEachMessageAndRetriesAfterTheDelaysOfItsGroup(@TempDir Path home) throws Exception {
+        checkOrders(ForeignPrograms.pythonWith("rocketmq.v5"), "orders.py", "python", home);
+    }
+
+    @Test
+    void theClientForNodeGetsEachMessageAndRetriesAfterTheDelaysOfItsGroup(@TempDir Path home) throws Exception {
+        checkOrders(ForeignPrograms.nodeWith("rocketmq-client-nodejs"), "orders.js", "node", home);
+    }
+
+    /// @param home gets the logs of the client
+    private static void checkOrders(Path program, String script, String topic, Path home) throws Exception {
+        cluster.createTopic(topic, "NORMAL");
+        Path output = home.resolve("output");
+        var builder = new ProcessBuilder(program.toString(), "src/test/resources/" + script, cluster.endpoints(), topic)
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile());
+        builder.environment().put("HOME", home.toString());
+        Process process = builder.start();
+        try {
+            assertThat(process.waitFor(120, TimeUnit.SECONDS)).isTrue();
+        } finally {
+            process.destroyForcibly();
+        }
+        var millisByBody = new HashMap<String, List<Long>>();
+        for (String line : Files.readAllLines(output)) {
+            if (line.startsWith("order-")) {
+                int space = line.indexOf(' ');
+                millisByBody
+                        .computeIfAbsent(line.substring(0, space), _ -> new ArrayList<>())
+                        .add(Long.parseLong(line.substring(space + 1)));
+            }
+        }
+        assertThat(millisByBody).as(Files.readString(output)).hasSize(16);
+        // The group waits for 1 s, and then for 2 s.
+        assertThat(millisByBody.get("order-0"))
+                .hasSize(3)
+                .satisfies(millis ->
+                        assertThat(millis.getLast() - millis.getFirst()).isGreaterThan(2_900));
+    }
+
+    @Test
+    void consumersOfOneGroupWithOtherFiltersLoseNothing() throws Exception {
+        cluster.createTopic("tagged", "ANY");
+        try (var producer = producer("tagged");
+                var narrow = consumer("tagged", "tagged", new FilterExpression("A"));
+                var wide = consumer("tagged", "tagged", new FilterExpression("A||B"))) {
+            producer.send(message("tagged", "a1").setTag("A").build());
+            assertThat(receive(narrow, 1)).containsExactly("a1");
+            producer.send(message("tagged", "b1").setTag("B").build());
+            var unacknowledged = wide.receive(1, Duration.ofMinutes(10)).getFirst();
+            producer.send(message("tagged", "b2").setTag("B").build());
+            assertThatThrownBy(() -> narrow.receive(1, LONG))
+                    .isInstanceOf(BadRequestException.class)
+                    .hasMessageContaining("40010")
+                    .hasMessageContaining("A||B");
+            wide.ack(unacknowledged);
+            assertThat(receive(wide, 1)).containsExactly("b2");
+        }
     }
 
     @Test

@@ -57,11 +57,14 @@ final class RocketMqCluster implements AutoCloseable {
         return all.toArray(URL[]::new);
     }
 
+    /// The addresses of all running members.
+    String endpoints() {
+        return commands.apply("endpoints");
+    }
+
     /// With the addresses of all running members, and time for busy machines.
     ClientConfigurationBuilder configuration() {
-        return ClientConfiguration.newBuilder()
-                .setEndpoints(commands.apply("endpoints"))
-                .setRequestTimeout(Duration.ofSeconds(20));
+        return ClientConfiguration.newBuilder().setEndpoints(endpoints()).setRequestTimeout(Duration.ofSeconds(20));
     }
 
     /// @param type a `TopicType`

@@ -8,7 +8,6 @@ import io.althing.protocol.messaging.ConsumerLease;
 import io.althing.protocol.rocketmq.wire.ResourceNames;
 import io.grpc.stub.StreamObserver;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -57,13 +56,13 @@ public final class ClientSession {
         return topics.containsKey(topic);
     }
 
-    /// How the client names a topic that it sends to.
+    /// How the client names a topic. One that has connected again may not have named it yet.
     Resource nameOf(String topic) {
-        return Objects.requireNonNull(topics.get(topic), "the client sends to it");
+        return topics.getOrDefault(topic, Resource.newBuilder().setName(topic).build());
     }
 
     boolean isProducer() {
-        return !topics.isEmpty();
+        return type == ClientType.PRODUCER || !topics.isEmpty();
     }
 
     /// The lease that the client's deliveries are bound to.

@@ -19,8 +19,8 @@ public final class ClientSessions {
     /// they do after a second. If the connection is lost while they start, they never do.
     private static final long WAIT_MILLIS = 2_000;
 
-    /// Clients send heartbeats every 10 s.
-    private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+    /// Clients send heartbeats every 10 s. RocketMQ waits as long for one that is paused.
+    private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(120);
 
     private final MessagingAccess access;
     private final ClientSettings settings;
@@ -161,6 +161,17 @@ public final class ClientSessions {
                         && access.mayWrite(each.getKey().caller(), topic))
                 .map(Map.Entry::getValue)
                 .toList();
+    }
+
+    /// Returns the client with this id if it may send to the topic; null if it is not connected here.
+    @Nullable
+    ClientSession sender(String clientId, String topic) {
+        return open.entrySet().stream()
+                .filter(each -> each.getKey().clientId().equals(clientId)
+                        && access.mayWrite(each.getKey().caller(), topic))
+                .map(Map.Entry::getValue)
+                .findAny()
+                .orElse(null);
     }
 
     public int count() {

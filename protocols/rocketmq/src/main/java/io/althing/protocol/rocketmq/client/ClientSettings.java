@@ -1,6 +1,7 @@
 package io.althing.protocol.rocketmq.client;
 
 import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.CustomizedBackoff;
 import apache.rocketmq.v2.ExponentialBackoff;
 import apache.rocketmq.v2.RetryPolicy;
 import apache.rocketmq.v2.Settings;
@@ -19,7 +20,20 @@ import java.util.concurrent.CompletionException;
 public final class ClientSettings {
     private static final int SEND_ATTEMPTS = 3;
     private static final int RECEIVE_BATCH_SIZE = 32;
-    private static final int POLLING_MILLIS = 20_000;
+
+    /// How long a request for messages waits, unless its client names another time.
+    public static final int POLLING_MILLIS = 20_000;
+
+    /// The longest time for which a consumer can hide a message from others: 12 hours.
+    public static final long INVISIBLE_MILLIS_MAX = 43_200_000;
+
+    /// RocketMQ retries 16 times within 106 minutes. Delays that double up to this one take 107.
+    private static final long RETRY_MILLIS_MAX = 900_000;
+
+    private static final int DELIVERY_ATTEMPTS = 17;
+
+    /// Clients repeat the last delay of a list. Those of a group do not grow after so many.
+    private static final int DELAYS_MAX = 31;
 
     private final MessagingAccess access;
 
@@ -43,7 +57,7 @@ public final class ClientSettings {
     private static Settings publishing(Settings settings) {
         var builder = settings.toBuilder();
         builder.getPublishingBuilder().setMaxBodySize(Message.BODY_BYTES_MAX).setValidateMessageType(true);
-        return builder.setBackoffPolicy(policy(SEND_ATTEMPTS, 10, 1_000)).build();
+        return builder.setBackoffPolicy(sendPolicy()).build();
     }
 
     private static Settings subscription(Settings settings, ConsumerGroup group) {
@@ -54,17 +68,28 @@ public final class ClientSettings {
         if (!subscription.hasLongPollingTimeout()) {
             subscription.setLongPollingTimeout(WireTimes.duration(POLLING_MILLIS));
         }
-        return builder.setBackoffPolicy(
-                        policy(group.maxAttempts(), Math.max(1, group.firstDelayMillis()), group.maxDelayMillis()))
+        return builder.setBackoffPolicy(deliveryPolicy(group)).build();
+    }
+
+    /// Lists the delays, as RocketMQ does. If they are exponential, the client for Python retries every
+    /// second, and that for Node.js reads seconds as milliseconds.
+    private static RetryPolicy deliveryPolicy(ConsumerGroup group) {
+        var delays = CustomizedBackoff.newBuilder();
+        for (int attempt = 1; attempt <= Math.min(group.maxAttempts(), DELAYS_MAX); attempt++) {
+            delays.addNext(WireTimes.duration(Math.min(group.delayMillis(attempt), INVISIBLE_MILLIS_MAX)));
+        }
+        return RetryPolicy.newBuilder()
+                .setMaxAttempts(group.maxAttempts())
+                .setCustomizedBackoff(delays)
                 .build();
     }
 
-    private static RetryPolicy policy(int attempts, long firstMillis, long maxMillis) {
+    private static RetryPolicy sendPolicy() {
         return RetryPolicy.newBuilder()
-                .setMaxAttempts(attempts)
+                .setMaxAttempts(SEND_ATTEMPTS)
                 .setExponentialBackoff(ExponentialBackoff.newBuilder()
-                        .setInitial(WireTimes.duration(firstMillis))
-                        .setMax(WireTimes.duration(Math.max(firstMillis, maxMillis)))
+                        .setInitial(WireTimes.duration(10))
+                        .setMax(WireTimes.duration(1_000))
                         .setMultiplier(2))
                 .build();
     }
@@ -73,7 +98,8 @@ public final class ClientSettings {
     public CompletableFuture<ConsumerGroup> group(ClientCall client, String name) {
         return access.readOwnState(reader -> Optional.ofNullable(reader.group(name)))
                 .thenCompose(found -> found.map(CompletableFuture::completedFuture)
-                        .orElseGet(() -> create(client, ConsumerGroup.of(name, true))));
+                        .orElseGet(() -> create(
+                                client, new ConsumerGroup(name, true, DELIVERY_ATTEMPTS, 1_000, RETRY_MILLIS_MAX))));
     }
 
     private CompletableFuture<ConsumerGroup> create(ClientCall client, ConsumerGroup group) {

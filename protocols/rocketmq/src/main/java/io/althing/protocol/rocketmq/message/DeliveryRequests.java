@@ -96,10 +96,15 @@ public final class DeliveryRequests {
         String topic = ResourceNames.topic(request.getTopic());
         String group = ResourceNames.group(request.getGroup());
         var handle = handle(request.getReceiptHandle());
-        long millis = ReceiveRequests.checkInvisibleMillis(WireTimes.millis(request.getInvisibleDuration()));
+        long millis = ReceiveRequests.checkInvisibleMillis(WireTimes.millis(request.getInvisibleDuration()), 0);
+        // Push consumers that cannot read the delays of their group send 0. They would use up all attempts at once.
+        long delayMillis = millis == 0 ? Reject.DELAY_OF_GROUP : millis;
         var session = sessions.find(client);
         var changed = session != null && session.type() == ClientType.PUSH_CONSUMER
-                ? access.send(client.caller(), Acknowledged.class, new Reject(topic, group, List.of(handle), millis))
+                ? access.send(
+                                client.caller(),
+                                Acknowledged.class,
+                                new Reject(topic, group, List.of(handle), delayMillis))
                         .thenApply(result -> checkKnown(result, handle))
                 : access.send(client.caller(), Extended.class, new Extend(topic, group, handle, millis))
                         .thenApply(Extended::handle);

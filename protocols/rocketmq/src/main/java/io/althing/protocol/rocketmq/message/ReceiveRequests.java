@@ -43,7 +43,6 @@ public final class ReceiveRequests {
     /// How long a push consumer can keep a message while it is connected.
     private static final long PUSH_MILLIS_MAX = Duration.ofHours(3).toMillis();
 
-    private static final long INVISIBLE_MILLIS_MAX = Duration.ofHours(12).toMillis();
     private static final long POLLING_MILLIS_MAX = Duration.ofMinutes(1).toMillis();
 
     /// The response has to arrive before the deadline of the request.
@@ -134,29 +133,34 @@ public final class ReceiveRequests {
         return new Take(topic, group, filter, count, BYTES_MAX, millis, false, lease, lease != 0);
     }
 
-    /// RocketMQ ignores empty tags.
+    /// RocketMQ ignores empty tags. The space keeps a tag that begins with `sql:` from being a condition.
     static String filter(FilterExpression filter) {
         return filter.getType() == FilterType.SQL
                 ? MessageFilter.SQL + filter.getExpression()
                 : Stream.of(filter.getExpression().split("\\|\\|"))
                         .filter(tag -> !tag.isBlank())
+                        .map(tag -> tag.startsWith(MessageFilter.SQL) ? " " + tag : tag)
                         .collect(Collectors.joining("||"));
     }
 
     private static long invisibleMillis(ReceiveMessageRequest request) {
-        return checkInvisibleMillis(WireTimes.millis(request.getInvisibleDuration()));
+        return checkInvisibleMillis(WireTimes.millis(request.getInvisibleDuration()), 1);
     }
 
-    static long checkInvisibleMillis(long millis) {
-        if (millis < 1 || millis > INVISIBLE_MILLIS_MAX) {
+    static long checkInvisibleMillis(long millis, long millisMin) {
+        if (millis < millisMin || millis > ClientSettings.INVISIBLE_MILLIS_MAX) {
             throw new StatusException(
-                    Code.ILLEGAL_INVISIBLE_TIME, "messages can be invisible for 1 ms to 12 h, not " + millis + " ms");
+                    Code.ILLEGAL_INVISIBLE_TIME,
+                    "messages can be invisible for " + millisMin + " ms to 12 h, not " + millis + " ms");
         }
         return millis;
     }
 
     private static long waitMillis(ReceiveMessageRequest request) {
-        long millis = Math.clamp(WireTimes.millis(request.getLongPollingTimeout()), 0, POLLING_MILLIS_MAX);
+        // Early clients do not have the field: they would ask again and again without a pause.
+        long millis = request.hasLongPollingTimeout()
+                ? Math.clamp(WireTimes.millis(request.getLongPollingTimeout()), 0, POLLING_MILLIS_MAX)
+                : ClientSettings.POLLING_MILLIS;
         var deadline = Context.current().getDeadline();
         return deadline == null
                 ? millis

@@ -72,7 +72,7 @@ public final class SendRequests {
             long checkAfterMillis = system.hasOrphanedTransactionRecoveryDuration()
                     ? WireTimes.millis(system.getOrphanedTransactionRecoveryDuration())
                     : CHECK_AFTER_MILLIS;
-            return new Prepare(message.id(), topic, message, Math.max(1, checkAfterMillis));
+            return new Prepare(message.id(), topic, message, Math.max(1, checkAfterMillis), client.clientId());
         }
         long deliverAtMillis = MessageCodec.deliveryMillis(system);
         if (deliverAtMillis < 0 || deliverAtMillis > clock.millis() + Publish.DELAY_MILLIS_MAX) {

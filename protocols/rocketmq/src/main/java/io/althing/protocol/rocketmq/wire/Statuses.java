@@ -60,7 +60,7 @@ public final class Statuses {
             case HANDLE_EXPIRED -> Code.INVALID_RECEIPT_HANDLE;
             // Another one follows soon.
             case NO_SUCH_LEASE -> Code.HA_NOT_AVAILABLE;
-            case BAD_FILTER -> Code.ILLEGAL_FILTER_EXPRESSION;
+            case BAD_FILTER, OTHER_FILTER -> Code.ILLEGAL_FILTER_EXPRESSION;
             case TOPIC_FULL -> Code.TOO_MANY_REQUESTS;
             case EXISTS, NO_SUCH_QUEUE -> Code.BAD_REQUEST;
         };
