@@ -118,9 +118,8 @@ class CaseOfNamesTest {
                 .isEqualTo(200);
         assertThat(createQuery("{'Name':'nearest-pay','Service':{'Service':'other'}}"))
                 .isEqualTo(500);
-        assertThat(
-                        createQuery(
-                                "{'Name':'Geo-','Template':{'Type':'name_prefix_match'},'Service':{'Service':'${name.suffix}'}}"))
+        assertThat(createQuery("{'Name':'Geo-','Template':{'Type':'name_prefix_match'},"
+                        + "'Service':{'Service':'${name.suffix}'}}"))
                 .isEqualTo(200);
         for (String name : List.of("nearest-pay", "geo-pay")) {
             assertThat(CONSUL.get("/v1/query/" + name + "/execute").body())
