@@ -166,4 +166,41 @@ class PagesTest {
                     .contains("dmFsdWU=");
         }
     }
+
+    @Test
+    void nativeJsonRefusesWhatItDoesNotKnowAndEtcdsIgnoresIt() throws Exception {
+        String begin = "/althing/v1/transactions/begin";
+        try (AlthingServer server = start()) {
+            assertThat(ask(clients(server), "POST", "/v3/kv/range?pretty", "{\"key\":\"a2V5\",\"limti\":1} {}"))
+                    .startsWith("HTTP/1.1 200");
+            assertRefused(server, begin, "{'application':'a','kind':'tcc'}", "kind", "did you mean TCC?");
+            assertRefused(server, begin, "{'application':'a','kind':9}", "kind", "SAGA, TCC, XA");
+            assertRefused(server, begin, "{'application':'a','kind':['TCC']}", "kind", "SAGA, TCC, XA");
+            assertRefused(
+                    server,
+                    begin,
+                    "{'application':'a','branches':[{'name':'a'},{'name':'b','backwards':{'target':'worker:a'}}]}",
+                    "branches[1].backwards",
+                    "did you mean backward?");
+            assertRefused(
+                    server,
+                    begin,
+                    "{'application':'a','branches':[{'name':'a','compensation':{}}]}",
+                    "name, after, forward, backward, input");
+            assertRefused(server, begin, "{'application':'a'} {'application':'b'}", "one object");
+            assertRefused(server, begin + "?timeoutMilis=5", "{'application':'a'}", "query", "timeout_millis");
+            assertRefused(server, "/althing/v1/locks/list", "{'kinds':['LOCK','LOK']}", "kinds[1]", "mean LOCK?");
+            String known = "{'file':{'format':1,'labels':{'any':'name'}},'haltAfterFailures':1,'rule':null}";
+            assertThat(ask(clients(server), "POST", "/althing/v1/configs/start-canary", known.replace('\'', '"')))
+                    .doesNotContain("the body is not");
+        }
+    }
+
+    /// @param body with apostrophes for quotation marks
+    private static void assertRefused(AlthingServer server, String path, String body, String... reasons)
+            throws IOException {
+        assertThat(ask(clients(server), "POST", path, body.replace('\'', '"')))
+                .startsWith("HTTP/1.1 400")
+                .contains(reasons);
+    }
 }

@@ -1,8 +1,8 @@
 package io.althing.server.config;
 
+import io.althing.protocol.common.settings.Spelling;
 import io.althing.store.cluster.FeatureLevel;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -125,8 +125,6 @@ public enum Setting {
             "false",
             "allow http for backups, and for passwords to other clusters; trusted networks only");
 
-    private static final int DISTANCE_MAX = 4;
-
     public final String flag;
     public final String defaultValue;
     public final String help;
@@ -163,25 +161,9 @@ public enum Setting {
                         ProtocolFlags.all().stream().map(ProtocolFlags.Flag::name),
                         EtcdOnlyFlags.all().stream().map(EtcdOnlyFlags.Flag::name))
                 .flatMap(each -> each);
-        String nearest =
-                names.min(Comparator.comparingInt(each -> distance(each, flag))).orElse("");
-        String hint = distance(nearest, flag) <= DISTANCE_MAX ? "; did you mean " + nearest + "?" : "";
+        String hint = Spelling.nearest(flag, names)
+                .map(nearest -> "; did you mean " + nearest + "?")
+                .orElse("");
         return "unknown " + what + " " + given + hint + " (see `althing serve --help`)";
-    }
-
-    /// Edit distance.
-    private static int distance(String a, String b) {
-        int[] row = new int[b.length() + 1];
-        Arrays.setAll(row, i -> i);
-        for (int i = 1; i <= a.length(); i++) {
-            int diagonal = row[0];
-            row[0] = i;
-            for (int j = 1; j <= b.length(); j++) {
-                int changed = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.min(changed, Math.min(row[j], row[j - 1]) + 1);
-            }
-        }
-        return row[b.length()];
     }
 }

@@ -150,11 +150,19 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         } else {
             answer.begin(gateway.open(
                     path,
+                    firstParameter(request),
                     request.headers().get(HttpHeaderNames.AUTHORIZATION),
                     from,
                     request.content().toString(StandardCharsets.UTF_8),
                     answer));
         }
+    }
+
+    /// Returns the name of the first query parameter, or an empty text. It is not decoded, which could
+    /// fail on a route that ignores it.
+    private static String firstParameter(FullHttpRequest request) {
+        String query = new QueryStringDecoder(request.uri()).rawQuery();
+        return query.replaceFirst("^[=&]+", "").split("[=&]", 2)[0];
     }
 
     private static boolean isGrpcWeb(FullHttpRequest request) {

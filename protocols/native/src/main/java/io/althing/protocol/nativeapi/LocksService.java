@@ -160,7 +160,13 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
         calls.checked(call, () -> {
             ResourceRequest resource =
                     new ResourceRequest(ResourceMessages.kind(request.getKind()), Bytes.utf8(request.getName()), 1);
-            boolean isForOpening = request.getUntil() == AwaitRequest.Until.OPEN;
+            boolean isForOpening = switch (request.getUntil()) {
+                case OPEN -> true;
+                case FREE -> false;
+                case UNRECOGNIZED ->
+                    throw InvalidArgumentException.because(
+                            "unknown value of `until`: use OPEN or FREE, or upgrade the server");
+            };
             if (isForOpening && resource.resourceType() != ResourceType.BARRIER) {
                 throw InvalidArgumentException.because(
                         "only a barrier opens: wait until the resource is free, or acquire it");

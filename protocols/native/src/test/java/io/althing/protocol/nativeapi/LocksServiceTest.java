@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.util.concurrent.ListenableFuture;
 import io.althing.api.v1.AcquireRequest;
 import io.althing.api.v1.AcquireResponse;
+import io.althing.api.v1.AwaitRequest;
 import io.althing.api.v1.CancelRequest;
 import io.althing.api.v1.Claimant;
 import io.althing.api.v1.CloseSessionRequest;
@@ -424,5 +425,13 @@ class LocksServiceTest {
                             () -> errors.add(new AssertionError("the request was executed")));
             assertThat(errors).singleElement().asString().contains("upgrade them");
         }
+    }
+
+    @Test
+    void anUnknownConditionToWaitForIsRefused() {
+        var request =
+                AwaitRequest.newBuilder().setName("orders").setUntilValue(7).build();
+        assertThatThrownBy(() -> fixture.locks().await(request))
+                .hasMessageContainingAll("INVALID_ARGUMENT", "OPEN or FREE");
     }
 }

@@ -1,6 +1,7 @@
 package io.althing.protocol.common.gateway;
 
 import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonStreamParser;
@@ -19,6 +20,7 @@ import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
@@ -133,25 +135,30 @@ public final class JsonGateway implements AutoCloseable {
     ///     an empty request
     /// @throws IllegalArgumentException if the path is not served
     public Exchange open(String path, @Nullable String authorization, String body, Sink sink) {
-        return open(path, authorization, "", body, sink);
+        return open(path, "", authorization, "", body, sink);
     }
 
+    /// @param parameter name of the first query parameter; empty if there is none
     /// @param address IP address of the client; empty if it is unknown
-    public Exchange open(String path, @Nullable String authorization, String address, String body, Sink sink) {
+    public Exchange open(
+            String path, String parameter, @Nullable String authorization, String address, String body, Sink sink) {
         JsonRoute route = routes.get(path);
         if (route == null) {
             throw new IllegalArgumentException("the gateway does not serve " + path);
+        }
+        if (route.isStrict() && !parameter.isEmpty()) {
+            return refuse(sink, KnownNames.parameter(route.request(), parameter).getStatus());
         }
         List<byte[]> requests;
         try {
             requests = requests(route, body);
         } catch (JsonParseException | InvalidProtocolBufferException e) {
-            sink.answer(
-                    HttpStatus.of(Status.Code.INVALID_ARGUMENT),
-                    error(Status.INVALID_ARGUMENT.withDescription(
-                            "the body is not a " + route.request().getName() + " in JSON: " + reason(e))),
-                    NO_ACTION);
-            return new CompletedExchange();
+            return refuse(
+                    sink,
+                    Status.INVALID_ARGUMENT.withDescription(
+                            "the body is not a " + route.request().getName() + " in JSON: " + reason(e)));
+        } catch (StatusRuntimeException e) {
+            return refuse(sink, e.getStatus());
         }
         Metadata headers = new Metadata();
         if (authorization != null) {
@@ -161,6 +168,11 @@ public final class JsonGateway implements AutoCloseable {
         GatewayCall call = new GatewayCall(route, sink);
         call.start(requests, headers);
         return call;
+    }
+
+    private static Exchange refuse(Sink sink, Status status) {
+        sink.answer(HttpStatus.of(status.getCode()), error(status), NO_ACTION);
+        return new CompletedExchange();
     }
 
     /// Returns the parser's message, cut to a limit because it quotes the input.
@@ -178,9 +190,16 @@ public final class JsonGateway implements AutoCloseable {
         JsonStreamParser parser = new JsonStreamParser(body);
         while (parser.hasNext()) {
             DynamicMessage.Builder request = DynamicMessage.newBuilder(route.request());
-            JsonFormat.parser().ignoringUnknownFields().merge(parser.next().toString(), request);
+            JsonElement json = parser.next();
+            if (route.isStrict()) {
+                KnownNames.check(route.request(), json);
+            }
+            JsonFormat.parser().ignoringUnknownFields().merge(json.toString(), request);
             requests.add(request.build().toByteArray());
             if (route.method().getType().clientSendsOneMessage()) {
+                if (route.isStrict() && parser.hasNext()) {
+                    throw new JsonParseException("this call takes one object, not several");
+                }
                 return requests;
             }
         }

@@ -15,13 +15,27 @@ import java.io.UncheckedIOException;
 /// @param method takes and returns messages as their bytes
 /// @param request describes the message that the method takes
 /// @param response describes the message that it returns
-public record JsonRoute(String path, MethodDescriptor<byte[], byte[]> method, Descriptor request, Descriptor response) {
+/// @param isStrict whether unknown fields, values of enums and query parameters are refused rather
+///     than ignored
+public record JsonRoute(
+        String path,
+        MethodDescriptor<byte[], byte[]> method,
+        Descriptor request,
+        Descriptor response,
+        boolean isStrict) {
+    /// Returns a strict route.
+    ///
     /// @param service full name of the gRPC service, with its package
     /// @param call name of the method in the service
     public static JsonRoute of(
             String path, String service, String call, MethodType type, Descriptor request, Descriptor response) {
         return new JsonRoute(
-                path, method(MethodDescriptor.generateFullMethodName(service, call), type), request, response);
+                path, method(MethodDescriptor.generateFullMethodName(service, call), type), request, response, true);
+    }
+
+    /// Returns this route for a protocol whose clients expect that unknown names are ignored.
+    public JsonRoute lenient() {
+        return new JsonRoute(path, method, request, response, false);
     }
 
     /// Describes a method that takes and returns messages as their bytes.

@@ -23,8 +23,9 @@ public final class EtcdRoutes {
         locksAndElections();
     }
 
+    /// Like those of etcd, the routes ignore what they do not know.
     public static List<JsonRoute> all() {
-        return List.copyOf(new EtcdRoutes().all);
+        return new EtcdRoutes().all.stream().map(JsonRoute::lenient).toList();
     }
 
     /// The same routes, and each also under `/v3beta`, the former name of `/v3`.
@@ -36,7 +37,8 @@ public final class EtcdRoutes {
                                 "/v3beta" + route.path().substring("/v3".length()),
                                 route.method(),
                                 route.request(),
-                                route.response())))
+                                route.response(),
+                                route.isStrict())))
                 .toList();
     }
 

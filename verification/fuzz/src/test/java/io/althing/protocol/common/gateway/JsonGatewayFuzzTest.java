@@ -7,6 +7,7 @@ import io.althing.fuzz.Corpus;
 import io.althing.protocol.common.grpc.JsonRoute;
 import io.althing.protocol.etcd.gateway.EtcdRoutes;
 import io.althing.protocol.nativeapi.NativeRoutes;
+import io.grpc.StatusRuntimeException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
@@ -29,7 +30,7 @@ class JsonGatewayFuzzTest {
         JsonRoute route = ROUTES.get(Math.floorMod(body.hashCode(), ROUTES.size()));
         try {
             JsonGateway.requests(route, body);
-        } catch (JsonParseException | InvalidProtocolBufferException _) {
+        } catch (JsonParseException | InvalidProtocolBufferException | StatusRuntimeException _) {
             // The response is 400 with a reason.
         }
     }
