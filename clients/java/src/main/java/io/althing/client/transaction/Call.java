@@ -58,6 +58,11 @@ public record Call(
         return new Call(transaction, branch, kind, direction, action, attempt, tried, other, results);
     }
 
+    /// Returns whether this call uses what a call of [Direction#TRY] has reserved.
+    public boolean isConfirm() {
+        return direction == Direction.FORWARD && (kind == TransactionKind.TCC || kind == TransactionKind.XA);
+    }
+
     /// Returns the result of an earlier step of the saga; empty if it has none.
     public Bytes result(String step) {
         return results.getOrDefault(step, Bytes.EMPTY);

@@ -36,6 +36,7 @@ import javax.sql.DataSource;
 /// | undo of work that is done | the work |
 /// | undo of work that was not done | nothing; the work is refused if it comes later |
 /// | work that was undone, again | nothing; it is refused |
+/// | `confirm` without a successful `try` | nothing; it is refused, and the branch gets stuck |
 public final class JdbcBarrier {
     private static final String INSERT =
             "althing_barriers (transaction_id, branch, direction, outcome) VALUES (?, ?, ?, ?)";
@@ -44,6 +45,8 @@ public final class JdbcBarrier {
     private static final String UPDATE =
             "UPDATE althing_barriers SET result = ? WHERE transaction_id = ? AND branch = ? AND direction = ?";
     private static final String LATE = "the call is late: this branch was undone before";
+    private static final String NOT_TRIED = "this branch has no successful try in the barrier, so there is nothing"
+            + " to confirm: do its work by hand, then use `ctl tx resolve`";
     private static final String DELETE = "DELETE FROM althing_barriers WHERE created < ?";
 
     /// What a row says of the work of its direction.
@@ -101,6 +104,10 @@ public final class JdbcBarrier {
         if (connection.getAutoCommit()) {
             throw new IllegalStateException("a barrier needs a transaction: call setAutoCommit(false) first");
         }
+        if (call.isConfirm() && !isDone(connection, call, Call.Direction.TRY)) {
+            // Nothing is stored: if the try is only late, the next confirm succeeds.
+            return Optional.of(Reply.refused(NOT_TRIED));
+        }
         Dialect dialect = Dialect.of(connection);
         if (call.direction() != Call.Direction.BACKWARD) {
             return insert(dialect, connection, call, call.direction(), Outcome.DONE)
@@ -118,16 +125,19 @@ public final class JdbcBarrier {
 
     /// Stores the reply to a call, so that the same call gets the same reply. Part of the
     /// transaction in which the work was done.
+    ///
+    /// @throws SQLException also if the database has rolled back after an error that the work has
+    ///     ignored. The commit would not report that
     public void store(Connection connection, Call call, Reply reply) throws SQLException {
-        if (reply.result().isEmpty()) {
-            return;
-        }
         try (PreparedStatement statement = connection.prepareStatement(UPDATE)) {
             statement.setBytes(1, reply.result().toArray());
             statement.setString(2, call.transaction());
             statement.setString(3, call.branch());
             statement.setString(4, call.direction().name());
-            statement.executeUpdate();
+            if (statement.executeUpdate() == 0) {
+                throw new SQLException("the database transaction was rolled back during the work: do not ignore"
+                        + " an SQLException there");
+            }
         }
     }
 
@@ -177,7 +187,7 @@ public final class JdbcBarrier {
         }
     }
 
-    private static Call sender(String message) {
+    static Call sender(String message) {
         return Call.of(message, "", TransactionKind.MESSAGE, Call.Direction.FORWARD);
     }
 
@@ -213,21 +223,22 @@ public final class JdbcBarrier {
     private static Reply earlier(Dialect dialect, Connection connection, Call call) throws SQLException {
         Row row = read(dialect, connection, call, call.direction());
         return switch (row.outcome()) {
-            case DONE -> isUndone(connection, call) ? Reply.refused(LATE) : Reply.done(row.result());
+            // Work that was undone counts as not done. Otherwise a saga that is started again, after the cluster
+            // has deleted the first one with its id, would go on to the steps that were not undone.
+            case DONE ->
+                isDone(connection, call, Call.Direction.BACKWARD) ? Reply.refused(LATE) : Reply.done(row.result());
             case REFUSED -> Reply.refused(row.result().utf8());
             case CLOSED -> Reply.refused(LATE);
         };
     }
 
-    /// Then the work counts as not done. Otherwise a saga that is started again, after the cluster
-    /// has deleted the first one with its id, would go on to the steps that were not undone.
-    private static boolean isUndone(Connection connection, Call call) throws SQLException {
+    private static boolean isDone(Connection connection, Call call, Call.Direction direction) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(SELECT)) {
             statement.setString(1, call.transaction());
             statement.setString(2, call.branch());
-            statement.setString(3, Call.Direction.BACKWARD.name());
+            statement.setString(3, direction.name());
             try (ResultSet rows = statement.executeQuery()) {
-                return rows.next();
+                return rows.next() && Outcome.valueOf(rows.getString(1)) == Outcome.DONE;
             }
         }
     }

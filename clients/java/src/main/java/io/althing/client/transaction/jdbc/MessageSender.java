@@ -82,6 +82,8 @@ public final class MessageSender implements AutoCloseable {
                         "DECIDED");
             }
             result = work.run(local.connection());
+            // Fails if the database has rolled back meanwhile, which the commit would not report.
+            barrier.store(local.connection(), JdbcBarrier.sender(message.id()), Reply.done());
             try {
                 local.commit();
             } catch (SQLException e) {

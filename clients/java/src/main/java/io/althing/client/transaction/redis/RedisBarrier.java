@@ -50,7 +50,7 @@ public final class RedisBarrier {
         local function work(KEYS, ARGV)
         %s
         end
-        local entry, direction, final, retention = KEYS[1], ARGV[1], ARGV[2], ARGV[3]
+        local entry, direction, final, retention, confirm = KEYS[1], ARGV[1], ARGV[2], ARGV[3], ARGV[4]
         local function outcome(of) return redis.call('HGET', entry, of) end
         local late = {'REFUSED', 'the call is late: this branch was undone before'}
         local isWork = true
@@ -61,10 +61,14 @@ public final class RedisBarrier {
             local earlier = outcome(direction)
             if outcome('BACKWARD') then return late end
             if earlier then return {earlier, outcome(direction .. '-result')} end
+            if confirm == 'true' and outcome('TRY') ~= 'DONE' then
+                return {'REFUSED', 'this branch has no successful try in the barrier, so there is nothing'
+                    .. ' to confirm: do its work by hand, then use `ctl tx resolve`'}
+            end
         end
         local result = ''
         if isWork then
-            result = work({unpack(KEYS, 2)}, {unpack(ARGV, 4)})
+            result = work({unpack(KEYS, 2)}, {unpack(ARGV, 5)})
         end
         local reply = 'DONE'
         if type(result) == 'table' and result.refused then
@@ -121,8 +125,11 @@ public final class RedisBarrier {
         List<String> allKeys = new ArrayList<>();
         allKeys.add(entryKey(keys.get(0), call));
         allKeys.addAll(keys);
-        List<String> allArguments = new ArrayList<>(
-                List.of(call.direction().name(), Boolean.toString(isFinal), Long.toString(retention.toMillis())));
+        List<String> allArguments = new ArrayList<>(List.of(
+                call.direction().name(),
+                Boolean.toString(isFinal),
+                Long.toString(retention.toMillis()),
+                Boolean.toString(call.isConfirm())));
         allArguments.addAll(arguments);
         Object response = scripts.eval(SCRIPT.formatted(work), allKeys, allArguments);
         if (!(response instanceof List<?> reply) || reply.size() != 2) {

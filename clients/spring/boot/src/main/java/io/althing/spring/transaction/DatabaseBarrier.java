@@ -57,7 +57,9 @@ public final class DatabaseBarrier implements Barrier {
                 return earlier.get();
             }
             Reply reply = work.run();
-            barrier.store(connection, call, reply);
+            if (reply.outcome() == Reply.Outcome.DONE) {
+                barrier.store(connection, call, reply);
+            }
             return reply;
         } finally {
             DataSourceUtils.releaseConnection(connection, dataSource);

@@ -203,4 +203,32 @@ class JdbcBarrierTest {
                     .hasMessageContaining("setAutoCommit(false)");
         }
     }
+
+    @Test
+    void aConfirmHasNoEffectUnlessItsTryHasSucceeded() throws SQLException {
+        assertThat(add(tcc(Direction.FORWARD), -1).reason()).contains("no successful try");
+        refuse(tcc(Direction.TRY));
+        assertThat(add(tcc(Direction.FORWARD), -1).reason()).contains("no successful try");
+        assertThat(database.balance()).isEqualTo(100);
+    }
+
+    @Test
+    void aConfirmSucceedsOnceALateTryHasCome() throws SQLException {
+        add(tcc(Direction.FORWARD), -1);
+        add(tcc(Direction.TRY), -10);
+        assertThat(database.balance()).isEqualTo(90);
+        assertThat(add(tcc(Direction.FORWARD), -1).outcome()).isEqualTo(Reply.Outcome.DONE);
+        assertThat(database.balance()).isEqualTo(89);
+    }
+
+    /// PostgreSQL does so after any failed statement, MySQL after a deadlock.
+    @Test
+    void workThatTheDatabaseHasRolledBackIsNotDone() throws SQLException {
+        assertThatThrownBy(() -> barrier.run(saga(Direction.FORWARD), connection -> {
+                    DatabaseUnderTest.add(connection, -10);
+                    connection.rollback();
+                    return Reply.done();
+                }))
+                .hasMessageContaining("rolled back");
+    }
 }

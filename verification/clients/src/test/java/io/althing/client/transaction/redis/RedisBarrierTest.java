@@ -135,4 +135,12 @@ class RedisBarrierTest {
                 .hasMessageContaining("needs a key");
         assertThatThrownBy(() -> take(saga(Direction.CHECK), 1)).hasMessageContaining("cannot answer");
     }
+
+    @Test
+    void aConfirmHasNoEffectUnlessItsTryHasSucceeded() throws Exception {
+        assertThat(take(tcc(Direction.FORWARD), 1).reason()).contains("no successful try");
+        take(tcc(Direction.TRY), 11);
+        assertThat(take(tcc(Direction.FORWARD), 1).reason()).contains("no successful try");
+        assertThat(stock()).isEqualTo(10);
+    }
 }
