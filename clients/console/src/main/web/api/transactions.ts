@@ -9,7 +9,7 @@ export type State = (typeof STATES)[number];
 
 export interface Transaction {
   readonly id: string;
-  readonly kind: 'SAGA' | 'TCC' | 'XA' | 'MESSAGE' | 'AT';
+  readonly kind: 'SAGA' | 'TCC' | 'XA' | 'MESSAGE' | 'AT' | 'SEATA_SAGA';
   readonly state: State;
   readonly application: string;
   readonly user: string;

@@ -109,7 +109,7 @@ export function TransactionView(props: { id: string }) {
   }
 
   const of = found?.of;
-  const canRollBack = of && (of.state === 'ACTIVE' || (of.state === 'COMMITTING' && of.kind === 'SAGA'));
+  const canRollBack = of && (of.state === 'ACTIVE' || (of.state === 'COMMITTING' && of.kind.endsWith('SAGA')));
   const title = t(typeof action === 'string' ? `transactions.${action}` : 'transactions.resolve');
   return (
     <section class="panel" data-test="transaction">

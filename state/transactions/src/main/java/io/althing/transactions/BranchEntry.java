@@ -21,7 +21,9 @@ final class BranchEntry {
         /// The backward call is due.
         BACKWARD,
         /// No backward call is left.
-        BACKWARD_OVER
+        BACKWARD_OVER,
+        /// No call yet, and the outcome of `try` has to be reported before a commit.
+        TRYING
     }
 
     final int number;

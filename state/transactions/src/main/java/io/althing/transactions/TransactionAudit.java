@@ -30,6 +30,7 @@ final class TransactionAudit {
                     TransactionOperation.AddBranch _,
                     TransactionOperation.ReportTry _,
                     TransactionOperation.ReplaceInput _,
+                    TransactionOperation.ReportSaga _,
                     TransactionOperation.ReportCall _,
                     TransactionOperation.RunDue _,
                     TransactionOperation.EnterBarrier _ -> null;

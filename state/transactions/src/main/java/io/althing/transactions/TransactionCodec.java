@@ -11,12 +11,14 @@ import io.althing.transactions.TransactionOperation.Decide;
 import io.althing.transactions.TransactionOperation.EnterBarrier;
 import io.althing.transactions.TransactionOperation.ReplaceInput;
 import io.althing.transactions.TransactionOperation.ReportCall;
+import io.althing.transactions.TransactionOperation.ReportSaga;
 import io.althing.transactions.TransactionOperation.ReportTry;
 import io.althing.transactions.TransactionOperation.Resolve;
 import io.althing.transactions.TransactionOperation.RetryNow;
 import io.althing.transactions.TransactionOperation.RunDue;
 import io.althing.transactions.model.CallOutcome;
 import io.althing.transactions.model.DueCall;
+import io.althing.transactions.model.TransactionState;
 import java.util.List;
 
 /// Requests as bytes in the log. The format is on disk: numbers are never reused, a changed set of
@@ -32,8 +34,11 @@ final class TransactionCodec {
     private static final int RESOLVE = 8;
     private static final int ENTER_BARRIER = 9;
     private static final int REPLACE_INPUT = 10;
+    private static final int ADD_REPORTED_BRANCH = 11;
+    private static final int REPORT_SAGA = 12;
 
     private static final DueCall.Direction[] DIRECTIONS = DueCall.Direction.values();
+    private static final TransactionState[] STATES = TransactionState.values();
     private static final CallOutcome.Kind[] OUTCOMES = CallOutcome.Kind.values();
 
     private TransactionCodec() {}
@@ -52,8 +57,11 @@ final class TransactionCodec {
     private static void write(ByteWriter out, TransactionOperation operation) {
         switch (operation) {
             case Begin begin -> write(out, begin);
-            case AddBranch(var id, var spec) ->
-                RecordCodec.write(out.writeByte(ADD_BRANCH).writeText(id), spec);
+            case AddBranch(var id, var spec, var isReported) ->
+                RecordCodec.write(
+                        out.writeByte(isReported ? ADD_REPORTED_BRANCH : ADD_BRANCH)
+                                .writeText(id),
+                        spec);
             case ReportTry(var id, var branch, var isDone, var answer) ->
                 out.writeByte(REPORT_TRY)
                         .writeText(id)
@@ -76,6 +84,11 @@ final class TransactionCodec {
                         .writeByte(outcome.kind().ordinal())
                         .writeText(outcome.answer())
                         .writeBytes(outcome.result());
+            case ReportSaga(var id, var state, var reason) ->
+                out.writeByte(REPORT_SAGA)
+                        .writeText(id)
+                        .writeByte(state.ordinal())
+                        .writeText(reason);
             case RunDue(var deleteBeforeMillis) -> out.writeByte(RUN_DUE).writeVarint(deleteBeforeMillis);
             case RetryNow(var id, var branch) ->
                 out.writeByte(RETRY_NOW).writeText(id).writeText(branch);
@@ -124,7 +137,8 @@ final class TransactionCodec {
                         RecordCodec.readCall(in),
                         RecordCodec.readAll(in, RecordCodec::readSpec),
                         readFlag(in));
-            case ADD_BRANCH -> new AddBranch(in.readText(), RecordCodec.readSpec(in));
+            case ADD_BRANCH, ADD_REPORTED_BRANCH ->
+                new AddBranch(in.readText(), RecordCodec.readSpec(in), number == ADD_REPORTED_BRANCH);
             case REPORT_TRY -> new ReportTry(in.readText(), in.readText(), readFlag(in), in.readText());
             case REPLACE_INPUT -> new ReplaceInput(in.readText(), in.readText(), in.readBytes());
             case DECIDE -> new Decide(in.readText(), readFlag(in), in.readText());
@@ -135,6 +149,7 @@ final class TransactionCodec {
                         Flags.readEnum(DIRECTIONS, in),
                         (int) in.readVarint(),
                         new CallOutcome(Flags.readEnum(OUTCOMES, in), in.readText(), in.readBytes()));
+            case REPORT_SAGA -> new ReportSaga(in.readText(), Flags.readEnum(STATES, in), in.readText());
             case RUN_DUE -> new RunDue(in.readVarint());
             case RETRY_NOW -> new RetryNow(in.readText(), in.readText());
             case RESOLVE -> new Resolve(in.readText(), in.readText(), in.readText());

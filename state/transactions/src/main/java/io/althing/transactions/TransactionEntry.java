@@ -60,6 +60,15 @@ final class TransactionEntry {
         return stored.kind() == TransactionKind.SAGA;
     }
 
+    boolean isSeataSaga() {
+        return stored.kind() == TransactionKind.SEATA_SAGA;
+    }
+
+    /// Whether forward calls confirm what the application has tried or prepared.
+    boolean hasTries() {
+        return stored.kind() == TransactionKind.TCC || stored.kind() == TransactionKind.XA;
+    }
+
     Transaction transaction() {
         return new Transaction(
                 stored.id(),

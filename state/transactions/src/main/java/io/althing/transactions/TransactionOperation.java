@@ -8,6 +8,7 @@ import io.althing.transactions.model.DueCall;
 import io.althing.transactions.model.Names;
 import io.althing.transactions.model.RetryPolicy;
 import io.althing.transactions.model.TransactionKind;
+import io.althing.transactions.model.TransactionState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -54,14 +55,25 @@ public sealed interface TransactionOperation {
             if (check != null && kind != TransactionKind.MESSAGE) {
                 throw new IllegalArgumentException("only the sender of a message can be asked, not that of a " + kind);
             }
+            if (kind == TransactionKind.SEATA_SAGA && branches.size() != 1) {
+                throw new IllegalArgumentException("a saga of Seata has one branch, not " + branches.size());
+            }
         }
     }
 
     /// Adds a branch to an active transaction. An application does this before it calls the
     /// participant, so that the participant is told the decision in any case.
-    record AddBranch(String transaction, BranchSpec branch) implements TransactionOperation {
+    ///
+    /// @param isReported whether a [ReportTry] follows. TCC and XA cannot be committed without it: the
+    ///     program that decides may not know of this branch, and the one that added it may have failed
+    record AddBranch(String transaction, BranchSpec branch, boolean isReported) implements TransactionOperation {
         public AddBranch {
             Names.check("transaction", transaction);
+        }
+
+        /// Adds a branch whose first phase counts as done unless a failure is reported, as in Seata.
+        public AddBranch(String transaction, BranchSpec branch) {
+            this(transaction, branch, false);
         }
     }
 
@@ -89,6 +101,19 @@ public sealed interface TransactionOperation {
         public Decide {
             Names.check("transaction", transaction);
             reason = Names.cut(reason, CallOutcome.ANSWER_LENGTH_MAX);
+        }
+    }
+
+    /// Notes what the engine of a [TransactionKind#SEATA_SAGA] says of it.
+    ///
+    /// @param state one that is over; otherwise the direction in which the engine is to be called
+    record ReportSaga(String transaction, TransactionState state, String reason) implements TransactionOperation {
+        public ReportSaga {
+            Names.check("transaction", transaction);
+            reason = Names.cut(reason, CallOutcome.ANSWER_LENGTH_MAX);
+            if (state == TransactionState.ACTIVE) {
+                throw new IllegalArgumentException("a saga cannot become active again");
+            }
         }
     }
 
@@ -128,7 +153,7 @@ public sealed interface TransactionOperation {
     }
 
     /// Asks, for a participant without a database of its own, whether it should do this now. Refused
-    /// with ALREADY_DONE, NOTHING_TO_UNDO or TOO_LATE if not.
+    /// with ALREADY_DONE, NOTHING_TO_UNDO, NOT_TRIED or TOO_LATE if not.
     ///
     /// @param action such as `try`, `confirm` or `cancel`; 1 to 128 characters
     /// @param isUndo whether it undoes the others of this branch

@@ -63,6 +63,10 @@ public final class TransactionReader {
         return pair == null ? null : RecordCodec.transaction(transaction, pair);
     }
 
+    boolean hasBranch(TransactionEntry transaction, int number) {
+        return keys.get(TransactionKeys.part(transaction.id(), TransactionKeys.BRANCH, number)) != null;
+    }
+
     BranchEntry branch(TransactionEntry transaction, int number) {
         return RecordCodec.branch(transaction, part(transaction.id(), TransactionKeys.BRANCH, number));
     }

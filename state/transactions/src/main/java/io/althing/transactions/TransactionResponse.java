@@ -43,6 +43,12 @@ public sealed interface TransactionResponse extends ModuleResponse {
         /// A transaction has at most [TransactionsModule#BRANCHES_MAX] branches, a request at most
         /// [TransactionRequest#OPERATIONS_MAX] operations and as many branches, and a step at most
         /// [io.althing.transactions.model.BranchSpec#LINKS_MAX] steps directly after it.
-        TOO_MANY
+        TOO_MANY,
+        /// A commit needs the outcome of `try` of a branch, and it was not reported.
+        TRY_UNKNOWN,
+        /// Answer of the barrier: there is nothing to confirm.
+        NOT_TRIED,
+        /// Transactions of this kind do not have what the name says.
+        WRONG_KIND
     }
 }

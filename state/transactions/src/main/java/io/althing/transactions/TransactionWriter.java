@@ -2,6 +2,7 @@ package io.althing.transactions;
 
 import io.althing.store.data.Bytes;
 import io.althing.store.module.Workspace;
+import io.althing.transactions.BranchEntry.Stage;
 import io.althing.transactions.TransactionResponse.Reason;
 import io.althing.transactions.model.BranchSpec;
 import io.althing.transactions.model.Transaction;
@@ -19,6 +20,7 @@ final class TransactionWriter {
     private final TransactionLog log;
     private final BranchScheduler scheduler;
     private final CallReports reports;
+    private final SagaReports sagas;
 
     TransactionWriter(Workspace keys, String user, long nowMillis) {
         this.keys = keys;
@@ -26,14 +28,18 @@ final class TransactionWriter {
         this.log = new TransactionLog(keys, nowMillis);
         this.scheduler = new BranchScheduler(log);
         this.reports = new CallReports(keys, log, scheduler);
+        this.sagas = new SagaReports(log, scheduler);
     }
 
     void execute(TransactionOperation operation) throws RefusalException {
         switch (operation) {
             case TransactionOperation.Begin begin -> begin(begin);
-            case TransactionOperation.AddBranch(var id, var spec) -> {
+            case TransactionOperation.AddBranch(var id, var spec, var isReported) -> {
                 var transaction = undecided(id);
-                if (addBranch(transaction, spec)) {
+                if (transaction.isSeataSaga()) {
+                    throw new RefusalException(Reason.WRONG_KIND, "branches of other modes, as it is a saga of Seata");
+                }
+                if (addBranch(transaction, spec, isReported)) {
                     log.save(transaction);
                 }
             }
@@ -42,6 +48,8 @@ final class TransactionWriter {
                 replaceInput(log.transaction(id), branch, input);
             case TransactionOperation.Decide(var id, var isCommit, var reason) ->
                 decide(log.transaction(id), isCommit, reason);
+            case TransactionOperation.ReportSaga(var id, var state, var reason) ->
+                sagas.report(log.transaction(id), state, reason);
             case TransactionOperation.ReportCall report -> reports.report(report);
             case TransactionOperation.RunDue(var deleteBeforeMillis) ->
                 new DueWork(keys, log, scheduler).run(deleteBeforeMillis);
@@ -87,7 +95,7 @@ final class TransactionWriter {
                 0,
                 ""));
         for (BranchSpec spec : begin.branches()) {
-            addBranch(transaction, spec);
+            addBranch(transaction, spec, false);
         }
         if (begin.isSubmitted()) {
             scheduler.decide(transaction, true, "");
@@ -119,7 +127,8 @@ final class TransactionWriter {
     }
 
     /// Returns whether it is new.
-    private boolean addBranch(TransactionEntry transaction, BranchSpec spec) throws RefusalException {
+    private boolean addBranch(TransactionEntry transaction, BranchSpec spec, boolean isReported)
+            throws RefusalException {
         var existing = log.reader.branch(transaction, spec.name());
         if (existing != null) {
             if (!log.reader.spec(transaction, existing.number).equals(spec)) {
@@ -139,7 +148,9 @@ final class TransactionWriter {
         }
         spec.locks().forEach(lock -> keys.put(TransactionKeys.lock(lock), Bytes.utf8(transaction.id())));
         var numbers = before.stream().map(each -> each.number).toList();
-        log.save(transaction, BranchEntry.of(number, spec, numbers));
+        var branch = BranchEntry.of(number, spec, numbers);
+        branch.stage = isReported && transaction.hasTries() ? Stage.TRYING : Stage.IDLE;
+        log.save(transaction, branch);
         keys.put(TransactionKeys.part(transaction.id(), TransactionKeys.SPEC, number), RecordCodec.encode(spec));
         keys.put(TransactionKeys.branchName(transaction.id(), spec.name()), TransactionKeys.numberValue(number));
         return true;
@@ -149,6 +160,9 @@ final class TransactionWriter {
         if (transaction.stored().kind() == TransactionKind.AT) {
             int last = transaction.branches;
             return last == 0 ? List.of() : List.of(log.reader.branch(transaction, last));
+        }
+        if (!transaction.isSaga() && !spec.after().isEmpty()) {
+            throw new RefusalException(Reason.WRONG_KIND, "`after`, which orders the steps of a saga");
         }
         var before = new ArrayList<BranchEntry>();
         for (String name : spec.after()) {
@@ -178,6 +192,7 @@ final class TransactionWriter {
         var transaction = log.transaction(report.transaction());
         var branch = log.branch(transaction, report.branch());
         if (transaction.state == TransactionState.ACTIVE) {
+            branch.stage = Stage.IDLE;
             branch.tried = report.isDone() ? TryState.DONE : TryState.FAILED;
             branch.answer = report.answer();
             log.save(transaction, branch);
@@ -198,16 +213,32 @@ final class TransactionWriter {
     private void decide(TransactionEntry transaction, boolean isCommit, String reason) throws RefusalException {
         boolean isPossible = switch (transaction.state) {
             case ACTIVE -> true;
-            case COMMITTING -> isCommit || transaction.isSaga();
+            case COMMITTING -> isCommit || transaction.isSaga() || transaction.isSeataSaga();
             case COMMITTED -> isCommit;
             case ROLLING_BACK, ROLLED_BACK -> !isCommit;
         };
         if (!isPossible) {
             throw new RefusalException(Reason.DECIDED, transaction.id());
         }
-        if (transaction.state == TransactionState.ACTIVE
+        if (transaction.state == TransactionState.ACTIVE && isCommit && transaction.hasTries()) {
+            requireReports(transaction);
+        }
+        if (transaction.isSeataSaga()) {
+            sagas.report(transaction, isCommit ? TransactionState.COMMITTING : TransactionState.ROLLING_BACK, reason);
+        } else if (transaction.state == TransactionState.ACTIVE
                 || transaction.state == TransactionState.COMMITTING && !isCommit) {
             scheduler.decide(transaction, isCommit, reason);
+        }
+    }
+
+    /// To confirm a branch without a report could use what was never reserved, and to leave it out
+    /// would commit only a part of the transaction.
+    private void requireReports(TransactionEntry transaction) throws RefusalException {
+        for (int number = 1; number <= transaction.branches; number++) {
+            var branch = log.reader.branch(transaction, number);
+            if (branch.stage == Stage.TRYING) {
+                throw new RefusalException(Reason.TRY_UNKNOWN, branch.name);
+            }
         }
     }
 
@@ -228,8 +259,9 @@ final class TransactionWriter {
         if (enter.isUndo() != isRolledBack) {
             throw new RefusalException(Reason.TOO_LATE, transaction.id());
         }
-        if (enter.isUndo() && keys.count(TransactionKeys.barriers(transaction.id(), branch.number)) == 0) {
-            throw new RefusalException(Reason.NOTHING_TO_UNDO, enter.branch());
+        boolean needsWork = enter.isUndo() || transaction.hasTries() && transaction.state != TransactionState.ACTIVE;
+        if (needsWork && keys.count(TransactionKeys.barriers(transaction.id(), branch.number)) == 0) {
+            throw new RefusalException(enter.isUndo() ? Reason.NOTHING_TO_UNDO : Reason.NOT_TRIED, enter.branch());
         }
         keys.put(key, Bytes.EMPTY);
     }

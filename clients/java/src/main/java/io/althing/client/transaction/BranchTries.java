@@ -59,7 +59,8 @@ final class BranchTries {
         if (!isDone && unknown > 0) {
             throw new RefusedException(
                     "transaction '" + id + "' cannot be committed, because it is unknown whether participant '" + branch
-                            + "' has reserved: repeat the attempt until it succeeds, or roll back",
+                            + "' has reserved: roll back, and begin a new transaction. Repeat the attempt only if"
+                            + " the participant adds no branches of its own, or the same ones each time",
                     null);
         }
         try {

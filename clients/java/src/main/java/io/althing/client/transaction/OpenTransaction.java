@@ -56,7 +56,8 @@ public final class OpenTransaction implements AutoCloseable {
     }
 
     /// Adds a branch, so that the participant learns of the decision in any case. [#attempt] does
-    /// it, too.
+    /// it, too. With TCC and XA, the cluster refuses a commit until an attempt with this branch has
+    /// succeeded or was refused.
     ///
     /// @throws RefusedException with the reason `DECIDED` if the time was up
     public void add(Branch branch) {
@@ -72,6 +73,9 @@ public final class OpenTransaction implements AutoCloseable {
     /// exception of the attempt or [Reply#retry], the participant may have reserved something:
     /// [#commit()] is refused until an attempt with the same branch succeeds. A transaction from
     /// [Transactions#join] is rolled back then, because the program that decides does not know it.
+    ///
+    /// Repeat an attempt only if the participant does not join the transaction, or gives its branches
+    /// the same names each time. Otherwise it reserves twice.
     ///
     /// @param attempt gets the call to pass on: its [Call#headers()] to a participant elsewhere, or
     ///     the call itself to a barrier in this program. If it throws an exception, so does this
@@ -127,12 +131,21 @@ public final class OpenTransaction implements AutoCloseable {
     /// participants until each has confirmed. [Transactions#whenOver] waits for that.
     ///
     /// @throws RefusedException with the reason `DECIDED` if it was rolled back, because the time
-    ///     was up or a program that joined has failed. Without a reason if the outcome of an
-    ///     [#attempt] is unknown: nothing is decided then
+    ///     was up or a program that joined has failed. With `TRY_UNKNOWN` if a program that
+    ///     joined has not reported the outcome of an attempt, and without a reason if an own
+    ///     [#attempt] is missing or its outcome is unknown: nothing is decided then
     /// @throws UnknownOutcomeException if the cluster did not confirm the decision. The transaction
     ///     is committed or will be rolled back: [Transactions#describe] tells
     public void commit() {
         checkOwner();
+        for (Branch each : branches) {
+            if (kind == TransactionKind.TCC && !tries.containsKey(each.name())) {
+                throw new RefusedException(
+                        "transaction '" + id + "' cannot be committed, because participant '" + each.name()
+                                + "' was not tried: call attempt() with this branch first, or roll back",
+                        null);
+            }
+        }
         tries.values().forEach(BranchTries::awaitStored);
         try {
             transactions.decide(id, true, "").await();

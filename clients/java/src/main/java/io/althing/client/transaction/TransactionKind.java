@@ -12,7 +12,9 @@ public enum TransactionKind {
     /// A message is delivered if its sender has committed.
     MESSAGE,
     /// Seata's automatic mode, only through Seata's clients.
-    AT;
+    AT,
+    /// A saga that Seata's state machine engine runs, only through Seata's clients.
+    SEATA_SAGA;
 
     static TransactionKind of(io.althing.api.v1.TransactionKind wire) {
         return valueOf(wire.name());

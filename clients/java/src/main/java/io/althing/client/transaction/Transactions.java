@@ -131,8 +131,8 @@ public final class Transactions implements AutoCloseable {
         return open(TransactionKind.TCC, id, branches);
     }
 
-    /// Begins a transaction for branches that are prepared by other means than calls of `try`. For
-    /// databases with XA, use [io.althing.client.transaction.jdbc.XaTransactions].
+    /// Begins a transaction of another kind than TCC. Prepare its branches in [OpenTransaction#attempt].
+    /// For databases with XA, use [io.althing.client.transaction.jdbc.XaTransactions].
     public OpenTransaction open(TransactionKind kind, String id, Branch... branches) {
         List<Branch> all = List.of(branches);
         begin(kind, id, all.stream().map(each -> each.toWire(List.of())).toList(), false)
@@ -292,6 +292,9 @@ public final class Transactions implements AutoCloseable {
     ///     };
     /// }
     /// ```
+    ///
+    /// Fails with [RefusedException] and the reason `NOT_TRIED` for a `confirm` whose `try` has not
+    /// entered. Let the handler throw it: the branch is then listed as stuck.
     public Answer<BarrierEntry> enter(Call call) {
         boolean isUndo = call.direction() == Call.Direction.BACKWARD;
         EnterBarrierRequest request = EnterBarrierRequest.newBuilder()

@@ -191,4 +191,12 @@ class OpenTransactionTest {
         assertThatThrownBy(() -> succeed(join())).isInstanceOf(AlthingException.class);
         assertThat(stored).containsExactly("rollback");
     }
+
+    @Test
+    void aBranchThatWasNeverTriedPreventsTheCommit() {
+        try (OpenTransaction order = begin()) {
+            assertThatThrownBy(order::commit).hasMessageContaining("'stock' was not tried");
+        }
+        assertThat(stored).containsExactly("rollback");
+    }
 }

@@ -313,6 +313,36 @@ class TransactionsServiceTest {
     }
 
     @Test
+    void theBarrierConfirmsNothingThatWasNotTried() {
+        transactions()
+                .begin(begin("t", TransactionKind.TCC, branch("a", "worker:shop"))
+                        .build());
+        transactions()
+                .decide(DecideTransactionRequest.newBuilder()
+                        .setId("t")
+                        .setCommit(true)
+                        .build());
+        var confirm = EnterBarrierRequest.newBuilder().setId("t").setBranch("a").setAction("confirm");
+        assertFails(
+                () -> transactions().enterBarrier(confirm.build()),
+                Status.Code.FAILED_PRECONDITION,
+                "NOT_TRIED",
+                "no successful try");
+    }
+
+    @Test
+    void fieldsThatDoNotFitTheKindAreRefused() {
+        var first = branch("a", "worker:shop");
+        var submitted = begin("t", TransactionKind.TCC, first).setSubmit(true).build();
+        assertFails(() -> transactions().begin(submitted), Status.Code.INVALID_ARGUMENT, "", "`submit`");
+        var more = begin("t", TransactionKind.XA).setMore(true).build();
+        assertFails(() -> transactions().begin(more), Status.Code.INVALID_ARGUMENT, "", "`more`");
+        var ordered = begin("t", TransactionKind.MESSAGE, first, branch("b", "worker:shop", "a"))
+                .build();
+        assertFails(() -> transactions().begin(ordered), Status.Code.INVALID_ARGUMENT, "WRONG_KIND", "`after`");
+    }
+
+    @Test
     void operatorsFindWhatIsStuckAndEndItByHand() {
         for (String id : List.of("a", "b", "c")) {
             transactions()

@@ -40,6 +40,15 @@ final class TransactionErrors {
             case NOTHING_TO_UNDO ->
                 Status.FAILED_PRECONDITION.withDescription(name + " was never done: there is nothing to undo");
             case TOO_LATE -> Status.FAILED_PRECONDITION.withDescription(name + " was undone before: do not do it now");
+            case TRY_UNKNOWN ->
+                Status.FAILED_PRECONDITION.withDescription("the transaction cannot be committed, because it is unknown"
+                        + " whether branch " + name + " has reserved or prepared: the program that added it has not"
+                        + " reported that (ReportTry), and may have failed. Roll back, and begin a new transaction");
+            case NOT_TRIED ->
+                Status.FAILED_PRECONDITION.withDescription("branch " + name + " has no successful try in the barrier,"
+                        + " so there is nothing to confirm: do its work by hand, then use `ctl tx resolve`");
+            case WRONG_KIND ->
+                Status.INVALID_ARGUMENT.withDescription("a transaction of this kind cannot have " + name);
             case TOO_MANY ->
                 Status.RESOURCE_EXHAUSTED.withDescription("a transaction can have " + TransactionsModule.BRANCHES_MAX
                         + " branches, and a request " + TransactionRequest.OPERATIONS_MAX + " operations");

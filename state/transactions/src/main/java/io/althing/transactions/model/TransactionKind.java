@@ -16,5 +16,8 @@ public enum TransactionKind {
     /// sender does not report that, it is asked.
     MESSAGE,
     /// Seata's automatic mode: participants keep undo logs, and the cluster keeps their row locks.
-    AT
+    AT,
+    /// Seata's saga mode: an engine in the application runs the steps and reports how they have ended.
+    /// The coordinator asks it to continue or to compensate. The only branch stands for the engine.
+    SEATA_SAGA
 }

@@ -57,7 +57,7 @@ final class Participants {
             return CallOutcome.Kind.SUCCEEDED;
         }
         return switch (call.kind()) {
-            case SAGA -> step(transaction, work);
+            case SAGA, SEATA_SAGA -> step(transaction, work);
             case TCC, XA, AT -> {
                 Checks.require(
                         work.hasEffect(),

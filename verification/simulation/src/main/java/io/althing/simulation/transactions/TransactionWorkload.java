@@ -85,7 +85,7 @@ public final class TransactionWorkload {
 
     private static boolean isFinished(SimulatedTransaction transaction, BranchWork work, Branch branch) {
         return switch (transaction.kind) {
-            case SAGA, MESSAGE -> work.hasEffect();
+            case SAGA, SEATA_SAGA, MESSAGE -> work.hasEffect();
             // An application may do without a participant that has refused.
             case TCC, XA, AT -> work.hasEffect() ? work.isConfirmed : branch.state() == BranchState.SKIPPED;
         };

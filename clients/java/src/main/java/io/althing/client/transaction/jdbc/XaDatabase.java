@@ -39,7 +39,7 @@ final class XaDatabase {
         }
     }
 
-    private static List<XaBranchId> prepared(XAResource resource, String owner) throws XAException {
+    static List<XaBranchId> prepared(XAResource resource, String owner) throws XAException {
         List<XaBranchId> found = new ArrayList<>();
         for (Xid each : resource.recover(XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN)) {
             XaBranchId.of(each, owner).ifPresent(found::add);

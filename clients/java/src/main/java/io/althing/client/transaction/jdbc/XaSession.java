@@ -6,12 +6,14 @@ import io.althing.client.error.ClientClosedException;
 import io.althing.client.error.UnknownOutcomeException;
 import io.althing.client.transaction.Branch;
 import io.althing.client.transaction.OpenTransaction;
+import io.althing.client.transaction.Reply;
 import io.althing.client.transaction.Target;
 import io.althing.client.transaction.TransactionKind;
 import io.althing.client.transaction.Transactions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import javax.sql.XAConnection;
 import javax.transaction.xa.XAException;
@@ -74,14 +76,17 @@ final class XaSession implements XaTransactions.Connections, AutoCloseable {
         }
     }
 
+    /// The first branch is added like the others, so that the cluster waits for its report, too.
     private void add(String database) {
-        Target target = Target.worker(owner, database);
-        Branch branch = Branch.of(database, target).undoneBy(target);
         if (open == null) {
-            open = transactions.open(TransactionKind.XA, id, branch);
-        } else {
-            open.add(branch);
+            open = transactions.open(TransactionKind.XA, id);
         }
+        open.add(branch(database));
+    }
+
+    private Branch branch(String database) {
+        Target target = Target.worker(owner, database);
+        return Branch.of(database, target).undoneBy(target);
     }
 
     /// Prepares all branches, lets the cluster decide, and commits them.
@@ -93,12 +98,24 @@ final class XaSession implements XaTransactions.Connections, AutoCloseable {
 
     void prepare() throws SQLException {
         for (Enlisted each : branches.values()) {
-            try {
-                each.resource().end(each.id(), XAResource.TMSUCCESS);
-                each.resource().prepare(each.id());
-            } catch (XAException e) {
-                throw failure("prepare", each.id(), e);
+            Objects.requireNonNull(open).attempt(branch(each.id().database()), call -> prepare(each));
+        }
+    }
+
+    private static Reply prepare(Enlisted enlisted) throws SQLException {
+        XAResource resource = enlisted.resource();
+        try {
+            resource.end(enlisted.id(), XAResource.TMSUCCESS);
+            // After a failed statement, PostgreSQL rolls back instead and reports success.
+            if (resource.prepare(enlisted.id()) == XAResource.XA_OK
+                    && !XaDatabase.prepared(resource, enlisted.id().owner()).contains(enlisted.id())) {
+                XAException lost = new XAException("it has rolled back: do not ignore an SQLException in the work");
+                lost.errorCode = XAException.XA_RBROLLBACK;
+                throw lost;
             }
+            return Reply.done();
+        } catch (XAException e) {
+            throw failure("prepare", enlisted.id(), e);
         }
     }
 

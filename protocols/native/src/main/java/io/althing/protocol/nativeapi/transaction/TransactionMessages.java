@@ -36,6 +36,13 @@ final class TransactionMessages {
     /// @param id for a request without one
     static TransactionOperation.Begin begin(BeginTransactionRequest request, String id) {
         var kind = kind(request.getKind());
+        if (request.getSubmit() && kind != TransactionKind.SAGA && kind != TransactionKind.MESSAGE) {
+            throw new IllegalArgumentException("`submit` would confirm the branches of " + kind
+                    + " before they are tried: begin without it, call the participants, and then decide");
+        }
+        if (request.getMore() && (kind != TransactionKind.SAGA || request.getSubmit())) {
+            throw new IllegalArgumentException("`more` is only for a saga without `submit`: leave one of them out");
+        }
         return new TransactionOperation.Begin(
                 request.getId().isEmpty() ? id : request.getId(),
                 kind,
@@ -62,7 +69,8 @@ final class TransactionMessages {
             case TCC -> TransactionKind.TCC;
             case XA -> TransactionKind.XA;
             case MESSAGE -> TransactionKind.MESSAGE;
-            case AT -> throw new IllegalArgumentException("only clients of Seata can begin transactions of kind AT");
+            case AT, SEATA_SAGA ->
+                throw new IllegalArgumentException("only clients of Seata can begin transactions of kind " + wire);
             case UNRECOGNIZED -> throw new IllegalArgumentException("the kind of the transaction is not known");
         };
     }
@@ -149,6 +157,7 @@ final class TransactionMessages {
             case XA -> io.althing.api.v1.TransactionKind.XA;
             case MESSAGE -> io.althing.api.v1.TransactionKind.MESSAGE;
             case AT -> io.althing.api.v1.TransactionKind.AT;
+            case SEATA_SAGA -> io.althing.api.v1.TransactionKind.SEATA_SAGA;
         };
     }
 

@@ -105,7 +105,7 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
         change(
                 call,
                 () -> new TransactionOperation.AddBranch(
-                        request.getId(), TransactionMessages.spec(request.getBranch())));
+                        request.getId(), TransactionMessages.spec(request.getBranch()), true));
     }
 
     @Override

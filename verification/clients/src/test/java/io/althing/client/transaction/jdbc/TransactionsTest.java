@@ -33,6 +33,7 @@ import io.althing.client.transaction.TransactionSummary.State;
 import io.althing.client.transaction.Transactions;
 import io.althing.testkit.AlthingTest;
 import io.althing.testkit.TestCluster;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -235,6 +236,30 @@ class TransactionsTest {
                             RefusedException.class, e -> assertThat(e.reason()).isEqualTo("DECIDED"));
             assertThat(DATABASE.balance()).isEqualTo(100);
             assertThat(participant.name()).isEqualTo("account");
+        }
+    }
+
+    @Test
+    void theBranchOfAJoinedServiceThatDiedInTryPreventsTheCommit() throws Exception {
+        Branch service = Branch.of("service", Target.worker("account", ""));
+        try (var _ = transactions.participate("account", account())) {
+            String id;
+            try (OpenTransaction order = transactions.tcc()) {
+                id = order.id();
+                assertThatThrownBy(() -> order.attempt(service, call -> {
+                            transactions.join(call).add(account("orphan"));
+                            throw new IOException("the connection was reset");
+                        }))
+                        .isInstanceOf(IOException.class);
+                order.attempt(service, call -> transactions.join(call).attempt(account("second"), account()::handle));
+                assertThatThrownBy(order::commit)
+                        .isInstanceOfSatisfying(
+                                RefusedException.class,
+                                e -> assertThat(e.reason()).isEqualTo("TRY_UNKNOWN"))
+                        .hasMessageContaining("orphan");
+            }
+            assertThat(transactions.whenOver(id).await().state()).isEqualTo(State.ROLLED_BACK);
+            assertThat(DATABASE.balance()).isEqualTo(100);
         }
     }
 
@@ -480,6 +505,52 @@ class TransactionsTest {
                     .isEmpty();
             assertThat(restarted).isNotNull();
         }
+    }
+
+    @Test
+    void anOperatorCannotCommitDatabasesThatHaveNotPrepared() throws Exception {
+        XA_DATABASE.reset();
+        try (XaSession working = session("working")) {
+            DatabaseUnderTest.add(working.get("a"), 1);
+            assertThatThrownBy(() -> althing.transactionAdmin()
+                            .decide("working", true, "a test")
+                            .await())
+                    .isInstanceOf(RefusedException.class);
+        }
+    }
+
+    /// PostgreSQL then takes PREPARE and COMMIT for a rollback, without an error.
+    private static void ignoreAnError(Connection connection) {
+        assertThatThrownBy(() -> DatabaseUnderTest.execute(connection, "SELECT 1 / 0"))
+                .isInstanceOf(SQLException.class);
+    }
+
+    @Test
+    void noDatabaseCommitsIfOneHasRolledBackAfterAnIgnoredError() throws Exception {
+        XA_DATABASE.reset();
+        try (XaTransactions xa = xa()) {
+            assertThatThrownBy(() -> xa.run(connections -> {
+                        insert(connections);
+                        ignoreAnError(connections.get("b"));
+                        return null;
+                    }))
+                    .isInstanceOf(SQLException.class);
+        }
+        assertThat(accounts()).isEqualTo(1);
+    }
+
+    @Test
+    void noMessageIsSentIfTheDatabaseHasRolledBackAfterAnIgnoredError() throws Exception {
+        try (MessageSender sender =
+                MessageSender.open(transactions, "orders", XA_DATABASE.reset().dataSource())) {
+            Message message = Message.to(Target.worker("receiver", "")).id("ignored-error");
+            assertThatThrownBy(() -> sender.send(message, connection -> {
+                        ignoreAnError(connection);
+                        return null;
+                    }))
+                    .isInstanceOf(SQLException.class);
+        }
+        assertThat(transactions.whenOver("ignored-error").await().state()).isEqualTo(State.ROLLED_BACK);
     }
 
     /// The cluster has rolled back already, so it makes no further call.
