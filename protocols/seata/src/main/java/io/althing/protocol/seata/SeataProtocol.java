@@ -28,6 +28,9 @@ final class SeataProtocol implements Protocol {
     /// Shorter than the time until the leader's second attempt.
     private static final int CALLS_FOR_LEADER_MILLIS = 250;
 
+    /// When undo logs are first deleted after a start, as with Seata's server.
+    private static final int FIRST_DELETION_MINUTES = 3;
+
     private final SeataEnvironment environment;
     private final PartialFrames partialFrames = PartialFrames.ofThisMachine();
     private final List<ScheduledFuture<?>> timers;
@@ -38,10 +41,10 @@ final class SeataProtocol implements Protocol {
         this.timers = List.of(
                 context.timers()
                         .scheduleWithFixedDelay(
-                                new UndoLogDeletion(context.member(), environment.participants()),
-                                1,
-                                24,
-                                TimeUnit.HOURS),
+                                new UndoLogDeletion(environment.participants()),
+                                FIRST_DELETION_MINUTES,
+                                TimeUnit.DAYS.toMinutes(1),
+                                TimeUnit.MINUTES),
                 context.timers()
                         .scheduleWithFixedDelay(
                                 new CallsForLeader(context, environment.participants()),

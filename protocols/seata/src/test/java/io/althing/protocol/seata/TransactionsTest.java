@@ -32,6 +32,8 @@ import org.apache.seata.core.protocol.transaction.GlobalCommitRequest;
 import org.apache.seata.core.protocol.transaction.GlobalCommitResponse;
 import org.apache.seata.core.protocol.transaction.GlobalLockQueryRequest;
 import org.apache.seata.core.protocol.transaction.GlobalLockQueryResponse;
+import org.apache.seata.core.protocol.transaction.GlobalReportRequest;
+import org.apache.seata.core.protocol.transaction.GlobalReportResponse;
 import org.apache.seata.core.protocol.transaction.GlobalRollbackRequest;
 import org.apache.seata.core.protocol.transaction.GlobalRollbackResponse;
 import org.apache.seata.core.protocol.transaction.GlobalStatusRequest;
@@ -244,6 +246,58 @@ class TransactionsTest {
         assertThat(resource.<BranchReportResponse>call(report).getResultCode()).isEqualTo(ResultCode.Success);
         assertThat(manager.<GlobalRollbackResponse>call(rollback(xid)).getGlobalStatus())
                 .isEqualTo(GlobalStatus.Rollbacked);
+    }
+
+    /// Makes the application that has the database one with Seata's saga engine, too.
+    private String beginSaga(int timeoutMillis) throws IOException {
+        resource.close();
+        resource = RawClient.registered(server.port(), "shop", "shop#group");
+        var request = new GlobalBeginRequest();
+        request.setTransactionName("$Saga_transfer");
+        request.setTimeout(timeoutMillis);
+        return manager.<GlobalBeginResponse>call(request).getXid();
+    }
+
+    private GlobalStatus report(String xid, GlobalStatus status) throws IOException {
+        var request = new GlobalReportRequest();
+        request.setXid(xid);
+        request.setGlobalStatus(status);
+        return manager.<GlobalReportResponse>call(request).getGlobalStatus();
+    }
+
+    @Test
+    void aSagaThatRecoversForwardIsContinuedAfterItsTimeout() throws IOException {
+        String xid = beginSaga(1);
+        var call = resource.receive();
+        assertThat(call.message()).isInstanceOfSatisfying(BranchRollbackRequest.class, request -> {
+            assertThat(request.getBranchType()).isEqualTo(BranchType.SAGA);
+            assertThat(request.getApplicationData()).isEqualTo("TimeoutRollbacking");
+        });
+        respond(call, new BranchRollbackResponse(), BranchStatus.PhaseTwo_CommitFailed_Retryable);
+        call = resource.receive();
+        assertThat(call.message()).isInstanceOf(BranchCommitRequest.class);
+        respond(call, new BranchCommitResponse(), BranchStatus.PhaseTwo_RollbackFailed_Retryable);
+        call = resource.receive();
+        assertThat(((BranchRollbackRequest) call.message()).getApplicationData())
+                .isEqualTo("RollbackRetrying");
+        respond(call, new BranchRollbackResponse(), BranchStatus.PhaseTwo_Rollbacked);
+        awaitStatus(xid, GlobalStatus.Rollbacked);
+    }
+
+    @Test
+    void aSagaThatTheEngineCompensatesWhenItIsContinuedIsRolledBack() throws IOException {
+        String xid = beginSaga(3_600_000);
+        assertThat(register(xid, BranchType.TCC, "", "").getMsg()).contains("branches of other modes");
+        report(xid, GlobalStatus.CommitRetrying);
+        respond(resource.receive(), new BranchCommitResponse(), BranchStatus.PhaseTwo_Rollbacked);
+        awaitStatus(xid, GlobalStatus.Rollbacked);
+    }
+
+    @Test
+    void theReportOfASagaDoesNotDecideTheTransactionAroundIt() throws IOException {
+        String xid = begin();
+        assertThat(report(xid, GlobalStatus.Committed)).isEqualTo(GlobalStatus.Begin);
+        assertThat(register(xid, BranchType.SAGA, "", "").getMsg()).contains("outside of");
     }
 
     @Test

@@ -2,7 +2,8 @@ package io.althing.compatibility.seata;
 
 import java.util.List;
 
-/// Commits and rolls back while the leader has no connection to this application.
+/// Commits and rolls back while the leader has no connection to this application. The event
+/// comes while a rollback fails, because its row was changed outside of the transaction.
 public final class FollowerProgram extends ClientProgram {
     @Override
     void run(List<String> urls, Runnable event) throws Exception {
@@ -18,6 +19,14 @@ public final class FollowerProgram extends ClientProgram {
         bank.add(-50);
         check(bank.balance(), 20);
         rolledBack.rollback();
+        await(70, bank::balance);
+
+        var stuck = begin();
+        bank.add(-10);
+        bank.execute("UPDATE account SET balance = 5");
+        stuck.rollback();
+        event.run();
+        bank.execute("UPDATE account SET balance = 60");
         await(70, bank::balance);
     }
 }

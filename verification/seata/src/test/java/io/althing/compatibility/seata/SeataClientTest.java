@@ -74,7 +74,14 @@ class SeataClientTest {
     @Order(1)
     void applicationsThatKnowOnlyAFollowerAreCalled() throws Exception {
         List<String> follower = List.of(cluster.addresses().getLast());
-        SeataClient.run(FollowerProgram.class, follower, databases(1), () -> {});
+        SeataClient.run(
+                FollowerProgram.class, follower, databases(1), () -> cluster.awaitFailedRollback("Unretryable"));
+    }
+
+    @Test
+    @Order(1)
+    void sagasOfTheStateMachineEngineAreRetriedAndListedAsTheyEnd() throws Exception {
+        SeataClient.run(SagaProgram.class, cluster.addresses(), databases(1), () -> {});
     }
 
     @Test

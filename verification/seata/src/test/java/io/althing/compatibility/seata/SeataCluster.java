@@ -1,6 +1,9 @@
 package io.althing.compatibility.seata;
 
+import io.althing.client.transaction.TransactionSummary.State;
 import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.Polling;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -20,6 +23,25 @@ final class SeataCluster implements AutoCloseable {
                 .filter(members::isRunning)
                 .mapToObj(member -> "127.0.0.1:" + members.protocolPort(member, "seata"))
                 .toList();
+    }
+
+    /// Waits until operators see a branch of a rollback with this text in its last response.
+    void awaitFailedRollback(String text) {
+        try (var althing = members.connect()) {
+            Polling.await(
+                    "a rollback has failed with " + text,
+                    Duration.ofSeconds(60),
+                    () ->
+                            althing
+                                    .transactionAdmin()
+                                    .list(State.ROLLING_BACK, false, "", 100)
+                                    .await()
+                                    .transactions()
+                                    .stream()
+                                    .flatMap(each ->
+                                            althing.transactions().describe(each.id()).await().branches().stream())
+                                    .anyMatch(branch -> branch.answer().contains(text)));
+        }
     }
 
     /// There must be a majority without it.

@@ -87,10 +87,8 @@ public final class CallsForLeader implements Runnable {
                 .call(due)
                 .completeOnTimeout(
                         CallOutcomes.failed("no response"), due.call().timeoutMillis(), TimeUnit.MILLISECONDS)
-                // A failure would only delay the next attempt.
-                .thenCompose(outcome -> outcome.kind() == CallOutcome.Kind.SUCCEEDED
-                        ? report(due, outcome)
-                        : CompletableFuture.completedFuture(0L))
+                // Failures too: operators need the reason, and the next attempt has to wait for its delay.
+                .thenCompose(outcome -> report(due, outcome))
                 .whenComplete((_, _) -> underWay.remove(key));
     }
 

@@ -47,6 +47,8 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
     /// Null until the client has registered.
     private volatile @Nullable String application;
 
+    private String serviceGroup = "";
+
     private final Set<String> resources = new HashSet<>();
 
     private int requests;
@@ -88,6 +90,7 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
         response.setIdentified(environment.authenticator().mayRegister(client));
         if (response.isIdentified()) {
             application = registration.getApplicationId();
+            serviceGroup = String.valueOf(registration.getTransactionServiceGroup());
             if (registration instanceof RegisterRMRequest request && request.getResourceIds() != null) {
                 addResources(List.of(request.getResourceIds().split(",", RESOURCES_MAX + 1)));
             }
@@ -119,7 +122,9 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
                     new IllegalStateException("the client has sent a request before its registration"));
         }
         Caller caller = environment.authenticator().of(client);
-        return environment.transactions().respond(new Client(name, client.address(), memberAddress, caller), request);
+        return environment
+                .transactions()
+                .respond(new Client(name, serviceGroup, client.address(), memberAddress, caller), request);
     }
 
     private void respondToAll(int id, List<AbstractMessage> group) {

@@ -1,10 +1,15 @@
 package io.althing.protocol.seata.connection;
 
 import io.althing.protocol.seata.transaction.BranchTarget;
+import io.althing.protocol.seata.transaction.Sagas;
 import io.althing.protocol.transactions.CallOutcomes;
 import io.althing.protocol.transactions.ParticipantCaller;
+import io.althing.protocol.transactions.TransactionAccess;
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.User;
 import io.althing.transactions.model.CallOutcome;
 import io.althing.transactions.model.DueCall;
+import io.althing.transactions.model.TransactionKind;
 import io.althing.transactions.model.TryState;
 import java.util.Comparator;
 import java.util.List;
@@ -24,14 +29,21 @@ import org.jspecify.annotations.Nullable;
 /// The connections through which applications finish branches, and the calls to them. Any thread.
 public final class Participants implements ParticipantCaller {
     /// A database that does not know a branch may still get it from an application that is slow.
-    /// After so many calls, which take more than a minute, the branch was finished before.
-    private static final int UNKNOWN_BRANCH_ATTEMPTS = 15;
+    /// After so many calls, which take more than a minute even if every second one is an attempt
+    /// of a leader without a connection, the branch was finished before.
+    private static final int UNKNOWN_BRANCH_ATTEMPTS = 20;
 
     private final Map<String, List<ClientConnectionHandler>> byResource = new ConcurrentHashMap<>();
     private final Map<Integer, Call> calls = new ConcurrentHashMap<>();
     private final AtomicInteger lastId = new AtomicInteger();
 
+    private final TransactionAccess access;
+
     private record Call(ClientConnectionHandler connection, DueCall due, CompletableFuture<CallOutcome> outcome) {}
+
+    Participants(TransactionAccess access) {
+        this.access = access;
+    }
 
     /// Adds resources of an application to those that it has on this connection.
     void add(ClientConnectionHandler connection, List<String> resources) {
@@ -120,27 +132,46 @@ public final class Participants implements ParticipantCaller {
         var request =
                 due.direction() == DueCall.Direction.FORWARD ? new BranchCommitRequest() : new BranchRollbackRequest();
         request.setXid(due.transaction());
-        request.setBranchId(Long.parseLong(due.branch()));
+        request.setBranchId(branchId(due));
         request.setBranchType(target.type());
         request.setResourceId(target.resource());
-        request.setApplicationData(due.input().toString());
+        request.setApplicationData(
+                isSaga(due) ? Sagas.applicationData(due) : due.input().toString());
         return request;
+    }
+
+    private static boolean isSaga(DueCall due) {
+        return due.kind() == TransactionKind.SEATA_SAGA;
+    }
+
+    private static long branchId(DueCall due) {
+        return isSaga(due) ? Sagas.BRANCH_ID : Long.parseLong(due.branch());
     }
 
     /// Clients may respond through another connection than the one that they were called through,
     /// also after a restart of this member, which uses the ids of calls again.
     void responded(int id, AbstractBranchEndResponse response) {
         var call = calls.get(id);
-        if (call != null && isFor(call.due(), response)) {
+        if (call == null || !isFor(call.due(), response)) {
+            return;
+        }
+        var turn = isSaga(call.due()) && response.getResultCode() != ResultCode.Failed
+                ? Sagas.turn(call.due(), response.getBranchStatus())
+                : null;
+        if (turn == null) {
             call.outcome().complete(outcome(call.due(), response));
+        } else if (calls.remove(id, call)) {
+            // The log ignores the failure after the turn. If the turn was not written, the call is repeated.
+            var failure = CallOutcomes.failed(response.getBranchStatus().name());
+            access.write(Caller.of(User.ROOT), turn)
+                    .whenComplete((_, _) -> call.outcome().complete(failure));
         }
     }
 
     /// Failures do not name the branch.
     private static boolean isFor(DueCall due, AbstractBranchEndResponse response) {
         return response.getResultCode() == ResultCode.Failed
-                || due.transaction().equals(response.getXid())
-                        && due.branch().equals(Long.toString(response.getBranchId()));
+                || due.transaction().equals(response.getXid()) && branchId(due) == response.getBranchId();
     }
 
     private static CallOutcome outcome(DueCall due, AbstractBranchEndResponse response) {

@@ -2,6 +2,7 @@ package io.althing.protocol.seata.connection;
 
 import io.althing.protocol.common.ProtocolContext;
 import io.althing.protocol.seata.transaction.Requests;
+import io.althing.protocol.transactions.TransactionAccess;
 import java.util.concurrent.atomic.LongAdder;
 
 /// What all connections of a member share. Any thread.
@@ -12,6 +13,9 @@ public record SeataEnvironment(
     /// @param user see [SeataAuthenticator]
     public static SeataEnvironment start(ProtocolContext context, String user) {
         return new SeataEnvironment(
-                new SeataAuthenticator(context, user), new Requests(context), new Participants(), new LongAdder());
+                new SeataAuthenticator(context, user),
+                new Requests(context),
+                new Participants(new TransactionAccess(context, context.member().clusterClock())),
+                new LongAdder());
     }
 }

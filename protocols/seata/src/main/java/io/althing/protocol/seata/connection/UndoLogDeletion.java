@@ -1,6 +1,5 @@
 package io.althing.protocol.seata.connection;
 
-import io.althing.node.Member;
 import org.apache.seata.core.model.BranchType;
 import org.apache.seata.core.protocol.transaction.UndoLogDeleteRequest;
 
@@ -9,21 +8,16 @@ import org.apache.seata.core.protocol.transaction.UndoLogDeleteRequest;
 public final class UndoLogDeletion implements Runnable {
     private static final short DAYS_KEPT = 7;
 
-    private final Member member;
     private final Participants participants;
 
-    public UndoLogDeletion(Member member, Participants participants) {
-        this.member = member;
+    public UndoLogDeletion(Participants participants) {
         this.participants = participants;
     }
 
-    /// One application for each database, and only from the leader.
+    /// One application for each database. Every member does it, because applications may not be
+    /// connected to the leader; to delete twice is harmless.
     @Override
     public void run() {
-        var status = member.status();
-        if (status.leaderId() != status.memberId()) {
-            return;
-        }
         participants.byResource().forEach((resource, connections) -> {
             if (resource.startsWith("jdbc:")) {
                 var request = new UndoLogDeleteRequest();

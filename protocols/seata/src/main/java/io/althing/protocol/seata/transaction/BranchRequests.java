@@ -5,6 +5,7 @@ import io.althing.store.data.Bytes;
 import io.althing.transactions.TransactionOperation;
 import io.althing.transactions.model.BranchCall;
 import io.althing.transactions.model.BranchSpec;
+import io.althing.transactions.model.TransactionKind;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
@@ -25,9 +26,6 @@ final class BranchRequests {
     /// transaction may wait for.
     private static final Pattern HOLDS_ROWS = Pattern.compile("\"autoCommit\"\\s*:\\s*false");
 
-    static final String NO_STATE_MACHINES =
-            "Seata's saga state machines are not supported: use a saga of Althing's SDK";
-
     private final Member member;
     private final ClientTransactions log;
 
@@ -39,31 +37,41 @@ final class BranchRequests {
     CompletableFuture<BranchRegisterResponse> register(Client client, BranchRegisterRequest request) {
         long id = member.randomId();
         String data = text(request.getApplicationData());
-        return log.write(
-                        client,
-                        () -> new TransactionOperation.AddBranch(text(request.getXid()), branch(client, id, request)))
-                .handle((_, failure) -> {
-                    var response = new BranchRegisterResponse();
-                    if (failure == null) {
-                        response.setResultCode(ResultCode.Success);
-                        response.setBranchId(id);
-                        return response;
-                    }
-                    Failures.response(response, failure, TransactionExceptionCode.BranchRegisterFailed);
-                    boolean isRollback =
-                            response.getTransactionExceptionCode() == TransactionExceptionCode.LockKeyConflictFailFast;
-                    if (isRollback && !HOLDS_ROWS.matcher(data).find()) {
-                        // The rollback does not wait for this client, so that it can try again.
-                        response.setTransactionExceptionCode(TransactionExceptionCode.LockKeyConflict);
-                    }
-                    return response;
-                });
+        String xid = text(request.getXid());
+        var added = request.getBranchType() == BranchType.SAGA
+                ? requireSaga(client, xid)
+                : log.write(client, () -> new TransactionOperation.AddBranch(xid, branch(client, id, request)));
+        return added.handle((_, failure) -> {
+            var response = new BranchRegisterResponse();
+            if (failure == null) {
+                response.setResultCode(ResultCode.Success);
+                response.setBranchId(id);
+                return response;
+            }
+            Failures.response(response, failure, TransactionExceptionCode.BranchRegisterFailed);
+            boolean isRollback =
+                    response.getTransactionExceptionCode() == TransactionExceptionCode.LockKeyConflictFailFast;
+            if (isRollback && !HOLDS_ROWS.matcher(data).find()) {
+                // The rollback does not wait for this client, so that it can try again.
+                response.setTransactionExceptionCode(TransactionExceptionCode.LockKeyConflict);
+            }
+            return response;
+        });
+    }
+
+    /// The step of a saga needs only an id. It is not stored: calls are for the whole saga, and the
+    /// engine has the steps in its own tables.
+    private CompletableFuture<Long> requireSaga(Client client, String xid) {
+        return log.read(client, reader -> {
+            if (log.access().find(reader, client.caller(), xid).kind() != TransactionKind.SEATA_SAGA) {
+                throw new IllegalArgumentException("the cluster could not retry a saga within the transaction " + xid
+                        + ": start the state machine outside of a global transaction");
+            }
+            return reader.revision();
+        });
     }
 
     private static BranchSpec branch(Client client, long id, BranchRegisterRequest request) {
-        if (request.getBranchType() == BranchType.SAGA) {
-            throw new IllegalArgumentException(NO_STATE_MACHINES);
-        }
         String resource = text(request.getResourceId());
         BranchCall call =
                 new BranchTarget(request.getBranchType(), resource, client.application(), client.address()).call();
@@ -78,7 +86,10 @@ final class BranchRequests {
     }
 
     CompletableFuture<BranchReportResponse> report(Client client, BranchReportRequest request) {
-        return log.write(client, () -> operation(request)).handle((_, failure) -> {
+        var noted = request.getBranchType() == BranchType.SAGA
+                ? requireSaga(client, text(request.getXid()))
+                : log.write(client, () -> operation(request));
+        return noted.handle((_, failure) -> {
             var response = new BranchReportResponse();
             response.setResultCode(ResultCode.Success);
             return failure == null

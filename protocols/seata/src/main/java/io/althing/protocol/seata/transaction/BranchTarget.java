@@ -6,7 +6,7 @@ import org.apache.seata.core.model.BranchType;
 /// The participant of a branch. In the transaction log, the target is `seata:RESOURCE`, and the
 /// action has the rest: `TCC shop 10.0.0.7`.
 ///
-/// @param resource the URL of a database, or the name of a TCC action
+/// @param resource the URL of a database, the name of a TCC action, or `APPLICATION#GROUP` of a saga engine
 /// @param application that registered the branch
 /// @param address IP address of the application. Some databases can finish an XA branch only
 ///     through the connection that began it

@@ -9,6 +9,7 @@ import io.althing.transactions.model.TransactionKind;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.seata.core.exception.TransactionExceptionCode;
 import org.apache.seata.core.model.GlobalStatus;
 import org.apache.seata.core.protocol.ResultCode;
@@ -17,6 +18,8 @@ import org.apache.seata.core.protocol.transaction.AbstractGlobalEndResponse;
 import org.apache.seata.core.protocol.transaction.GlobalBeginRequest;
 import org.apache.seata.core.protocol.transaction.GlobalBeginResponse;
 import org.apache.seata.core.protocol.transaction.GlobalCommitResponse;
+import org.apache.seata.core.protocol.transaction.GlobalReportRequest;
+import org.apache.seata.core.protocol.transaction.GlobalReportResponse;
 import org.apache.seata.core.protocol.transaction.GlobalRollbackResponse;
 import org.apache.seata.core.protocol.transaction.GlobalStatusResponse;
 
@@ -44,7 +47,7 @@ final class GlobalRequests {
     /// the transaction, and use another member if it fails.
     CompletableFuture<GlobalBeginResponse> begin(Client client, GlobalBeginRequest request) {
         String xid = client.memberAddress() + ":" + context.member().randomId();
-        return log.write(client, () -> begin(client, xid, request.getTimeout())).handle((_, failure) -> {
+        return log.write(client, () -> begin(client, xid, request)).handle((_, failure) -> {
             var response = new GlobalBeginResponse();
             if (failure != null) {
                 return Failures.response(response, failure, TransactionExceptionCode.BeginFailed);
@@ -55,22 +58,20 @@ final class GlobalRequests {
         });
     }
 
-    private static TransactionOperation begin(Client client, String xid, int timeoutMillis) {
+    private static TransactionOperation begin(Client client, String xid, GlobalBeginRequest request) {
+        int timeoutMillis = Math.max(1, request.getTimeout());
+        String name = request.getTransactionName();
+        if (name != null && Sagas.isSaga(name)) {
+            return Sagas.begin(client, xid, name, timeoutMillis);
+        }
         return new TransactionOperation.Begin(
-                xid,
-                TransactionKind.AT,
-                client.application(),
-                Math.max(1, timeoutMillis),
-                RETRY,
-                null,
-                List.of(),
-                false);
+                xid, TransactionKind.AT, client.application(), timeoutMillis, RETRY, null, List.of(), false);
     }
 
     /// Responds once all participants have committed, or some time later; for AT at once, as its
     /// changes are visible already.
     CompletableFuture<GlobalCommitResponse> commit(Client client, AbstractGlobalEndRequest request) {
-        return decide(client, request.getXid(), true, deadlineNanos())
+        return decide(client, request.getXid(), true)
                 .thenCompose(_ -> secondPhase.await(request.getXid()))
                 .handle((status, failure) -> {
                     var response = new GlobalCommitResponse();
@@ -90,7 +91,7 @@ final class GlobalRequests {
     }
 
     CompletableFuture<GlobalRollbackResponse> rollback(Client client, AbstractGlobalEndRequest request) {
-        return decide(client, request.getXid(), false, deadlineNanos())
+        return decide(client, request.getXid(), false)
                 .thenCompose(_ -> secondPhase.await(request.getXid()))
                 .handle((status, failure) -> {
                     var response = new GlobalRollbackResponse();
@@ -98,27 +99,44 @@ final class GlobalRequests {
                 });
     }
 
+    /// Notes how a saga has ended, or in which direction it has to go on. A saga that runs within
+    /// another transaction does not decide that one.
+    CompletableFuture<GlobalReportResponse> report(Client client, GlobalReportRequest request) {
+        var response = new GlobalReportResponse();
+        return write(client, () -> Sagas.report(request.getXid(), request.getGlobalStatus()), deadlineNanos())
+                .exceptionallyCompose(failure -> unless(Reason.WRONG_KIND, failure))
+                .thenCompose(_ -> status(client, request))
+                .handle((status, failure) ->
+                        failure == null ? ended(response, status.getGlobalStatus()) : undecided(response, failure));
+    }
+
+    private static CompletableFuture<Long> unless(Reason reason, Throwable failure) {
+        return Failures.is(reason, failure)
+                ? CompletableFuture.completedFuture(0L)
+                : CompletableFuture.failedFuture(failure);
+    }
+
     private static long deadlineNanos() {
         return System.nanoTime() + TimeUnit.SECONDS.toNanos(DECIDE_SECONDS_MAX);
     }
 
-    /// Completes once there is a decision, this one or an earlier one. Clients take every response
-    /// for a decision, so there is none while the cluster has no leader.
-    private CompletableFuture<Long> decide(Client client, String xid, boolean isCommit, long deadlineNanos) {
+    /// Completes once there is a decision, this one or an earlier one.
+    private CompletableFuture<Long> decide(Client client, String xid, boolean isCommit) {
         String reason = isCommit ? "" : "the application rolled it back";
-        return log.write(client, () -> new TransactionOperation.Decide(xid, isCommit, reason))
-                .exceptionallyCompose(failure -> {
-                    if (Failures.is(Reason.DECIDED, failure)) {
-                        return CompletableFuture.completedFuture(0L);
-                    }
-                    if (!Failures.isTemporary(failure) || System.nanoTime() - deadlineNanos > 0) {
-                        return CompletableFuture.failedFuture(failure);
-                    }
-                    var later = CompletableFuture.delayedExecutor(
-                            RETRY_MILLIS, TimeUnit.MILLISECONDS, context.watchExecutor());
-                    return CompletableFuture.supplyAsync(() -> decide(client, xid, isCommit, deadlineNanos), later)
-                            .thenCompose(result -> result);
-                });
+        return write(client, () -> new TransactionOperation.Decide(xid, isCommit, reason), deadlineNanos())
+                .exceptionallyCompose(failure -> unless(Reason.DECIDED, failure));
+    }
+
+    /// Clients take every response for a success, so there is none while the cluster has no leader.
+    private CompletableFuture<Long> write(Client client, Supplier<TransactionOperation> operation, long deadlineNanos) {
+        return log.write(client, operation).exceptionallyCompose(failure -> {
+            if (!Failures.isTemporary(failure) || System.nanoTime() - deadlineNanos > 0) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            var later = CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, context.watchExecutor());
+            return CompletableFuture.supplyAsync(() -> write(client, operation, deadlineNanos), later)
+                    .thenCompose(result -> result);
+        });
     }
 
     private static <R extends AbstractGlobalEndResponse> R ended(R response, GlobalStatus status) {

@@ -4,17 +4,14 @@ import io.althing.protocol.common.ProtocolContext;
 import io.althing.protocol.transactions.TransactionAccess;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
-import org.apache.seata.core.model.GlobalStatus;
 import org.apache.seata.core.protocol.AbstractMessage;
 import org.apache.seata.core.protocol.AbstractResultMessage;
-import org.apache.seata.core.protocol.ResultCode;
 import org.apache.seata.core.protocol.transaction.BranchRegisterRequest;
 import org.apache.seata.core.protocol.transaction.BranchReportRequest;
 import org.apache.seata.core.protocol.transaction.GlobalBeginRequest;
 import org.apache.seata.core.protocol.transaction.GlobalCommitRequest;
 import org.apache.seata.core.protocol.transaction.GlobalLockQueryRequest;
 import org.apache.seata.core.protocol.transaction.GlobalReportRequest;
-import org.apache.seata.core.protocol.transaction.GlobalReportResponse;
 import org.apache.seata.core.protocol.transaction.GlobalRollbackRequest;
 import org.apache.seata.core.protocol.transaction.GlobalStatusRequest;
 
@@ -37,7 +34,7 @@ public final class Requests {
             case GlobalCommitRequest commit -> global.commit(client, commit);
             case GlobalRollbackRequest rollback -> global.rollback(client, rollback);
             case GlobalStatusRequest status -> global.status(client, status);
-            case GlobalReportRequest _ -> CompletableFuture.completedFuture(unsupported());
+            case GlobalReportRequest report -> global.report(client, report);
             case GlobalLockQueryRequest query -> branches.queryLocks(client, query);
             case BranchRegisterRequest register -> branches.register(client, register);
             case BranchReportRequest report -> branches.report(client, report);
@@ -45,14 +42,5 @@ public final class Requests {
                 throw new IllegalArgumentException(
                         "unexpected " + request.getClass().getSimpleName());
         };
-    }
-
-    /// For a state machine that tells how its saga has ended.
-    private static GlobalReportResponse unsupported() {
-        var response = new GlobalReportResponse();
-        response.setResultCode(ResultCode.Failed);
-        response.setMsg(BranchRequests.NO_STATE_MACHINES);
-        response.setGlobalStatus(GlobalStatus.UnKnown);
-        return response;
     }
 }

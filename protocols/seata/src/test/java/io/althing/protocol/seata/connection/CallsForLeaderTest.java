@@ -40,7 +40,7 @@ class CallsForLeaderTest {
             var ofLeader = new ReportCall("t", "1", due.direction(), due.attempt(), CallOutcomes.unreachable("none"));
             access.write(Caller.ANONYMOUS, ofLeader).get();
 
-            new CallsForLeader(context, new Participants())
+            new CallsForLeader(context, new Participants(access))
                     .report(due, CallOutcomes.succeeded(due, "committed", new byte[0]))
                     .get();
 
