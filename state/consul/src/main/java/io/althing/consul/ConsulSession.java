@@ -12,7 +12,7 @@ import java.util.UUID;
 /// @param serviceChecks the same for checks of the node's instances
 /// @param lockDelay for how long no session can acquire the locks that it held when it ended
 /// @param deletesKeys whether the keys that it has locked are deleted when it ends, not released
-/// @param ttl it lives at least so long after each renewal; zero for a session that has no limit
+/// @param ttl it lives twice as long after each renewal; zero for a session that has no limit
 public record ConsulSession(
         UUID id,
         long lease,
@@ -31,8 +31,9 @@ public record ConsulSession(
         serviceChecks = List.copyOf(serviceChecks);
     }
 
-    /// Longer than the TTL, so that a client can renew when the TTL is over.
+    /// Consul promises the TTL and waits twice as long. Clients count on that: Patroni asks for half of
+    /// the time for which its primary must keep the lock.
     Duration leaseTtl() {
-        return ttl.isZero() ? NO_LIMIT : ttl.multipliedBy(3).dividedBy(2);
+        return ttl.isZero() ? NO_LIMIT : ttl.multipliedBy(2);
     }
 }
