@@ -11,6 +11,7 @@ import io.althing.store.command.MemoryBudget;
 import io.althing.store.command.RangePageQuery;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.watch.WatchHub;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -127,6 +128,9 @@ public interface Member {
 
     /// Asks the leader which members are alive and caught up. Calls back within an election timeout.
     void health(Consumer<ClusterHealth> reply);
+
+    /// The time since this member last heard from a leader, or since its start; zero while it leads.
+    Duration sinceLeaderContact();
 
     /// Changes the membership, and calls back once the change is in force here. A new member starts
     /// as a learner. It votes as soon as it has caught up, unless it is to stay a learner.

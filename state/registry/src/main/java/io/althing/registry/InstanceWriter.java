@@ -1,9 +1,11 @@
 package io.althing.registry;
 
+import io.althing.registry.model.CheckId;
 import io.althing.registry.model.Health;
 import io.althing.registry.model.Instance;
 import io.althing.registry.model.InstanceId;
 import io.althing.registry.model.InstanceState;
+import io.althing.registry.model.MemberCheck;
 import io.althing.registry.model.Node;
 import io.althing.registry.model.ServiceInstance;
 import io.althing.store.data.ByteReader;
@@ -225,13 +227,25 @@ final class InstanceWriter {
         return health(instance.definition().id().node(), "", keys);
     }
 
-    /// The worst health of the checks of an instance, or of the node's own.
+    /// The worst health of the checks of an instance, or of the node's own. A [MemberCheck] counts as
+    /// one of the member's instance.
     static Health health(String node, String instance, KeyspaceView keys) {
         var health = Health.PASSING;
         for (KeyValue pair : keys.range(RegistryKeys.range(RegistryKeys.CHECK, node, instance), ALL)) {
-            health = worst(health, CheckRecord.health(pair));
+            if (!instance.isEmpty() || !isFailedMember(pair)) {
+                health = worst(health, CheckRecord.health(pair));
+            }
+        }
+        if (instance.equals(MemberCheck.INSTANCE)) {
+            var pair = keys.get(RegistryKeys.check(new CheckId(node, MemberCheck.NAME), ""));
+            health = pair == null ? health : worst(health, CheckRecord.health(pair));
         }
         return health;
+    }
+
+    private static boolean isFailedMember(KeyValue check) {
+        return CheckRecord.health(check) != Health.PASSING
+                && MemberCheck.is(CheckRecord.decode(check).check());
     }
 
     private static Health worst(Health one, Health other) {

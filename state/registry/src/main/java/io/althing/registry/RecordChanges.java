@@ -4,6 +4,7 @@ import io.althing.registry.model.Check;
 import io.althing.registry.model.CheckId;
 import io.althing.registry.model.Health;
 import io.althing.registry.model.InstanceId;
+import io.althing.registry.model.MemberCheck;
 import io.althing.store.data.KeyValue;
 import io.althing.store.module.Workspace;
 
@@ -148,6 +149,9 @@ final class RecordChanges {
         if (!instance.isEmpty()) {
             updateInstance(new InstanceId(id.node(), instance));
             return;
+        }
+        if (id.name().equals(MemberCheck.NAME)) {
+            updateInstance(new InstanceId(id.node(), MemberCheck.INSTANCE));
         }
         if (healthOfNode(id) == healthBefore) {
             instances.nodeChecksChanged(id.node());

@@ -12,6 +12,7 @@ import io.althing.registry.model.CheckKind;
 import io.althing.registry.model.Health;
 import io.althing.registry.model.InstanceId;
 import io.althing.registry.model.InstanceState;
+import io.althing.registry.model.MemberCheck;
 import io.althing.store.command.Command;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,8 +74,8 @@ class RandomOperationsTest {
     }
 
     private RegistryOperation operation() {
-        var instance = new InstanceId(nodeName(), "i" + random.nextInt(12));
-        var check = new CheckId(nodeName(), "c" + random.nextInt(6));
+        var instance = new InstanceId(nodeName(), name("i", 12, MemberCheck.INSTANCE));
+        var check = new CheckId(nodeName(), name("c", 6, MemberCheck.NAME));
         long lease = random.nextInt(3) == 0 ? 0 : 1 + random.nextInt(20);
         return switch (random.nextInt(20)) {
             case 0, 1, 2 -> new RegistryOperation.PutNode(node(nodeName(), "10.0.0." + random.nextInt(3)), ANY);
@@ -98,6 +99,12 @@ class RandomOperationsTest {
 
     private CheckDefinition definition() {
         return RegistryFixture.definition(one(CheckKind.values()), Duration.ofMinutes(random.nextInt(2)));
+    }
+
+    /// One of `count` names, of which one has a meaning for the registry.
+    private String name(String prefix, int count, String special) {
+        int number = random.nextInt(count);
+        return number == 0 ? special : prefix + number;
     }
 
     private String nodeName() {

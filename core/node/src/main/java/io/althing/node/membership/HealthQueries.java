@@ -7,6 +7,7 @@ import io.althing.node.environment.PeerMessage;
 import io.althing.raft.Raft;
 import io.althing.raft.RaftRole;
 import io.althing.raft.membership.MemberId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ public final class HealthQueries {
     private final long electionTimeoutNanos;
     private final long startNanos;
     private final Map<MemberId, Long> lastContactNanos = new ConcurrentHashMap<>();
+    private volatile long leaderContactNanos;
 
     /// The callers that share the query in flight.
     private final List<Consumer<ClusterHealth>> waiting = new ArrayList<>();
@@ -38,11 +40,21 @@ public final class HealthQueries {
         this.environment = environment;
         this.electionTimeoutNanos = electionTimeoutNanos;
         this.startNanos = environment.monotonicClock().nanoTime();
+        this.leaderContactNanos = startNanos;
     }
 
     /// A message of consensus has arrived. Any thread.
-    public void contacted(MemberId peer, long nowNanos) {
+    public void contacted(MemberId peer, boolean isLeader, long nowNanos) {
         lastContactNanos.put(peer, nowNanos);
+        if (isLeader) {
+            leaderContactNanos = nowNanos;
+        }
+    }
+
+    /// The time since another member was heard as the leader, or this one led. Any thread.
+    public Duration sinceLeaderContact() {
+        long contactNanos = leaderContactNanos;
+        return Duration.ofNanos(environment.monotonicClock().nanoTime() - contactNanos);
     }
 
     /// Calls back within an election timeout.
@@ -71,6 +83,9 @@ public final class HealthQueries {
     }
 
     public void tick(long nowNanos) {
+        if (raft.status().role() == RaftRole.LEADER) {
+            leaderContactNanos = nowNanos;
+        }
         if (!waiting.isEmpty() && nowNanos - sentNanos >= electionTimeoutNanos) {
             complete(ownView());
         }

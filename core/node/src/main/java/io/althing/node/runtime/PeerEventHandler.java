@@ -62,7 +62,7 @@ final class PeerEventHandler implements PeerListener {
             case PeerMessage.Consensus(var inner) -> {
                 long nowNanos = environment.monotonicClock().nanoTime();
                 core.heartbeats.received(from, inner, nowNanos);
-                health.contacted(from, nowNanos);
+                health.contacted(from, from.equals(core.leadership().leader()), nowNanos);
                 core.postInput(new RaftInput.Received(from, inner));
             }
             case PeerMessage.Forward forward -> core.post(() -> core.receivedBatches.received(from, forward));

@@ -25,6 +25,7 @@ import io.althing.store.command.MemoryBudget;
 import io.althing.store.command.ModuleRejection;
 import io.althing.store.command.RangePageQuery;
 import io.althing.store.command.RangeQuery;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
@@ -187,6 +188,11 @@ public final class RunningMember implements Member, AutoCloseable {
     @Override
     public void health(Consumer<ClusterHealth> reply) {
         core.post(() -> components.periodicTasks.health.request(reply));
+    }
+
+    @Override
+    public Duration sinceLeaderContact() {
+        return core.leadership().isSelf() ? Duration.ZERO : components.periodicTasks.health.sinceLeaderContact();
     }
 
     @Override

@@ -71,6 +71,8 @@ class ClusterHealthTest {
 
         assertThat(ofOther().isAlive()).isFalse();
         assertThat(ofOther().lastContactMillis()).isBetween(3_000L, 3_200L);
+        assertThat(cluster.member(other).sinceLeaderContact().toMillis()).isBetween(3_000L, 3_200L);
+        assertThat(cluster.member(follower).sinceLeaderContact().toMillis()).isLessThan(200);
     }
 
     @Test

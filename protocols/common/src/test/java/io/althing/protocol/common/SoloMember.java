@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -251,6 +252,11 @@ public final class SoloMember implements Member, AutoCloseable {
                         : new ClusterHealth.MemberHealth(each.id(), !each.isLearner(), false, false, 60_000, 0))
                 .toList();
         reply.accept(new ClusterHealth(leaderId, TERM, members));
+    }
+
+    @Override
+    public Duration sinceLeaderContact() {
+        return Duration.ZERO;
     }
 
     @Override

@@ -40,7 +40,9 @@ public final class ConsulProtocolModule implements ProtocolModule {
     @Override
     public Protocol start(ProtocolContext context, ProtocolSettings settings) throws IOException {
         var node = new MemberNode(context, settings.get(NODE_ID), settings.get(NODE_META));
-        return new ConsulProtocol(context, node::registered);
+        var protocol = new ConsulProtocol(context, node::registered);
+        node.follow();
+        return protocol;
     }
 
     private static String parseId(String value) {

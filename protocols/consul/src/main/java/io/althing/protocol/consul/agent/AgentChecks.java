@@ -14,14 +14,13 @@ import io.althing.protocol.consul.registry.RegistryChanges;
 import io.althing.protocol.consul.registry.RegistryProposer;
 import io.althing.protocol.consul.registry.RegistryReader;
 import io.althing.protocol.consul.registry.Scope;
-import io.althing.registry.RegistryModule;
 import io.althing.registry.RegistryOperation;
 import io.althing.registry.RegistryRequest;
-import io.althing.registry.RegistryView;
 import io.althing.registry.model.Check;
 import io.althing.registry.model.CheckId;
 import io.althing.registry.model.CheckKind;
 import io.althing.registry.model.Health;
+import io.althing.registry.model.MemberCheck;
 import java.util.List;
 
 /// The health checks on the node of this member.
@@ -49,7 +48,7 @@ final class AgentChecks {
             var checks = new JsonObject();
             for (JsonElement check : reader.visibleChecks(reader.view().checks(node), null)) {
                 String id = check.getAsJsonObject().get("CheckID").getAsString();
-                if (!id.equals(MemberNode.CHECK)) {
+                if (!id.equals(MemberCheck.NAME)) {
                     checks.add(id, check);
                 }
             }
@@ -69,10 +68,9 @@ final class AgentChecks {
     }
 
     private static void deregister(ApiCall call) {
-        AgentNodes.findCheck(call, call.part(0), (_, check) -> {
-            var operation = new RegistryOperation.DeleteCheck(check, RegistryOperation.ANY);
-            RegistryProposer.write(call, List.of(operation), call::respondOk);
-        });
+        var check = new CheckId(call.agentNode(), call.part(0));
+        var operation = new RegistryOperation.DeleteCheck(check, RegistryOperation.ANY);
+        RegistryProposer.write(call, List.of(operation), call::respondOk);
     }
 
     private static void setMaintenance(ApiCall call) {
@@ -89,9 +87,8 @@ final class AgentChecks {
     /// such heartbeats, and need no log entry.
     private static void report(ApiCall call, Health health, String text) {
         String output = text.substring(0, Math.min(text.length(), OUTPUT_CHARACTERS_MAX));
-        AgentNodes.findCheck(call, call.part(0), (store, id) -> {
+        AgentNodes.findReportedCheck(call, call.part(0), (view, id) -> {
             var operation = new RegistryOperation.ReportHealth(id, health, output);
-            var view = new RegistryView(store.keys(RegistryModule.NUMBER));
             var known = view.check(id);
             if (known != null) {
                 requireReported(known.value());

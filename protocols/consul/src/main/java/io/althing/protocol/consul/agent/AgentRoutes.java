@@ -2,12 +2,16 @@ package io.althing.protocol.consul.agent;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.althing.node.ClusterHealth;
+import io.althing.node.Member;
 import io.althing.node.Member.MemberView;
+import io.althing.protocol.common.settings.GoDuration;
 import io.althing.protocol.consul.filter.Filter;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.ApiRoute;
 import io.althing.protocol.consul.json.JsonLists;
+import io.althing.raft.RaftRole;
 import io.althing.registry.RegistryModule;
 import io.althing.registry.RegistryView;
 import io.althing.store.data.Bytes;
@@ -25,6 +29,7 @@ import java.util.stream.Stream;
 /// the name of the member.
 public final class AgentRoutes {
     private static final int STATUS_ALIVE = 1;
+    private static final int STATUS_FAILED = 4;
 
     private AgentRoutes() {}
 
@@ -78,10 +83,33 @@ public final class AgentRoutes {
         var self = new JsonObject();
         self.add("Config", config);
         self.add("DebugConfig", debugConfig);
-        self.add("Member", member(call, view));
+        self.add("Member", member(call, view, true));
         self.add("Meta", new JsonObject());
-        self.add("Stats", new JsonObject());
+        self.add("Stats", stats(member));
         call.respond(self);
+    }
+
+    /// What `consul info` prints. Scripts look there for the leader.
+    private static JsonObject stats(Member member) {
+        var status = member.status();
+        var consul = new JsonObject();
+        consul.addProperty("server", "true");
+        consul.addProperty("leader", Boolean.toString(status.role() == RaftRole.LEADER));
+        member.members().stream()
+                .filter(each -> each.id() == status.leaderId())
+                .forEach(leader -> consul.addProperty("leader_addr", address(leader)));
+        var raft = new JsonObject();
+        String follower = status.role() == RaftRole.FOLLOWER || status.isLearner() ? "Follower" : "Candidate";
+        raft.addProperty("state", status.role() == RaftRole.LEADER ? "Leader" : follower);
+        raft.addProperty("term", Long.toString(status.term()));
+        raft.addProperty("last_log_index", Long.toString(status.lastIndex()));
+        raft.addProperty("commit_index", Long.toString(status.commitIndex()));
+        raft.addProperty("applied_index", Long.toString(status.appliedIndex()));
+        raft.addProperty("last_contact", GoDuration.format(member.sinceLeaderContact()));
+        var stats = new JsonObject();
+        stats.add("consul", consul);
+        stats.add("raft", raft);
+        return stats;
     }
 
     private static String address(MemberView member) {
@@ -90,7 +118,7 @@ public final class AgentRoutes {
                 : URI.create(member.peerUrls().getFirst()).getAuthority();
     }
 
-    private static JsonObject member(ApiCall call, MemberView member) {
+    private static JsonObject member(ApiCall call, MemberView member, boolean isAlive) {
         URI url = URI.create("tcp://" + address(member));
         var json = new JsonObject();
         json.addProperty("Name", member.name());
@@ -107,7 +135,7 @@ public final class AgentRoutes {
                         MemberNode.API_VERSION,
                         "acls",
                         call.environment().member().store().auth().isEnabled() ? "1" : "0"))));
-        json.addProperty("Status", STATUS_ALIVE);
+        json.addProperty("Status", isAlive ? STATUS_ALIVE : STATUS_FAILED);
         for (String version : List.of("Protocol", "Delegate")) {
             json.addProperty(version + "Min", 2);
             json.addProperty(version + "Max", 5);
@@ -117,10 +145,14 @@ public final class AgentRoutes {
     }
 
     private static void members(ApiCall call) {
+        call.environment().member().health(health -> call.run(() -> members(call, health)));
+    }
+
+    private static void members(ApiCall call, ClusterHealth health) {
         var permissions = call.permissions();
         var visible = call.environment().member().members().stream()
                 .filter(member -> permissions.allows(RegistryView.nodeName(member.name())))
-                .map(member -> member(call, member))
+                .map(member -> member(call, member, health.isAlive(member.id())))
                 .toList();
         call.respond(permissions.mark(call.json(Filter.of(call).apply(visible))));
     }

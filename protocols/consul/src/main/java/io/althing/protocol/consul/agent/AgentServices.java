@@ -25,6 +25,7 @@ import io.althing.registry.model.CheckId;
 import io.althing.registry.model.Instance;
 import io.althing.registry.model.InstanceId;
 import io.althing.registry.model.InstanceState;
+import io.althing.registry.model.MemberCheck;
 import io.althing.registry.model.ServiceInstance;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ final class AgentServices {
 
     private static List<Registered<ServiceInstance>> visible(ApiCall call, RegistryReader reader) {
         return reader.view().instancesOn(call.agentNode()).stream()
-                .filter(instance -> !id(instance).equals(MemberNode.SERVICE))
+                .filter(instance -> !id(instance).equals(MemberCheck.INSTANCE))
                 .filter(instance ->
                         reader.maySeeService(instance.value().definition().service()))
                 .toList();
@@ -143,20 +144,23 @@ final class AgentServices {
     }
 
     private static void deregister(ApiCall call) {
-        AgentNodes.findInstance(call, call.part(0), (_, instance) -> {
-            var operation = new RegistryOperation.DeleteInstance(instance, RegistryOperation.ANY);
-            RegistryProposer.write(call, List.of(operation), call::respondOk);
-        });
+        var instance = new InstanceId(call.agentNode(), call.part(0));
+        var operation = new RegistryOperation.DeleteInstance(instance, RegistryOperation.ANY);
+        RegistryProposer.write(call, List.of(operation), call::respondOk);
     }
 
     private static void setMaintenance(ApiCall call) {
         boolean isEnabled = Maintenance.isEnabled(call);
-        AgentNodes.findInstance(call, call.part(0), (store, instance) -> {
+        var instance = new InstanceId(call.agentNode(), call.part(0));
+        call.read(store -> {
             var check = new CheckId(instance.node(), CheckJson.SERVICE_MAINTENANCE + instance.name());
             var view = new RegistryView(store.keys(RegistryModule.NUMBER));
             var known = view.instance(instance);
+            if (known == null) {
+                throw ApiException.notFound("unknown service ID: " + instance.name());
+            }
             Runnable set = () -> Maintenance.set(call, isEnabled, check, instance.name(), "Service Maintenance Mode");
-            if (!isEnabled && known != null && view.stateWhenUp(known.value().definition()) != InstanceState.UP) {
+            if (!isEnabled && view.stateWhenUp(known.value().definition()) != InstanceState.UP) {
                 // Consul's clients see the drain of an operator as maintenance mode.
                 var up = new RegistryOperation.OverrideState(instance, InstanceState.UP);
                 RegistryProposer.write(call, List.of(up), set);

@@ -7,13 +7,12 @@ import io.althing.registry.RegistryModule;
 import io.althing.registry.RegistryOperation;
 import io.althing.registry.RegistryRequest;
 import io.althing.registry.RegistryView;
-import io.althing.registry.model.Check;
-import io.althing.registry.model.CheckDefinition;
 import io.althing.registry.model.CheckId;
 import io.althing.registry.model.Health;
 import io.althing.registry.model.Instance;
 import io.althing.registry.model.InstanceId;
 import io.althing.registry.model.InstanceState;
+import io.althing.registry.model.MemberCheck;
 import io.althing.registry.model.Node;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
@@ -30,20 +29,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Keeps the node of this member in the registry, with the check and the service that Consul's
-/// clients expect of a server. Writes only what is missing or different, and nothing before the first
-/// client comes.
+/// clients expect of a server, and renews the check: see [MemberCheck]. Writes only what is missing or
+/// different, and nothing before the first client comes to one of the members.
 public final class MemberNode {
     /// The version of Consul whose API this is: clients compare it to find out which calls there are.
     static final String API_VERSION = "1.22.0";
 
-    /// What clients wait for before they use an agent.
-    static final String CHECK = "serfHealth";
-
-    static final String SERVICE = "consul";
-
     private static final long PATIENCE_SECONDS = 10;
     private static final long RETRY_MILLIS = 200;
-    private static final long REPEAT_MILLIS = 30_000;
+    private static final long RENEWAL_MILLIS = MemberCheck.TTL.toMillis() / 5;
     private static final int SERVER_PORT = 8300;
 
     private final ProtocolContext context;
@@ -59,57 +53,107 @@ public final class MemberNode {
         this.givenLabels = givenLabels;
     }
 
+    /// Registers the node as soon as another member has done so with its own, or this one before a restart.
+    public void follow() {
+        if (!view().instances(MemberCheck.INSTANCE).isEmpty()) {
+            start();
+        } else if (!isStarted.get()) {
+            schedule(this::follow, RENEWAL_MILLIS);
+        }
+    }
+
     /// Registers the node, if this is the first call. The result completes when it is registered, or
     /// cannot be for 10 s.
     public CompletableFuture<Void> registered() {
-        if (!isStarted.getAndSet(true)) {
-            registered.completeOnTimeout(null, PATIENCE_SECONDS, TimeUnit.SECONDS);
-            schedule(0);
-        }
+        start();
         return registered;
     }
 
-    private void schedule(long delayMillis) {
+    private void start() {
+        if (!isStarted.getAndSet(true)) {
+            registered.completeOnTimeout(null, PATIENCE_SECONDS, TimeUnit.SECONDS);
+            schedule(this::register, 0);
+        }
+    }
+
+    private void schedule(Runnable task, long delayMillis) {
         try {
-            context.timers().schedule(this::register, delayMillis, TimeUnit.MILLISECONDS);
+            context.timers().schedule(task, delayMillis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException _) {
             // The member stops.
         }
     }
 
-    private void register() {
-        List<RegistryOperation> missing = missing();
-        if (missing.isEmpty()) {
-            registered.complete(null);
-            schedule(REPEAT_MILLIS);
-            return;
-        }
-        var command = new RegistryRequest(missing).command().onBehalfOf(Caller.of(User.ROOT));
-        // A new cluster refuses the request until all members have reported their modules.
-        context.member().write(command, _ -> schedule(RETRY_MILLIS));
+    private RegistryView view() {
+        return new RegistryView(context.member().store().keys(RegistryModule.NUMBER));
     }
 
-    private List<RegistryOperation> missing() {
-        Member member = context.member();
-        var view = new RegistryView(member.store().keys(RegistryModule.NUMBER));
-        Node node = node(member.status());
+    private void register() {
+        RegistryView view = view();
+        Node node = node(context.member().status());
+        long lease = view.ttlLease(new CheckId(node.name(), MemberCheck.NAME));
+        if (lease != 0) {
+            // If it has expired, a later run finds the check critical.
+            context.member().keepAlive(lease, _ -> {});
+        }
+        List<RegistryOperation> missing = missing(view, node);
+        if (missing.isEmpty()) {
+            registered.complete(null);
+            schedule(this::register, RENEWAL_MILLIS);
+            removeFormerMembers(view);
+        } else {
+            // A new cluster refuses the request until all members have reported their modules.
+            write(missing, () -> schedule(this::register, RETRY_MILLIS));
+        }
+    }
+
+    private void write(List<RegistryOperation> operations, Runnable then) {
+        context.member()
+                .write(new RegistryRequest(operations).command().onBehalfOf(Caller.of(User.ROOT)), _ -> then.run());
+    }
+
+    private static List<RegistryOperation> missing(RegistryView view, Node node) {
         var instance = instance(node.name());
-        var check = check(node.name());
+        var check = MemberCheck.passing(node.name());
         var knownNode = view.node(node.name());
         var knownInstance = view.instance(instance.id());
         var knownCheck = view.check(check.id());
-        boolean isComplete = knownNode != null
+        boolean isRegistered = knownNode != null
                 && knownNode.value().equals(node)
                 && knownInstance != null
                 && knownInstance.value().definition().equals(instance)
                 && knownCheck != null
-                && knownCheck.value().equals(check);
-        return isComplete
+                && knownCheck.value().definition().equals(check.definition());
+        if (!isRegistered) {
+            return List.of(
+                    new RegistryOperation.PutNode(node, RegistryOperation.ANY),
+                    new RegistryOperation.PutInstance(instance, InstanceState.UP, 0, RegistryOperation.ANY),
+                    new RegistryOperation.PutCheck(check, RegistryOperation.ANY));
+        }
+        // Unlike a registration, a report is accepted while the cluster is out of space.
+        return view.ttlLease(check.id()) != 0
                 ? List.of()
-                : List.of(
-                        new RegistryOperation.PutNode(node, RegistryOperation.ANY),
-                        new RegistryOperation.PutInstance(instance, InstanceState.UP, 0, RegistryOperation.ANY),
-                        new RegistryOperation.PutCheck(check, RegistryOperation.ANY));
+                : List.of(new RegistryOperation.ReportHealth(check.id(), Health.PASSING, check.output()));
+    }
+
+    /// A member that was removed from the cluster would stay critical for ever. Its node stays while
+    /// clients' instances are on it.
+    private void removeFormerMembers(RegistryView view) {
+        List<String> members =
+                context.member().members().stream().map(MemberView::name).toList();
+        for (var instance : view.instances(MemberCheck.INSTANCE)) {
+            InstanceId id = instance.value().definition().id();
+            var check = members.contains(id.node()) ? null : view.check(new CheckId(id.node(), MemberCheck.NAME));
+            if (check != null && MemberCheck.is(check.value()) && check.value().health() == Health.CRITICAL) {
+                write(
+                        List.of(
+                                new RegistryOperation.DeleteCheck(check.value().id(), check.changeRevision()),
+                                view.instanceCountOn(id.node()) == 1
+                                        ? new RegistryOperation.DeleteNode(id.node(), RegistryOperation.ANY)
+                                        : new RegistryOperation.DeleteInstance(id, RegistryOperation.ANY)),
+                        () -> {});
+            }
+        }
     }
 
     private Node node(Member.MemberStatus status) {
@@ -138,8 +182,8 @@ public final class MemberNode {
 
     private static Instance instance(String node) {
         return new Instance(
-                new InstanceId(node, SERVICE),
-                SERVICE,
+                new InstanceId(node, MemberCheck.INSTANCE),
+                MemberCheck.INSTANCE,
                 "",
                 SERVER_PORT,
                 List.of(),
@@ -148,18 +192,5 @@ public final class MemberNode {
                 1,
                 1,
                 false);
-    }
-
-    /// Always passing: the cluster as a whole is the agent, so that services registered at a member
-    /// outlive its failure.
-    private static Check check(String node) {
-        return new Check(
-                new CheckId(node, CHECK),
-                "Serf Health Status",
-                "",
-                Health.PASSING,
-                "Agent alive and reachable",
-                "",
-                CheckDefinition.REPORTED);
     }
 }

@@ -181,6 +181,9 @@ public final class ApiCall {
         boolean hasSource = registry.isCopy()
                 ? ageMillis <= CONFIRMED_MILLIS_MAX
                 : environment.member().status().leaderId() != 0;
+        if (has("stale") && !registry.isCopy()) {
+            ageMillis = environment.member().sinceLeaderContact().toMillis();
+        }
         headers.set("X-Consul-KnownLeader", hasSource);
         headers.set("X-Consul-LastContact", ageMillis);
         headers.set("X-Consul-Effective-Consistency", registry.isCopy() || has("stale") ? "stale" : "leader");

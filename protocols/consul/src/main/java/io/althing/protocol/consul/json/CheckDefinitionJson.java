@@ -19,12 +19,17 @@ import org.jspecify.annotations.Nullable;
 final class CheckDefinitionJson {
     private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
     private static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(10);
+    private static final Duration SCRIPT_TIMEOUT_DEFAULT = Duration.ofSeconds(30);
 
     /// As in Consul, so that an instance outlives a short failure of its check.
     private static final Duration DEREGISTER_AFTER_MIN = Duration.ofMinutes(1);
 
     /// The option with a type that a catalog registration names.
     private static final String TYPE = "type";
+
+    /// The option with the `DeregisterCriticalServiceAfter` of a catalog registration. Consul only stores
+    /// it, for an external monitor.
+    private static final String DEREGISTER_AFTER = "deregister-after";
 
     private static final String HEADER = "header.";
 
@@ -85,7 +90,9 @@ final class CheckDefinitionJson {
         }
         json.addProperty("Interval", GoDuration.format(definition.interval()));
         json.addProperty("Timeout", GoDuration.format(definition.timeout()));
-        json.addProperty("DeregisterCriticalServiceAfter", GoDuration.format(definition.deregisterAfter()));
+        json.addProperty(
+                "DeregisterCriticalServiceAfter",
+                definition.options().getOrDefault(DEREGISTER_AFTER, GoDuration.format(definition.deregisterAfter())));
         // Consul does not list the counts, so they are left out unless they matter.
         if (definition.successesBeforePassing() > 1
                 || definition.failuresBeforeWarning() > 1
@@ -131,6 +138,7 @@ final class CheckDefinitionJson {
                     "Invalid check: Interval must be > 0 for Args, HTTP, TCP, UDP, GRPC and H2PING");
         }
         Duration timeout = fields.duration("Timeout");
+        Duration timeoutDefault = isScript ? SCRIPT_TIMEOUT_DEFAULT : TIMEOUT_DEFAULT;
         Duration deregisterAfter = fields.duration("DeregisterCriticalServiceAfter");
         int failuresBeforeCritical = count(fields, "FailuresBeforeCritical", 1);
         return new CheckDefinition(
@@ -138,7 +146,7 @@ final class CheckDefinitionJson {
                 kind == CheckKind.ALIAS ? alias : target(fields, kind, id),
                 options(fields, kind),
                 kind == CheckKind.TTL ? interval : longer(interval, INTERVAL_MIN),
-                kind == CheckKind.TTL ? Duration.ZERO : timeout.isZero() ? TIMEOUT_DEFAULT : timeout,
+                kind == CheckKind.TTL ? Duration.ZERO : timeout.isZero() ? timeoutDefault : timeout,
                 count(fields, "SuccessBeforePassing", 1),
                 count(fields, "FailuresBeforeWarning", failuresBeforeCritical),
                 failuresBeforeCritical,
@@ -165,6 +173,10 @@ final class CheckDefinitionJson {
         var options = new TreeMap<String, String>();
         if (definition != null) {
             options.putAll(options(definition, kind));
+            Duration deregisterAfter = duration(definition, "DeregisterCriticalServiceAfter");
+            if (!deregisterAfter.isZero()) {
+                options.put(DEREGISTER_AFTER, GoDuration.format(deregisterAfter));
+            }
         }
         int failuresBeforeCritical = count(definition, "FailuresBeforeCritical", 1);
         if (!type.isEmpty() && !type.equalsIgnoreCase(kind.name())) {
@@ -179,7 +191,7 @@ final class CheckDefinitionJson {
                 count(definition, "SuccessBeforePassing", 1),
                 count(definition, "FailuresBeforeWarning", failuresBeforeCritical),
                 failuresBeforeCritical,
-                definition == null ? Duration.ZERO : duration(definition, "DeregisterCriticalServiceAfter"),
+                Duration.ZERO,
                 kind == CheckKind.REPORTED ? "" : node);
     }
 

@@ -6,8 +6,10 @@ import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.JsonFields;
 import io.althing.registry.Registered;
 import io.althing.registry.model.Check;
+import io.althing.registry.model.CheckDefinition;
 import io.althing.registry.model.CheckId;
 import io.althing.registry.model.Instance;
+import io.althing.registry.model.MemberCheck;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,6 +29,8 @@ public final class CheckJson {
     /// @param instance that the check belongs to; null for a check of the node
     public static JsonObject of(Registered<Check> registered, @Nullable Instance instance) {
         Check check = registered.value();
+        // In Consul the check of a server has no type and no TTL.
+        CheckDefinition definition = MemberCheck.is(check) ? CheckDefinition.REPORTED : check.definition();
         var json = new JsonObject();
         json.addProperty("Node", check.id().node());
         json.addProperty("CheckID", check.id().name());
@@ -37,20 +41,19 @@ public final class CheckJson {
         json.addProperty("ServiceID", check.instance());
         json.addProperty("ServiceName", instance == null ? "" : instance.service());
         json.add("ServiceTags", JsonLists.of(instance == null ? List.of() : instance.tags()));
-        json.addProperty("Type", type(check));
-        json.addProperty("Interval", GoDuration.format(check.definition().interval()));
-        json.addProperty("Timeout", GoDuration.format(check.definition().timeout()));
+        json.addProperty("Type", type(check.id().name(), definition));
+        json.addProperty("Interval", GoDuration.format(definition.interval()));
+        json.addProperty("Timeout", GoDuration.format(definition.timeout()));
         json.addProperty("ExposedPort", 0);
-        json.add("Definition", CheckDefinitionJson.of(check.definition()));
+        json.add("Definition", CheckDefinitionJson.of(definition));
         json.addProperty("CreateIndex", registered.createRevision());
         json.addProperty("ModifyIndex", registered.changeRevision());
         return json;
     }
 
-    private static String type(Check check) {
-        String id = check.id().name();
+    private static String type(String id, CheckDefinition definition) {
         boolean isMaintenance = id.equals(NODE_MAINTENANCE) || id.startsWith(SERVICE_MAINTENANCE);
-        return isMaintenance ? "maintenance" : CheckDefinitionJson.type(check.definition());
+        return isMaintenance ? "maintenance" : CheckDefinitionJson.type(definition);
     }
 
     /// Reads a check that an agent or the cluster runs.

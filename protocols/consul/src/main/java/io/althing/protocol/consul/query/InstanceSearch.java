@@ -7,6 +7,7 @@ import io.althing.registry.model.Check;
 import io.althing.registry.model.Health;
 import io.althing.registry.model.InstanceId;
 import io.althing.registry.model.InstanceState;
+import io.althing.registry.model.MemberCheck;
 import io.althing.registry.model.Node;
 import io.althing.registry.model.ServiceInstance;
 import java.util.ArrayList;
@@ -43,8 +44,8 @@ final class InstanceSearch {
             var node = registry.node(id.node());
             if (node != null
                     && isDescribed(node.value(), instance.value())
-                    && isHealthy(registry.checks(id))
-                    && isHealthy(registry.checks(new InstanceId(id.node(), "")))) {
+                    && isHealthy(id, registry.checks(id))
+                    && isHealthy(id, registry.checks(new InstanceId(id.node(), "")))) {
                 found.add(instance);
             }
         }
@@ -72,9 +73,10 @@ final class InstanceSearch {
         return labels.entrySet().containsAll(required.entrySet());
     }
 
-    private boolean isHealthy(List<Registered<Check>> checks) {
+    private boolean isHealthy(InstanceId id, List<Registered<Check>> checks) {
         return checks.stream()
                 .map(Registered::value)
+                .filter(check -> !MemberCheck.isIgnoredBy(id, check))
                 .filter(check -> !target.ignoredChecks().contains(check.id().name()))
                 .allMatch(check ->
                         check.health() == Health.PASSING || check.health() == Health.WARNING && !target.onlyPassing());

@@ -21,6 +21,7 @@ import io.althing.registry.model.Health;
 import io.althing.registry.model.Instance;
 import io.althing.registry.model.InstanceId;
 import io.althing.registry.model.InstanceState;
+import io.althing.registry.model.MemberCheck;
 import io.althing.registry.model.ServiceInstance;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -160,7 +161,9 @@ public final class RegistryReader {
         var checks = new JsonArray();
         InstanceId id = registered.value().definition().id();
         for (var check : nodeChecks.computeIfAbsent(id.node(), this::checksOfNode)) {
-            checks.add(CheckJson.of(check, null));
+            if (!MemberCheck.isIgnoredBy(id, check.value())) {
+                checks.add(CheckJson.of(check, null));
+            }
         }
         ownChecks(registered).forEach(checks::add);
         return checks;

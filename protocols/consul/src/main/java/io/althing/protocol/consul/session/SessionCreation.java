@@ -16,6 +16,7 @@ import io.althing.registry.RegistryRequest;
 import io.althing.registry.RegistryResponse;
 import io.althing.registry.RegistryView;
 import io.althing.registry.model.CheckId;
+import io.althing.registry.model.MemberCheck;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import java.time.Duration;
@@ -26,9 +27,6 @@ import java.util.function.UnaryOperator;
 
 /// Creates a session, and links its lease to its node and health checks in the same change.
 final class SessionCreation {
-    /// Present on every node that an agent has registered.
-    private static final String NODE_CHECK = "serfHealth";
-
     private static final Duration LOCK_DELAY_DEFAULT = Duration.ofSeconds(15);
     private static final Duration LOCK_DELAY_MAX = Duration.ofSeconds(60);
     private static final Duration TTL_MIN = Duration.ofSeconds(10);
@@ -67,7 +65,7 @@ final class SessionCreation {
         // Its name before there were checks of services.
         fields.texts("Checks").stream().filter(check -> !checks.contains(check)).forEach(checks::add);
         if (!fields.has("NodeChecks") && !fields.has("Checks")) {
-            checks.add(NODE_CHECK);
+            checks.add(MemberCheck.NAME);
         }
         List<String> serviceChecks = fields.objects("ServiceChecks").stream()
                 .map(check -> check.text("ID"))
@@ -117,7 +115,8 @@ final class SessionCreation {
     private static Duration ttl(JsonFields fields) {
         Duration ttl = fields.duration("TTL");
         if (!ttl.isZero() && (ttl.compareTo(TTL_MIN) < 0 || ttl.compareTo(TTL_MAX) > 0)) {
-            throw ApiException.badRequest("Invalid Session TTL '" + fields.text("TTL") + "', must be from 10s to 24h");
+            // Patroni recognises Consul's status and text.
+            throw new ApiException(500, "Invalid Session TTL '" + ttl.toNanos() + "', must be between [10s=24h0m0s]");
         }
         return Duration.ofMillis(ttl.toMillis());
     }

@@ -29,7 +29,8 @@ public final class OperatorRoutes {
     public static List<ApiRoute> all() {
         return List.of(
                 route("/v1/operator/raft/configuration", OperatorRoutes::configuration),
-                route("/v1/operator/autopilot/health", OperatorRoutes::health),
+                route("/v1/operator/autopilot/health", AutopilotReports::health),
+                route("/v1/operator/autopilot/state", AutopilotReports::state),
                 route("/v1/operator/usage", OperatorRoutes::usage));
     }
 
@@ -53,7 +54,7 @@ public final class OperatorRoutes {
         call.respond(configuration);
     }
 
-    private static JsonObject server(MemberView member, long leader) {
+    static JsonObject server(MemberView member, long leader) {
         var server = new JsonObject();
         server.addProperty("ID", Long.toHexString(member.id()));
         server.addProperty("Node", member.name());
@@ -63,27 +64,6 @@ public final class OperatorRoutes {
         server.addProperty("Voter", !member.isLearner());
         server.addProperty("ProtocolVersion", "3");
         return server;
-    }
-
-    /// This member knows of the others only that they follow the leader.
-    private static void health(ApiCall call) {
-        Member member = call.environment().member();
-        long leader = member.status().leaderId();
-        var servers = new JsonArray();
-        for (MemberView each : member.members()) {
-            JsonObject server = server(each, leader);
-            server.addProperty("SerfStatus", "alive");
-            server.addProperty("LastContact", "0s");
-            server.addProperty("Healthy", leader != 0);
-            servers.add(server);
-        }
-        long voters =
-                member.members().stream().filter(each -> !each.isLearner()).count();
-        var health = new JsonObject();
-        health.addProperty("Healthy", leader != 0);
-        health.addProperty("FailureTolerance", leader == 0 ? 0 : (voters - 1) / 2);
-        health.add("Servers", servers);
-        call.respond(call.json(leader == 0 ? 429 : 200, health));
     }
 
     private static void usage(ApiCall call) {

@@ -6,13 +6,19 @@ import com.google.gson.JsonObject;
 import io.althing.protocol.consul.ConsulFixture;
 import io.althing.protocol.consul.http.JsonFields;
 import io.althing.protocol.consul.json.CheckJson;
+import io.althing.registry.RegistryModule;
 import io.althing.registry.RegistryOperation;
 import io.althing.registry.RegistryRequest;
+import io.althing.registry.RegistryView;
+import io.althing.registry.model.Check;
 import io.althing.registry.model.CheckDefinition;
+import io.althing.registry.model.CheckId;
 import io.althing.registry.model.CheckKind;
+import io.althing.registry.model.Health;
 import io.althing.registry.model.Instance;
 import io.althing.registry.model.InstanceId;
 import io.althing.registry.model.InstanceState;
+import io.althing.registry.model.MemberCheck;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.MembershipChange;
 import io.althing.store.module.StateMachineModules;
@@ -80,7 +86,28 @@ class AgentTest {
         assertThat(read.kind()).isEqualTo(CheckKind.SCRIPT);
         assertThat(read.target()).isEqualTo("db");
         assertThat(read.interval()).hasSeconds(5);
+        assertThat(read.timeout()).hasSeconds(30);
         assertThat(read.agent()).isEqualTo("scripts");
+    }
+
+    /// In Consul only agents remove instances, and only for their own checks.
+    @Test
+    void aCriticalCheckOfTheCatalogRemovesNoInstance() throws Exception {
+        CONSUL.put("/v1/catalog/register", """
+                {"Node": "external", "Address": "10.0.0.9", "Service": {"Service": "db"},
+                 "Check": {"CheckID": "port", "ServiceID": "db", "Status": "critical",
+                           "Definition": {"TCP": "db:1", "Interval": "5s",
+                                          "DeregisterCriticalServiceAfter": "30s"}}}""");
+
+        var view = new RegistryView(CONSUL.member.store().keys(RegistryModule.NUMBER));
+        assertThat(view.check(new CheckId("external", "port"))
+                        .value()
+                        .definition()
+                        .deregisterAfter())
+                .isZero();
+        assertThat(CONSUL.get("/v1/health/node/external").body())
+                .contains("\"DeregisterCriticalServiceAfter\":\"30s\"");
+        CONSUL.put("/v1/catalog/deregister", "{\"Node\": \"external\"}");
     }
 
     @Test
@@ -149,7 +176,7 @@ class AgentTest {
     }
 
     @Test
-    void aHeartbeatCanGoToAnotherMember() throws Exception {
+    void aHeartbeatCanGoToAnotherMemberWhileItsOwnIsDown() throws Exception {
         var joined = new CompletableFuture<Object>();
         var modules = StateMachineModules.installed().numbers();
         CONSUL.member.write(
@@ -165,7 +192,28 @@ class AgentTest {
         assertThat(CONSUL.json("/v1/health/service/api?passing").getAsJsonArray())
                 .hasSize(1);
         assertThat(CONSUL.put("/v1/agent/service/deregister/api", "").statusCode())
-                .isEqualTo(200);
+                .isEqualTo(404);
+        CONSUL.put("/v1/catalog/deregister", "{\"Node\": \"other\"}");
+    }
+
+    @Test
+    void aFailedMemberThatLeftTheClusterLeavesTheCatalog() throws Exception {
+        CONSUL.put("/v1/catalog/register", """
+                {"Node": "removed", "Address": "10.0.0.9", "Service": {"Service": "consul"}}""");
+        assertThat(CONSUL.json("/v1/catalog/service/consul").getAsJsonArray()).hasSize(2);
+        Check check = MemberCheck.passing("removed");
+        var failed = RegistryRequest.of(
+                new RegistryOperation.PutCheck(check, RegistryOperation.ANY),
+                new RegistryOperation.ReportHealth(check.id(), Health.CRITICAL, ""));
+        String index = CONSUL.get("/v1/catalog/nodes")
+                .headers()
+                .firstValue("X-Consul-Index")
+                .orElseThrow();
+
+        CONSUL.member.write(failed.command(), _ -> {});
+
+        assertThat(CONSUL.get("/v1/catalog/nodes?wait=30s&index=" + index).body())
+                .doesNotContain("removed");
     }
 
     @Test

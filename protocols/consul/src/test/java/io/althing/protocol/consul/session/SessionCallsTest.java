@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.althing.consul.ConsulModule;
+import io.althing.consul.ConsulView;
 import io.althing.protocol.consul.ConsulFixture;
 import io.althing.registry.RegistryOperation;
 import io.althing.registry.RegistryRequest;
@@ -14,6 +16,7 @@ import io.althing.registry.model.CheckId;
 import io.althing.registry.model.Health;
 import io.althing.registry.model.Node;
 import java.util.Collections;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -121,11 +124,31 @@ class SessionCallsTest {
         assertThat(refused.body()).isEqualTo("Check 'memory' is in critical state");
     }
 
+    /// Patroni asks for half of the time that it needs, as Consul waits twice the TTL.
+    @Test
+    void aSessionLastsTwiceItsTtl() throws Exception {
+        String id = create("\"NodeChecks\":[],\"TTL\":\"15s\"");
+
+        var store = CONSUL.member.store();
+        var session = new ConsulView(store.keys(ConsulModule.NUMBER)).session(UUID.fromString(id));
+        assertThat(store.lease(session.value().lease()).ttl()).hasSeconds(30);
+    }
+
+    /// Patroni recognises the status and the beginning of the text.
+    @Test
+    void aTtlOutOfRangeIsRefusedAsInConsul() throws Exception {
+        for (String ttl : new String[] {"5s", "25h"}) {
+            var response = CONSUL.put("/v1/session/create", "{\"TTL\":\"" + ttl + "\"}");
+
+            assertThat(response.statusCode()).isEqualTo(500);
+            assertThat(response.body()).startsWith("Invalid Session TTL");
+        }
+    }
+
     @Test
     void wrongFieldsAreRefused() throws Exception {
-        for (String fields : new String[] {
-            "{\"TTL\":\"5s\"}", "{\"TTL\":\"25h\"}", "{\"Behavior\":\"keep\"}", "{\"LockDelay\":\"x\"}", "[]", "{"
-        }) {
+        for (String fields :
+                new String[] {"{\"TTL\":\"x\"}", "{\"Behavior\":\"keep\"}", "{\"LockDelay\":\"x\"}", "[]", "{"}) {
             assertThat(CONSUL.put("/v1/session/create", fields).statusCode())
                     .as(fields)
                     .isEqualTo(400);
