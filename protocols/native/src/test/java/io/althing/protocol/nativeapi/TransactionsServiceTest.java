@@ -331,6 +331,13 @@ class TransactionsServiceTest {
     }
 
     @Test
+    void credentialsInATargetAreRefusedBecauseTheyWouldNotBeSent() {
+        var saga = begin("t", TransactionKind.SAGA, branch("a", "http://ann:secret@127.0.0.1/pay"))
+                .build();
+        assertFails(() -> transactions().begin(saga), Status.Code.INVALID_ARGUMENT, "", "user or password");
+    }
+
+    @Test
     void fieldsThatDoNotFitTheKindAreRefused() {
         var first = branch("a", "worker:shop");
         var submitted = begin("t", TransactionKind.TCC, first).setSubmit(true).build();

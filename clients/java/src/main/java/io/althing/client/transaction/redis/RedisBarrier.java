@@ -148,6 +148,8 @@ public final class RedisBarrier {
         int open = key.indexOf('{');
         int close = key.indexOf('}', open + 1);
         String hashed = open >= 0 && close > open + 1 ? key.substring(open + 1, close) : key;
-        return "{" + hashed + "}:althing:" + call.transaction() + ":" + call.branch();
+        // Without a colon in the branch, no two pairs of names have the same key.
+        String branch = call.branch().replace("%", "%25").replace(":", "%3A");
+        return "{" + hashed + "}:althing:" + call.transaction() + ":" + branch;
     }
 }

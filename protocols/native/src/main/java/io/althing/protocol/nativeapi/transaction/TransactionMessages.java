@@ -123,6 +123,10 @@ final class TransactionMessages {
             throw new IllegalArgumentException("the target \"" + target
                     + "\" has no host, or one with other characters than letters, digits, dots and hyphens");
         }
+        if (uri.getRawUserInfo() != null) {
+            throw new IllegalArgumentException("the target at " + uri.getHost() + " must not have a user or password:"
+                    + " members do not send them, and readers of the transaction would see them");
+        }
         if (target.startsWith("grpc") && uri.getPort() < 0) {
             throw new IllegalArgumentException("the target \"" + target + "\" needs a port");
         }

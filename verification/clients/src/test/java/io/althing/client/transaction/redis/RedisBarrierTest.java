@@ -143,4 +143,11 @@ class RedisBarrierTest {
         assertThat(take(tcc(Direction.FORWARD), 1).reason()).contains("no successful try");
         assertThat(stock()).isEqualTo(10);
     }
+
+    @Test
+    void colonsInNamesDoNotMakeTwoBranchesOne() throws Exception {
+        take(Call.of("order:17", "stock", TransactionKind.SAGA, Direction.FORWARD), 1);
+        take(Call.of("order", "17:stock", TransactionKind.SAGA, Direction.FORWARD), 1);
+        assertThat(stock()).isEqualTo(8);
+    }
 }
