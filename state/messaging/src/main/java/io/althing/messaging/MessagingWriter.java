@@ -64,7 +64,7 @@ final class MessagingWriter {
             case MessagingOperation.SaveGroup(var group, var isNew) -> topics.save(group, isNew);
             case MessagingOperation.DeleteGroup(var group) -> topics.deleteGroup(group);
             case MessagingOperation.Prepare prepare -> {
-                var topic = topicForClients(prepare.topic());
+                var topic = topic(prepare.topic());
                 check(topic, TopicType.TRANSACTIONAL);
                 topics.checkQuota(topic, List.of(prepare.message()));
                 prepared.prepare(prepare);
@@ -103,16 +103,8 @@ final class MessagingWriter {
         return topic;
     }
 
-    /// Only the cluster sends dead letters.
-    private Topic topicForClients(String name) throws RefusalException {
-        if (ConsumerGroup.isDeadLetters(name) && reader.topic(name) != null) {
-            throw new RefusalException(Reason.WRONG_TYPE, name);
-        }
-        return topic(name);
-    }
-
     private static void check(Topic topic, TopicType type) throws RefusalException {
-        if (topic.type() != TopicType.ANY && topic.type() != type) {
+        if (!topic.accepts(type)) {
             throw new RefusalException(Reason.WRONG_TYPE, topic.name());
         }
     }
@@ -124,7 +116,7 @@ final class MessagingWriter {
     }
 
     private Published publish(Publish publish) throws RefusalException {
-        var topic = topicForClients(publish.topic());
+        var topic = topic(publish.topic());
         for (Message message : publish.messages()) {
             check(topic, type(publish, message));
         }

@@ -159,16 +159,21 @@ final class RecordCodec {
     }
 
     static ByteWriter writeCall(ByteWriter out, @Nullable BranchCall call) {
-        out.writeByte(Flags.of(call != null));
+        out.writeByte(Flags.of(call != null, call != null && !call.orderKey().isEmpty()));
         if (call != null) {
             out.writeText(call.target()).writeText(call.action()).writeVarint(call.timeoutMillis());
+            if (!call.orderKey().isEmpty()) {
+                out.writeText(call.orderKey());
+            }
         }
         return out;
     }
 
     static @Nullable BranchCall readCall(ByteReader in) {
-        return Flags.has(Flags.read(in, 1), 0)
-                ? new BranchCall(in.readText(), in.readText(), (int) in.readVarint())
+        int flags = Flags.read(in, 2);
+        return Flags.has(flags, 0)
+                ? new BranchCall(
+                        in.readText(), in.readText(), (int) in.readVarint(), Flags.has(flags, 1) ? in.readText() : "")
                 : null;
     }
 

@@ -23,8 +23,10 @@ import org.jspecify.annotations.Nullable;
 /// @param forward called if the transaction is committed; null if there is nothing to do then
 /// @param backward called if it is rolled back; null if there is nothing to undo
 /// @param input sent with each call; at most 65,536 bytes
+/// @param orderKey of the message that [Target#topic] gets, at most 128 characters; empty for none.
+///     The cluster refuses one for other targets
 public record Branch(
-        String name, @Nullable Target forward, @Nullable Target backward, Bytes input) {
+        String name, @Nullable Target forward, @Nullable Target backward, Bytes input, String orderKey) {
     static final int INPUT_BYTES_MAX = 65_536;
 
     public Branch {
@@ -36,19 +38,23 @@ public record Branch(
     }
 
     public static Branch of(String name, Target forward) {
-        return new Branch(name, forward, null, Bytes.EMPTY);
+        return new Branch(name, forward, null, Bytes.EMPTY, "");
     }
 
     public Branch undoneBy(Target other) {
-        return new Branch(name, forward, other, input);
+        return new Branch(name, forward, other, input, orderKey);
     }
 
     public Branch input(Bytes other) {
-        return new Branch(name, forward, backward, other);
+        return new Branch(name, forward, backward, other, orderKey);
     }
 
     public Branch input(String text) {
         return input(Bytes.of(text));
+    }
+
+    public Branch orderKey(String other) {
+        return new Branch(name, forward, backward, input, other);
     }
 
     /// @param after names of the steps of a saga that must be done before
@@ -56,7 +62,7 @@ public record Branch(
         BranchSpec.Builder wire =
                 BranchSpec.newBuilder().setName(name).addAllAfter(after).setInput(input.toByteString());
         if (forward != null) {
-            wire.setForward(forward.toWire());
+            wire.setForward(forward.toWire().toBuilder().setOrderKey(orderKey));
         }
         if (backward != null) {
             wire.setBackward(backward.toWire());
@@ -69,6 +75,7 @@ public record Branch(
                 wire.getName(),
                 wire.hasForward() ? Target.of(wire.getForward()) : null,
                 wire.hasBackward() ? Target.of(wire.getBackward()) : null,
-                Bytes.of(wire.getInput()));
+                Bytes.of(wire.getInput()),
+                wire.getForward().getOrderKey());
     }
 }

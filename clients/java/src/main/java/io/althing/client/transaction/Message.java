@@ -12,7 +12,9 @@ import io.althing.client.kv.Bytes;
 /// @param id unique in the cluster; 1 to 128 characters. A message with the id of another one is
 ///     the same message
 /// @param body at most 65,536 bytes
-/// @param key messages of an outbox with the same key arrive in order; empty for any order
+/// @param key at most 128 characters; empty for any order. Messages of an outbox with the same key
+///     arrive in order. For a topic it is also the order key of the message. The cluster refuses a
+///     key for other targets, unless the message goes through an outbox
 public record Message(String id, Target target, Bytes body, String key) {
     public Message {
         TransactionIds.check("id of a message", id);
@@ -44,6 +46,6 @@ public record Message(String id, Target target, Bytes body, String key) {
     }
 
     Branch toBranch() {
-        return Branch.of("message", target).input(body);
+        return Branch.of("message", target).input(body).orderKey(key);
     }
 }

@@ -35,7 +35,8 @@ public record Target(String address, String action, Duration timeout) {
     }
 
     /// Sends the input as a message to a topic, once. With a [Message], an outbox or [Transactions#prepare],
-    /// the topic gets it if and only if its sender has committed.
+    /// the topic gets it if and only if its sender has committed. [Message#key] and [Branch#orderKey]
+    /// set its order key. A topic cannot be the target of a compensation or a check.
     public static Target topic(String name) {
         return new Target("topic:" + name, "", TIMEOUT);
     }
@@ -45,6 +46,11 @@ public record Target(String address, String action, Duration timeout) {
     /// @param endpoint `host:port`
     public static Target grpc(String endpoint, String action) {
         return new Target("grpc://" + endpoint, action, TIMEOUT);
+    }
+
+    /// Returns whether this is a topic of the cluster.
+    public boolean isTopic() {
+        return address.startsWith("topic:");
     }
 
     public Target timeout(Duration other) {

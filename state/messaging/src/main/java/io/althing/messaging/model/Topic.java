@@ -53,6 +53,11 @@ public record Topic(
         return quotaBytes != 0 ? retentionBytes : Math.max(1, retentionBytes / queues);
     }
 
+    /// Whether senders can send messages of this type.
+    public boolean accepts(TopicType ofMessage) {
+        return !ConsumerGroup.isDeadLetters(name) && (type == TopicType.ANY || type == ofMessage);
+    }
+
     public boolean hasQuota() {
         return quotaMessages != 0 || quotaBytes != 0;
     }

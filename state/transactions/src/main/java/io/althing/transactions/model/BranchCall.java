@@ -8,7 +8,9 @@ package io.althing.transactions.model;
 /// @param action what to do there, such as `reserve`, at most 128 characters; empty if the target
 ///     says it
 /// @param timeoutMillis after which the call counts as failed, 1 to 600,000
-public record BranchCall(String target, String action, int timeoutMillis) {
+/// @param orderKey of the message that a topic gets, at most 128 characters; empty for none, and for
+///     other targets
+public record BranchCall(String target, String action, int timeoutMillis, String orderKey) {
     public static final int TIMEOUT_MILLIS_MAX = 600_000;
 
     public static final int TARGET_LENGTH_MAX = 1_024;
@@ -32,10 +34,22 @@ public record BranchCall(String target, String action, int timeoutMillis) {
         if (!action.isEmpty()) {
             Names.check("action", action);
         }
+        if (!orderKey.isEmpty()) {
+            Names.check("order key", orderKey);
+            if (!target.startsWith(TOPIC)) {
+                throw new IllegalArgumentException("only a topic keeps the order of a key, and \"" + target
+                        + "\" is none: send the message to a topic, or through an outbox");
+            }
+        }
         if (timeoutMillis < 1 || timeoutMillis > TIMEOUT_MILLIS_MAX) {
             throw new IllegalArgumentException(
                     "the time-out of a call must be 1 to " + TIMEOUT_MILLIS_MAX + " ms, not " + timeoutMillis);
         }
+    }
+
+    /// Without an order key.
+    public BranchCall(String target, String action, int timeoutMillis) {
+        this(target, action, timeoutMillis, "");
     }
 
     /// Returns who is called, without what to do there: the target up to the path of its URL. A bounded

@@ -29,15 +29,20 @@ public final class Outbox {
     private static final String INSERT = "INSERT INTO althing_outbox"
             + " (id, target, action, timeout_millis, order_key, body) VALUES (?, ?, ?, ?, ?, ?)";
 
+    /// Begins the failure of a row that is tried again.
+    private static final String RETRYING = "retrying: ";
+
     /// Of the messages with the same key, only the oldest.
     private static final String SELECT = "SELECT position, id, target, action, timeout_millis, order_key, body"
-            + " FROM althing_outbox m WHERE failure IS NULL AND position > ? AND (order_key = '' OR NOT EXISTS"
+            + " FROM althing_outbox m WHERE (failure IS NULL OR failure LIKE '" + RETRYING + "%')"
+            + " AND position > ? AND (order_key = '' OR NOT EXISTS"
             + " (SELECT 1 FROM althing_outbox e WHERE e.order_key = m.order_key AND e.position < m.position))"
             + " ORDER BY position LIMIT ? FOR UPDATE SKIP LOCKED";
 
     private static final String OLDER = "SELECT 1 FROM althing_outbox WHERE order_key = ? AND position < ?";
     private static final String DELETE = "DELETE FROM althing_outbox WHERE position = ?";
-    private static final String FAIL = "UPDATE althing_outbox SET failure = ? WHERE position = ?";
+    private static final String FAIL =
+            "UPDATE althing_outbox SET failure = ? WHERE position = ? AND (failure IS NULL OR failure <> ?)";
     private static final int FAILURE_CHARS_MAX = 1_024;
 
     private Outbox() {}
@@ -129,11 +134,19 @@ public final class Outbox {
         fail(connection, row.position(), failure);
     }
 
+    /// Notes for operators why a message is not delivered yet. It is tried again.
+    static void noteRetry(Connection connection, Row row, String failure) throws SQLException {
+        fail(connection, row.position(), RETRYING + failure);
+    }
+
     private static void fail(Connection connection, long position, String failure) throws SQLException {
+        // The text can be a participant's, and PostgreSQL stores no NUL.
+        String text = failure.substring(0, Math.min(failure.length(), FAILURE_CHARS_MAX))
+                .replace('\0', ' ');
         try (PreparedStatement statement = connection.prepareStatement(FAIL)) {
-            statement.setString(
-                    1, failure.length() > FAILURE_CHARS_MAX ? failure.substring(0, FAILURE_CHARS_MAX) : failure);
+            statement.setString(1, text);
             statement.setLong(2, position);
+            statement.setString(3, text);
             statement.executeUpdate();
         }
     }

@@ -6,7 +6,9 @@ import io.althing.client.error.InvalidRequestException;
 import io.althing.client.error.NotFoundException;
 import io.althing.client.error.RefusedException;
 import io.althing.client.rpc.Answer;
+import io.althing.client.transaction.BranchDescription;
 import io.althing.client.transaction.Message;
+import io.althing.client.transaction.TransactionDescription;
 import io.althing.client.transaction.Transactions;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -24,8 +26,9 @@ import javax.sql.DataSource;
 /// Hands the messages of an [Outbox] to the cluster, and deletes them. Run one in each instance of
 /// the program: several share the work.
 ///
-/// Messages without a key are deleted when the cluster has stored them. Messages with a key are
-/// deleted when they are delivered, and only then the next one with this key is handed over.
+/// Messages with a key, and those for a topic, are deleted when they are delivered. Until then the
+/// column `failure` shows why their delivery fails, and the next message with the key waits. Others
+/// are deleted when the cluster has stored them.
 public final class OutboxRelay implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(OutboxRelay.class.getName());
     private static final String EXISTS = "EXISTS";
@@ -42,9 +45,9 @@ public final class OutboxRelay implements AutoCloseable {
     private final DataSource dataSource;
     private final Thread thread = new Thread(this::run, "althing-outbox");
 
-    /// Ids of messages with a key that the cluster has, and that are not delivered yet. Only for
-    /// the thread.
-    private final Set<String> ordered = new HashSet<>();
+    /// Ids of messages that the cluster has, and whose rows wait for the delivery. Only for the
+    /// thread.
+    private final Set<String> undelivered = new HashSet<>();
 
     /// Where the next rows begin. Without it, messages with a key whose receivers do not reply
     /// would hold back all later ones. Only for the thread.
@@ -110,7 +113,7 @@ public final class OutboxRelay implements AutoCloseable {
             Connection connection = local.connection();
             List<Outbox.Row> rows = Outbox.take(connection, position, ROWS);
             position = rows.size() < ROWS ? 0 : rows.get(ROWS - 1).position();
-            ordered.retainAll(rows.stream().map(row -> row.message().id()).toList());
+            undelivered.retainAll(rows.stream().map(row -> row.message().id()).toList());
             List<Answer<?>> answers = new ArrayList<>();
             rows.forEach(row -> answers.add(deliver(row.message())));
             long end = System.nanoTime() + DELIVERY_NANOS;
@@ -121,8 +124,11 @@ public final class OutboxRelay implements AutoCloseable {
                     finished += finish(connection, rows.get(i), answers.get(i), end) ? 1 : 0;
                 } catch (AlthingException e) {
                     failure = e;
+                    undelivered.remove(rows.get(i).message().id());
+                    Outbox.noteRetry(connection, rows.get(i), String.valueOf(e.getMessage()));
                 }
             }
+            noteFailedCalls(connection, rows);
             local.commit();
             if (failure != null) {
                 throw failure;
@@ -131,34 +137,67 @@ public final class OutboxRelay implements AutoCloseable {
         }
     }
 
+    private static boolean staysUntilDelivered(Message message) {
+        return !message.key().isEmpty() || message.target().isTopic();
+    }
+
     /// Completes when the row can be deleted.
     private Answer<?> deliver(Message message) {
-        if (message.key().isEmpty()) {
-            return transactions.send(message);
+        if (undelivered.contains(message.id())) {
+            return transactions.whenOver(message.id());
         }
-        return ordered.contains(message.id())
-                ? transactions.whenOver(message.id())
-                : transactions.send(message).then(transactions::whenOver);
+        // For other targets than topics, this relay alone keeps the order.
+        Answer<String> sent = transactions.send(message.target().isTopic() ? message : message.key(""));
+        return staysUntilDelivered(message) ? sent.then(transactions::whenOver) : sent;
+    }
+
+    /// Copies to the rows that wait what the cluster knows of their failed deliveries.
+    private void noteFailedCalls(Connection connection, List<Outbox.Row> rows) throws SQLException {
+        List<Outbox.Row> waiting = rows.stream()
+                .filter(row -> undelivered.contains(row.message().id()))
+                .toList();
+        List<Answer<TransactionDescription>> answers = waiting.stream()
+                .map(row -> transactions.describe(row.message().id()))
+                .toList();
+        long endNanos = System.nanoTime() + DELIVERY_NANOS;
+        for (int i = 0; i < waiting.size(); i++) {
+            try {
+                for (BranchDescription branch :
+                        answers.get(i).await(until(endNanos)).branches()) {
+                    if (branch.failures() > 0) {
+                        Outbox.noteRetry(connection, waiting.get(i), branch.answer());
+                    }
+                }
+            } catch (TimeoutException | NotFoundException e) {
+                // The cluster is slow, or has not stored the message yet: the next round asks again.
+            } catch (AlthingException e) {
+                Outbox.noteRetry(connection, waiting.get(i), String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    private static Duration until(long endNanos) {
+        return Duration.ofNanos(Math.max(0, endNanos - System.nanoTime()));
     }
 
     private boolean finish(Connection connection, Outbox.Row row, Answer<?> answer, long endNanos) throws SQLException {
         Message message = row.message();
         try {
-            if (message.key().isEmpty()) {
-                answer.await();
+            if (staysUntilDelivered(message)) {
+                answer.await(until(endNanos));
+                undelivered.remove(message.id());
             } else {
-                answer.await(Duration.ofNanos(Math.max(0, endNanos - System.nanoTime())));
-                ordered.remove(message.id());
+                answer.await();
             }
             Outbox.delete(connection, row);
             return true;
         } catch (TimeoutException e) {
             answer.withdraw();
-            ordered.add(message.id());
+            undelivered.add(message.id());
             return false;
         } catch (NotFoundException e) {
             // It was delivered so long ago that the cluster has deleted it. To send it again has no effect.
-            ordered.remove(message.id());
+            undelivered.remove(message.id());
             return false;
         } catch (InvalidRequestException | RefusedException e) {
             if (e instanceof RefusedException refusal && !EXISTS.equals(refusal.reason())) {

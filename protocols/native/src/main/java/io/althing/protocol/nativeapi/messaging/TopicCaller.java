@@ -12,8 +12,11 @@ import io.althing.store.auth.User;
 import io.althing.transactions.model.BranchCall;
 import io.althing.transactions.model.CallOutcome;
 import io.althing.transactions.model.DueCall;
+import io.althing.transactions.model.TransactionKind;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /// Sends the inputs of transactions to topics. So a message of an outbox, or one whose sender is asked,
@@ -41,8 +44,8 @@ final class TopicCaller implements ParticipantCaller {
         }
         String topic = due.call().target().substring(BranchCall.TOPIC.length());
         var message = new Message(
-                due.transaction(),
-                "",
+                id(due),
+                due.call().orderKey(),
                 due.call().action(),
                 List.of(),
                 Collections.emptySortedMap(),
@@ -54,5 +57,16 @@ final class TopicCaller implements ParticipantCaller {
                 .thenApply(_ -> CallOutcomes.succeeded(due, "", new byte[0]))
                 .exceptionally(failure -> CallOutcomes.failed(
                         String.valueOf(GrpcErrors.of(failure).getStatus().getDescription())));
+    }
+
+    /// Consumers recognise repetitions by the id, so each step of a saga needs its own.
+    private static String id(DueCall due) {
+        if (due.kind() == TransactionKind.MESSAGE) {
+            return due.transaction();
+        }
+        String id = due.transaction() + "/" + due.branch();
+        return id.length() <= Message.TEXT_LENGTH_MAX
+                ? id
+                : UUID.nameUUIDFromBytes(id.getBytes(StandardCharsets.UTF_8)).toString();
     }
 }

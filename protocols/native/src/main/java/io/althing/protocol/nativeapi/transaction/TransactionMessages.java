@@ -49,7 +49,7 @@ final class TransactionMessages {
                 request.getApplication(),
                 timeoutMillis(request.getTimeoutMillis()),
                 retry(request.getRetry()),
-                request.hasCheck() ? call(request.getCheck()) : null,
+                request.hasCheck() ? callWithoutTopic(request.getCheck()) : null,
                 request.getBranchesList().stream()
                         .map(TransactionMessages::spec)
                         .toList(),
@@ -94,9 +94,18 @@ final class TransactionMessages {
                 wire.getName(),
                 wire.getAfterList(),
                 wire.hasForward() ? call(wire.getForward()) : null,
-                wire.hasBackward() ? call(wire.getBackward()) : null,
+                wire.hasBackward() ? callWithoutTopic(wire.getBackward()) : null,
                 ByteStrings.toBytes(wire.getInput()),
                 List.of());
+    }
+
+    /// A topic can neither undo a step nor answer a check: such a call would be repeated for ever.
+    private static BranchCall callWithoutTopic(io.althing.api.v1.BranchCall wire) {
+        if (wire.getTarget().startsWith(BranchCall.TOPIC)) {
+            throw new IllegalArgumentException("only forward calls can go to \"" + wire.getTarget()
+                    + "\": for a compensation or a check, name a worker or a URL");
+        }
+        return call(wire);
     }
 
     private static BranchCall call(io.althing.api.v1.BranchCall wire) {
@@ -113,7 +122,8 @@ final class TransactionMessages {
         } else {
             checkUrl(target);
         }
-        return new BranchCall(target, wire.getAction(), or(wire.getTimeoutMillis(), CALL_TIMEOUT_MILLIS));
+        return new BranchCall(
+                target, wire.getAction(), or(wire.getTimeoutMillis(), CALL_TIMEOUT_MILLIS), wire.getOrderKey());
     }
 
     /// Once a transaction is decided, a target that cannot be called would be repeated for ever.
@@ -189,6 +199,7 @@ final class TransactionMessages {
                 .setTarget(call.target())
                 .setAction(call.action())
                 .setTimeoutMillis(call.timeoutMillis())
+                .setOrderKey(call.orderKey())
                 .build();
     }
 

@@ -24,6 +24,7 @@ import io.althing.protocol.common.grpc.UnaryResponses;
 import io.althing.protocol.common.metrics.MetricsSource;
 import io.althing.protocol.common.metrics.PrometheusText;
 import io.althing.protocol.common.waiting.WaitingCall;
+import io.althing.protocol.messaging.MessagingAccess;
 import io.althing.protocol.transactions.ParticipantAddresses;
 import io.althing.protocol.transactions.TransactionAccess;
 import io.althing.protocol.transactions.TransactionCoordinator;
@@ -33,6 +34,7 @@ import io.althing.store.auth.Caller;
 import io.althing.transactions.TransactionOperation;
 import io.althing.transactions.TransactionReader;
 import io.althing.transactions.TransactionsModule;
+import io.althing.transactions.model.BranchSpec;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -52,6 +54,7 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
     private final TransactionAccess access;
     private final TransactionCoordinator coordinator;
     private final Workers workers;
+    private final TopicTargets topics;
     private final List<Runnable> connections;
     private final WaitingCallMetrics waitingCallMetrics = new WaitingCallMetrics();
 
@@ -63,6 +66,7 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
         this.context = context;
         this.access = new TransactionAccess(context, InstantSource.system());
         this.workers = new Workers(context);
+        this.topics = new TopicTargets(MessagingAccess.of(context));
         context.waitingCalls().register("transaction", waitingCallMetrics);
         var addresses = new ParticipantAddresses(participantNetworks);
         var http = new HttpConnections(addresses);
@@ -97,15 +101,25 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
 
     @Override
     public void begin(BeginTransactionRequest request, StreamObserver<TransactionChangeResponse> call) {
-        change(call, () -> TransactionMessages.begin(request, UUID.randomUUID().toString()));
+        respond(call, caller -> {
+            var begin = TransactionMessages.begin(request, UUID.randomUUID().toString());
+            return write(caller, begin, begin.branches());
+        });
     }
 
     @Override
     public void addBranch(AddBranchRequest request, StreamObserver<TransactionChangeResponse> call) {
-        change(
-                call,
-                () -> new TransactionOperation.AddBranch(
-                        request.getId(), TransactionMessages.spec(request.getBranch()), true));
+        respond(call, caller -> {
+            var branch = TransactionMessages.spec(request.getBranch());
+            return write(caller, new TransactionOperation.AddBranch(request.getId(), branch, true), List.of(branch));
+        });
+    }
+
+    private CompletableFuture<TransactionChangeResponse> write(
+            Caller caller, TransactionOperation operation, List<BranchSpec> branches) {
+        return response(
+                operation.transaction(),
+                topics.check(caller, branches).thenCompose(_ -> access.write(caller, operation)));
     }
 
     @Override
