@@ -36,12 +36,16 @@ record ApiQuery(String path, List<String> parameters) {
 
     /// Empty if there is none.
     String value(String name) {
-        for (String parameter : parameters) {
-            if (name(parameter).equals(name) && parameter.length() > name.length()) {
-                return URLDecoder.decode(parameter.substring(name.length() + 1), StandardCharsets.UTF_8);
-            }
-        }
-        return "";
+        return values(name).stream().findFirst().orElse("");
+    }
+
+    /// All values of a parameter, decoded; an empty one where it has none.
+    List<String> values(String name) {
+        return parameters.stream()
+                .filter(parameter -> name(parameter).equals(name))
+                .map(parameter -> parameter.substring(Math.min(parameter.length(), name.length() + 1)))
+                .map(value -> URLDecoder.decode(value, StandardCharsets.UTF_8))
+                .toList();
     }
 
     ApiQuery without(String... names) {

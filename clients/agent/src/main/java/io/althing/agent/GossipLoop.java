@@ -69,11 +69,6 @@ final class GossipLoop implements AutoCloseable {
         step(new GossipInput.Tick());
     }
 
-    /// Exchanges tables with an agent, also when this one knows others.
-    void contact(String address) {
-        network.exchange(address);
-    }
-
     /// 0 if this agent works well: see [Gossip#localHealth].
     int localHealth() {
         return localHealth;

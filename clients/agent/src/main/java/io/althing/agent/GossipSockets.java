@@ -138,13 +138,22 @@ final class GossipSockets implements GossipLoop.Network, AutoCloseable {
     }
 
     private void exchange(String to, GossipLoop receiver) {
+        try {
+            join(to, receiver);
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.log(System.Logger.Level.INFO, "event=agent_not_reached address={0} reason=\"{1}\"", to, e.getMessage());
+        }
+    }
+
+    /// Exchanges tables with an agent, and returns when that is done.
+    ///
+    /// @throws IllegalArgumentException if the address is not valid
+    void join(String to, GossipLoop receiver) throws IOException {
         try (var socket = new Socket()) {
             socket.connect(AgentOptions.address(to), TIMEOUT_MILLIS);
             socket.setSoTimeout(TIMEOUT_MILLIS);
             write(socket, receiver.agents());
             receiver.receiveTable(read(socket));
-        } catch (IOException | IllegalArgumentException e) {
-            LOG.log(System.Logger.Level.INFO, "event=agent_not_reached address={0} reason=\"{1}\"", to, e.getMessage());
         }
     }
 

@@ -3,6 +3,8 @@ package io.althing.agent;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import io.althing.healthcheck.probe.CheckRunner;
+import io.althing.protocol.consul.http.ApiException;
+import io.althing.protocol.consul.http.ParameterRules;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -45,6 +47,8 @@ final class HttpApi implements HttpHandler {
                     response = respond(exchange, body);
                 } catch (IOException e) {
                     response = ServerResponse.text(500, "No member of the cluster responds: " + e);
+                } catch (ApiException e) {
+                    response = ServerResponse.text(e.status(), e.text());
                 } catch (IllegalArgumentException e) {
                     response = ServerResponse.text(400, "Bad request: " + e.getMessage());
                 }
@@ -72,9 +76,15 @@ final class HttpApi implements HttpHandler {
         ApiQuery query = ApiQuery.of(exchange.getRequestURI());
         String token = token(exchange, query);
         ApiQuery request = query.without("token");
+        // Headers are not passed on.
+        for (var parameter : ParameterRules.ofHeaders(query.path(), exchange.getRequestHeaders()::getFirst)
+                .entrySet()) {
+            request = request.with(parameter.getKey(), parameter.getValue());
+        }
+        ParameterRules.check(request.path(), request::values);
         String method = exchange.getRequestMethod();
         boolean isRead = method.equals("GET");
-        ServerResponse own = ownAgent.respond(method, request.path());
+        ServerResponse own = ownAgent.respond(method, request);
         if (own != null) {
             return own;
         }
@@ -87,7 +97,8 @@ final class HttpApi implements HttpHandler {
         }
         boolean isCached = isRead
                 && (request.path().startsWith("/v1/catalog/") || request.path().startsWith("/v1/health/"))
-                && !request.has("consistent");
+                && !request.has("consistent")
+                && !request.has("max_stale");
         ApiQuery nearest = request.value("near").equals("_agent") ? ofThisNode(request) : request;
         ServerResponse cached = isCached ? cached(nearest, token) : null;
         return cached != null

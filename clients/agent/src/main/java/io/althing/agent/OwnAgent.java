@@ -6,6 +6,8 @@ import io.althing.gossip.message.Agent;
 import io.althing.gossip.message.AgentStatus;
 import io.althing.gossip.packet.PacketError;
 import io.althing.protocol.common.metrics.PrometheusText;
+import io.althing.protocol.consul.filter.Filter;
+import java.io.IOException;
 import java.net.URI;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -33,11 +35,13 @@ final class OwnAgent {
 
     /// Returns null for a request that a member answers.
     @Nullable
-    ServerResponse respond(String method, String path) {
+    ServerResponse respond(String method, ApiQuery request) {
+        String path = request.path();
         if (method.equals("GET") && path.equals("/v1/agent/members")) {
             var members = new JsonArray();
             gossip.agents().forEach(agent -> members.add(member(agent)));
-            return ServerResponse.json(members.toString());
+            return ServerResponse.json(
+                    Filter.parse(request.value("filter")).apply(members).toString());
         }
         if (method.equals("GET") && path.equals("/v1/agent/self")) {
             return ServerResponse.json(self().toString());
@@ -46,10 +50,21 @@ final class OwnAgent {
             return ServerResponse.text(200, metrics());
         }
         if (method.equals("PUT") && path.startsWith("/v1/agent/join/")) {
-            gossip.contact(path.substring("/v1/agent/join/".length()));
-            return ServerResponse.text(200, "");
+            return join(URI.create(path).getPath().substring("/v1/agent/join/".length()));
         }
         return null;
+    }
+
+    private ServerResponse join(String address) {
+        try {
+            sockets.join(address, gossip);
+            return ServerResponse.text(200, "");
+        } catch (IOException | IllegalArgumentException e) {
+            return ServerResponse.text(
+                    500,
+                    "Failed to join " + address + ": " + e.getMessage()
+                            + ". Name the host and the port of --gossip of an agent that runs");
+        }
     }
 
     private String metrics() {

@@ -111,6 +111,23 @@ class AgentProcessTest {
     }
 
     @Test
+    void aJoinSucceedsOnlyIfAnAgentResponds() throws IOException {
+        Ports one = start("n1", port());
+        Ports two = start("n2", port());
+        HttpResponse<String> failed = send(two, "PUT", "/v1/agent/join/127.0.0.1:" + port());
+        assertThat(failed.statusCode()).isEqualTo(500);
+        assertThat(failed.body()).startsWith("Failed to join 127.0.0.1:");
+
+        assertThat(send(two, "PUT", "/v1/agent/join/127.0.0.1:" + one.gossip()).statusCode())
+                .isEqualTo(200);
+        await(() -> send(two, "GET", "/v1/agent/members").body().contains("n1"));
+        assertThat(send(two, "GET", "/v1/agent/members?filter=Name%3D%3Dn1").body())
+                .contains("n1")
+                .doesNotContain("n2");
+        assertThat(send(two, "GET", "/v1/agent/members?wan=1").statusCode()).isEqualTo(400);
+    }
+
+    @Test
     void onlyItsOwnerCanReadANewDataDirectory() throws IOException {
         start("n1", port());
         assertThat(Files.getPosixFilePermissions(directory.resolve("n1")))

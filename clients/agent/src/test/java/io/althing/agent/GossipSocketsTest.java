@@ -50,7 +50,7 @@ class GossipSocketsTest {
             one.loop.receiveTable(IntStream.range(0, 1_000)
                     .mapToObj(i -> new Agent("agent-" + i, AgentOptions.text(two.address), 1, AgentStatus.ALIVE))
                     .toList());
-            two.loop.contact(AgentOptions.text(one.address));
+            two.sockets.join(AgentOptions.text(one.address), two.loop);
             AgentProcessTest.await(() -> two.loop.agents().size() == 1_002);
             AgentProcessTest.await(() -> one.loop.agents().size() == 1_002);
         }

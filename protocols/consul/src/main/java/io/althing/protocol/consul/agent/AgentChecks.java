@@ -8,6 +8,7 @@ import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.ApiRoute;
 import io.althing.protocol.consul.http.JsonFields;
+import io.althing.protocol.consul.json.BodySchema;
 import io.althing.protocol.consul.json.CheckJson;
 import io.althing.protocol.consul.json.HealthText;
 import io.althing.protocol.consul.registry.RegistryChanges;
@@ -17,6 +18,7 @@ import io.althing.protocol.consul.registry.Scope;
 import io.althing.registry.RegistryOperation;
 import io.althing.registry.RegistryRequest;
 import io.althing.registry.model.Check;
+import io.althing.registry.model.CheckDefinition;
 import io.althing.registry.model.CheckId;
 import io.althing.registry.model.CheckKind;
 import io.althing.registry.model.Health;
@@ -25,7 +27,6 @@ import java.util.List;
 
 /// The health checks on the node of this member.
 final class AgentChecks {
-    private static final int OUTPUT_CHARACTERS_MAX = 4_096;
 
     private AgentChecks() {}
 
@@ -57,7 +58,7 @@ final class AgentChecks {
     }
 
     private static void register(ApiCall call) {
-        JsonFields fields = call.fields();
+        JsonFields fields = BodySchema.AGENT_CHECK.read(call);
         String instance = fields.text("ServiceID");
         Check check =
                 CheckJson.parseForAgent(fields, call.agentNode(), instance, fields.text("Name"), call.otherAgent());
@@ -79,20 +80,23 @@ final class AgentChecks {
     }
 
     private static void update(ApiCall call) {
-        JsonFields fields = call.fields();
+        JsonFields fields = BodySchema.CHECK_UPDATE.read(call);
         report(call, HealthText.parse(fields.text("Status")), fields.text("Output"));
     }
 
     /// A report that changes nothing but the time only renews the lease of the check: most reports are
     /// such heartbeats, and need no log entry.
     private static void report(ApiCall call, Health health, String text) {
-        String output = text.substring(0, Math.min(text.length(), OUTPUT_CHARACTERS_MAX));
         AgentNodes.findReportedCheck(call, call.part(0), (view, id) -> {
-            var operation = new RegistryOperation.ReportHealth(id, health, output);
             var known = view.check(id);
             if (known != null) {
                 requireReported(known.value());
             }
+            int outputMax = known == null
+                    ? CheckDefinition.OUTPUT_BYTES_MAX
+                    : known.value().definition().outputBytesMax();
+            String output = text.substring(0, Math.min(text.length(), outputMax));
+            var operation = new RegistryOperation.ReportHealth(id, health, output);
             boolean isHeartbeat = known != null
                     && known.value().health() == health
                     && known.value().output().equals(output)

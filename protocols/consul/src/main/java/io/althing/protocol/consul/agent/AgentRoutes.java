@@ -40,12 +40,15 @@ public final class AgentRoutes {
                 aboutAgent("/v1/agent/host", AgentRoutes::host),
                 aboutAgent("/v1/agent/metrics", AgentRoutes::metrics),
                 ApiRoute.get("/v1/agent/members", AgentRoutes::members),
-                // The members of the cluster know each other, and tokens come with each request.
-                ApiRoute.put("/v1/agent/reload", ApiCall::respondOk),
-                ApiRoute.put("/v1/agent/join/{*}", ApiCall::respondOk),
-                ApiRoute.put("/v1/agent/force-leave/{*}", ApiCall::respondOk),
-                ApiRoute.put("/v1/agent/token/{}", ApiCall::respondOk),
-                ApiRoute.put("/v1/agent/leave", AgentRoutes::leave),
+                ApiRoute.put("/v1/agent/join/{*}", AgentRoutes::join),
+                ApiRoute.put("/v1/agent/force-leave/{*}", AgentRoutes::forceLeave),
+                ApiRoute.refused(
+                        "PUT",
+                        "/v1/agent/leave",
+                        "a member does not leave its cluster through this API: use \"althing ctl member remove\""),
+                ApiRoute.refused(
+                        "PUT", "/v1/agent/reload", "settings are not read again through this API: restart the process"),
+                ApiRoute.refused("PUT", "/v1/agent/token/{}", "tokens are not kept: send one with each request"),
                 ApiRoute.get("/v1/agent/connect/{*}", AgentRoutes::connect),
                 ApiRoute.get("/v1/connect/{*}", AgentRoutes::connect));
         return Stream.of(own, AgentServices.routes(), AgentChecks.routes())
@@ -187,6 +190,13 @@ public final class AgentRoutes {
 
     /// Only what clients check the agent with; `/metrics` on the client port has all metrics.
     private static void metrics(ApiCall call) {
+        if (call.parameter("format").equals("prometheus")) {
+            // The status of a Consul that has this format turned off, as it has by default.
+            throw new ApiException(
+                    415,
+                    "Prometheus is not served here, as there are no metrics with Consul's names:"
+                            + " scrape /metrics on the client port of a member, or on the HTTP port of an agent");
+        }
         Runtime runtime = Runtime.getRuntime();
         var gauge = new JsonObject();
         gauge.addProperty("Name", "consul." + hostName() + ".runtime.alloc_bytes");
@@ -203,9 +213,30 @@ public final class AgentRoutes {
         call.respond(metrics);
     }
 
-    private static void leave(ApiCall call) {
-        throw new ApiException(
-                501, "a member does not leave its cluster through this API: use \"althing ctl member remove\"");
+    /// Only this member's own address is joined already, whatever the state of the others.
+    private static void join(ApiCall call) {
+        var member = call.environment().member();
+        boolean isOwn = member.members().stream()
+                .anyMatch(each ->
+                        each.id() == member.status().memberId() && address(each).equals(call.part(0)));
+        if (!isOwn) {
+            throw new ApiException(
+                    501,
+                    "members do not join through this API: add one with \"althing ctl member add\","
+                            + " or send this request to the agent that shall join other agents");
+        }
+        call.respondOk();
+    }
+
+    /// As in Consul, the agent that responds stays: it is alive.
+    private static void forceLeave(ApiCall call) {
+        if (!call.part(0).equals(call.agentNode())) {
+            throw new ApiException(
+                    501,
+                    "nodes are not removed through this call: use \"althing ctl member remove\" for a"
+                            + " member, and /v1/catalog/deregister for another node");
+        }
+        call.respondOk();
     }
 
     /// As an agent of Consul does without its service mesh.

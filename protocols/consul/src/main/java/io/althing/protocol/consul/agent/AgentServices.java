@@ -10,6 +10,7 @@ import io.althing.protocol.consul.http.ApiResponse;
 import io.althing.protocol.consul.http.ApiRoute;
 import io.althing.protocol.consul.http.BlockingQuery;
 import io.althing.protocol.consul.http.JsonFields;
+import io.althing.protocol.consul.json.BodySchema;
 import io.althing.protocol.consul.json.CheckJson;
 import io.althing.protocol.consul.json.ServiceJson;
 import io.althing.protocol.consul.registry.RegistryChanges;
@@ -105,7 +106,7 @@ final class AgentServices {
     }
 
     private static void register(ApiCall call) {
-        JsonFields fields = call.fields();
+        JsonFields fields = BodySchema.AGENT_SERVICE.read(call);
         Instance instance = ServiceJson.parse(fields, call.agentNode(), "Name");
         List<Check> checks = checks(fields, instance.id(), call.otherAgent());
         boolean isReplacingChecks = isOn(call, "replace-existing-checks");
@@ -138,7 +139,8 @@ final class AgentServices {
     static boolean isOn(ApiCall call, String parameter) {
         return switch (call.parameter(parameter)) {
             case "1", "t", "T", "true", "True", "TRUE" -> true;
-            case "", "0", "f", "F", "false", "False", "FALSE" -> false;
+            case "" -> call.has(parameter);
+            case "0", "f", "F", "false", "False", "FALSE" -> false;
             default -> throw ApiException.badRequest("Invalid value for " + parameter + ": it must be true or false");
         };
     }

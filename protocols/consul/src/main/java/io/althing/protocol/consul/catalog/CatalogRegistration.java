@@ -4,6 +4,7 @@ import com.google.gson.JsonPrimitive;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.JsonFields;
+import io.althing.protocol.consul.json.BodySchema;
 import io.althing.protocol.consul.json.CheckJson;
 import io.althing.protocol.consul.json.NodeJson;
 import io.althing.protocol.consul.json.ServiceJson;
@@ -22,7 +23,7 @@ final class CatalogRegistration {
     private CatalogRegistration() {}
 
     static void register(ApiCall call) {
-        JsonFields fields = call.fields();
+        JsonFields fields = BodySchema.CATALOG_REGISTRATION.read(call);
         checkDatacenter(call, fields);
         boolean isNodeKept = fields.flag("SkipNodeUpdate");
         Node described = isNodeKept ? NodeJson.parseIncomplete(fields, "NodeMeta") : NodeJson.parse(fields, "NodeMeta");
@@ -69,7 +70,7 @@ final class CatalogRegistration {
     /// Removes a check, a service instance, or a node with all that is on it. What does not exist is
     /// removed already.
     static void deregister(ApiCall call) {
-        JsonFields fields = call.fields();
+        JsonFields fields = BodySchema.CATALOG_DEREGISTRATION.read(call);
         checkDatacenter(call, fields);
         String node = fields.text("Node");
         if (node.isEmpty()) {

@@ -37,7 +37,12 @@ public final class CatalogRoutes {
                 ApiRoute.get("/v1/catalog/connect/{}", CatalogRoutes::connect),
                 ApiRoute.get("/v1/catalog/node/{}", CatalogRoutes::node),
                 ApiRoute.get("/v1/catalog/node-services/{}", CatalogRoutes::nodeServices),
-                ApiRoute.get("/v1/catalog/gateway-services/{}", call -> call.respond(new JsonArray())));
+                ApiRoute.get("/v1/catalog/gateway-services/{}", CatalogRoutes::gatewayServices));
+    }
+
+    /// Only configuration entries, which do not exist here, give services to a gateway.
+    private static void gatewayServices(ApiCall call) {
+        RegistryReader.answer(call, Scope.SERVICES, _ -> new JsonArray());
     }
 
     private static void datacenters(ApiCall call) {

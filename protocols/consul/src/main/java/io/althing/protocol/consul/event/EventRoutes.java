@@ -9,6 +9,7 @@ import io.althing.consul.ConsulRequest;
 import io.althing.consul.ConsulResponse;
 import io.althing.consul.ConsulView;
 import io.althing.consul.UserEvent;
+import io.althing.protocol.consul.filter.CountedText;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.ApiRoute;
@@ -20,8 +21,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
-/// Calls for events. All members have the same list, unlike with Consul, where each event travels to
-/// each agent by itself and may be missing at some.
+/// Calls for events. Each agent lists all events that are for its node, unlike with Consul, where each
+/// event travels to each agent by itself and may be missing at some.
 public final class EventRoutes {
     private static final int VERSION = 1;
 
@@ -39,15 +40,8 @@ public final class EventRoutes {
             throw ApiException.badRequest("Missing name");
         }
         var request = new ConsulRequest.FireEvent(
-                ThreadLocalRandom.current().nextLong(),
-                name,
-                call.body(),
-                filter(call, "node"),
-                filter(call, "service"),
-                filter(call, "tag"));
-        if (!request.tagFilter().isEmpty() && request.serviceFilter().isEmpty()) {
-            throw ApiException.badRequest("Cannot provide tag filter without service filter");
-        }
+                ThreadLocalRandom.current().nextLong(), name, call.body(), nodeFilter(call), "", "");
+
         ConsulCommands.write(call, request, response -> {
             if (!(response instanceof ConsulResponse.Fired(var event))) {
                 throw new ApiException(500, "unexpected result: " + response);
@@ -56,13 +50,13 @@ public final class EventRoutes {
         });
     }
 
-    private static String filter(ApiCall call, String parameter) {
-        String filter = call.parameter(parameter);
+    private static String nodeFilter(ApiCall call) {
+        String filter = call.parameter("node");
         try {
             Pattern.compile(filter);
             return filter;
         } catch (PatternSyntaxException e) {
-            throw ApiException.badRequest("Invalid " + parameter + " filter: " + e.getDescription());
+            throw ApiException.badRequest("Invalid node filter: " + e.getDescription());
         }
     }
 
@@ -83,11 +77,22 @@ public final class EventRoutes {
 
     private static List<UserEvent> events(ApiCall call, ConsulView view) {
         String name = call.parameter("name");
+        String node = call.agentNode();
         var permissions = call.permissions();
         return view.events().stream()
                 .filter(event -> name.isEmpty() || event.name().equals(name))
+                .filter(event -> isFor(node, event))
                 .filter(event -> permissions.allows(ConsulView.nameOfEvent(event.name())))
                 .toList();
+    }
+
+    private static boolean isFor(String node, UserEvent event) {
+        try {
+            return event.nodeFilter().isEmpty() || CountedText.find(Pattern.compile(event.nodeFilter()), node) != null;
+        } catch (ApiException _) {
+            // One client's expression that takes too long must not keep the list from all clients.
+            return false;
+        }
     }
 
     private static JsonObject json(UserEvent event) {

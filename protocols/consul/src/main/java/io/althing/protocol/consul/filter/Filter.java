@@ -22,7 +22,9 @@ public final class Filter {
         return parse(call.parameter("filter"));
     }
 
-    static Filter parse(String text) {
+    /// @param text blank for the filter that accepts everything
+    /// @throws ApiException if the expression is not valid
+    public static Filter parse(String text) {
         return new Filter(text.isBlank() ? _ -> true : new ExpressionParser(text).parse());
     }
 

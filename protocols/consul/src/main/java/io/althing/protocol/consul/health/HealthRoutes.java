@@ -28,7 +28,12 @@ public final class HealthRoutes {
                 ApiRoute.get("/v1/health/state/{}", HealthRoutes::state),
                 ApiRoute.get("/v1/health/service/{}", HealthRoutes::service),
                 ApiRoute.get("/v1/health/connect/{}", HealthRoutes::connect),
-                ApiRoute.get("/v1/health/ingress/{}", call -> call.respond(new JsonArray())));
+                ApiRoute.get("/v1/health/ingress/{}", HealthRoutes::ingress));
+    }
+
+    /// Only configuration entries, which do not exist here, give services to a gateway.
+    private static void ingress(ApiCall call) {
+        RegistryReader.answer(call, Scope.SERVICES, _ -> new JsonArray());
     }
 
     private static void node(ApiCall call) {

@@ -124,13 +124,6 @@ public final class ApiCall {
         return request.body();
     }
 
-    /// The body as a JSON object.
-    ///
-    /// @throws ApiException if it is none
-    public JsonFields fields() {
-        return JsonFields.of(parsedBody(), "");
-    }
-
     /// The body as JSON of any type; null if it is empty.
     ///
     /// @throws ApiException if it is no JSON
@@ -186,7 +179,8 @@ public final class ApiCall {
         }
         headers.set("X-Consul-KnownLeader", hasSource);
         headers.set("X-Consul-LastContact", ageMillis);
-        headers.set("X-Consul-Effective-Consistency", registry.isCopy() || has("stale") ? "stale" : "leader");
+        headers.set(
+                "X-Consul-Effective-Consistency", registry.isCopy() || ReadOptions.isStale(this) ? "stale" : "leader");
     }
 
     public void respond(JsonElement json) {

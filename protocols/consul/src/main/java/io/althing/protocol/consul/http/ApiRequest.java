@@ -7,6 +7,8 @@ import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// A request without what depends on the connection.
 ///
@@ -15,13 +17,20 @@ import java.util.Map;
 record ApiRequest(String path, List<String> parts, Map<String, List<String>> parameters, String token, Bytes body) {
     private static final String BEARER = "Bearer ";
 
-    /// The data centre of the parameter `dc`; empty for none.
+    /// The data centre of the parameter `datacenter` or `dc`; empty for none.
     String datacenter() {
-        return parameters.getOrDefault("dc", List.of("")).getFirst();
+        String name = parameters.getOrDefault("datacenter", List.of("")).getFirst();
+        return name.isEmpty() ? parameters.getOrDefault("dc", List.of("")).getFirst() : name;
     }
 
     static ApiRequest of(FullHttpRequest http, QueryStringDecoder uri, List<String> parts) {
-        var parameters = UrlEncoding.parameters(uri.rawQuery());
+        var parameters = new TreeMap<>(UrlEncoding.parameters(uri.rawQuery()));
+        ParameterRules.ofHeaders(uri.path(), http.headers()::get)
+                .forEach((name, value) -> parameters.merge(
+                        name,
+                        List.of(value),
+                        (given, more) ->
+                                Stream.concat(given.stream(), more.stream()).toList()));
         return new ApiRequest(
                 uri.path(),
                 parts,

@@ -18,6 +18,15 @@ public record ApiRoute(String method, String path, Consumer<ApiCall> handler) {
         return new ApiRoute("PUT", path, handler);
     }
 
+    /// A call of Consul's API that is not served. Its clients get the status 501.
+    ///
+    /// @param reason why, and what to do instead
+    public static ApiRoute refused(String method, String path, String reason) {
+        return new ApiRoute(method, path, _ -> {
+            throw new ApiException(501, reason);
+        });
+    }
+
     public static ApiRoute delete(String path, Consumer<ApiCall> handler) {
         return new ApiRoute("DELETE", path, handler);
     }

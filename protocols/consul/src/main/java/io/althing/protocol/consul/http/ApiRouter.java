@@ -60,7 +60,7 @@ public final class ApiRouter {
         } catch (IllegalArgumentException e) {
             throw new ApiException(400, "the URL is not valid: " + e.getMessage());
         }
-        checkScope(request.parameters());
+        ParameterRules.check(request.path(), name -> request.parameters().getOrDefault(name, List.of()));
         var disconnection = new Disconnection();
         exchange.onDisconnect(disconnection::happened);
         var others = environment.otherDatacenters();
@@ -136,15 +136,5 @@ public final class ApiRouter {
             }
         }
         return pattern.length == path.length ? parts : null;
-    }
-
-    private static void checkScope(Map<String, List<String>> parameters) {
-        for (String enterprise : List.of("ns", "partition")) {
-            String value = parameters.getOrDefault(enterprise, List.of("")).getFirst();
-            if (!value.isEmpty() && !value.equals("default")) {
-                throw ApiException.badRequest("Invalid query parameter: \"" + enterprise
-                        + "\" - there are no namespaces and partitions, as in Consul's community edition");
-            }
-        }
     }
 }

@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The fields of a JSON object in a request. As in Consul, `TaggedAddresses`, `taggedaddresses` and
-/// `tagged_addresses` are the same, a missing field and `null` too, and unknown fields are ignored.
+/// `tagged_addresses` are the same, a missing field and `null` too, and unknown fields are not read.
 /// A field with a value of another type is refused.
 public final class JsonFields {
     private final Map<String, JsonElement> byName;
@@ -75,7 +75,8 @@ public final class JsonFields {
         return text.replaceFirst("^[\\w.]+Exception: ", "");
     }
 
-    private static String normalized(String name) {
+    /// The form in which the spellings of the name of a field are equal.
+    public static String normalized(String name) {
         return name.replace("_", "").toLowerCase(Locale.ROOT);
     }
 

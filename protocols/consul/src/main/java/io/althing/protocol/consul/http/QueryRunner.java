@@ -28,7 +28,7 @@ public final class QueryRunner implements AutoCloseable {
 
     /// What distinguishes requests of clients that get the same result.
     private static final Set<String> OF_CLIENT =
-            Set.of("index", "wait", "hash", "token", "stale", "consistent", "cached");
+            Set.of("index", "wait", "hash", "token", "stale", "max_stale", "consistent", "cached");
 
     private final ProtocolContext context;
     private final ExecutorService readers;

@@ -24,12 +24,24 @@ record ReadOptions(long index, String hash, Duration timeout, boolean isStale, b
         if (call.has("stale") && call.has("consistent")) {
             throw ApiException.badRequest("Cannot specify ?stale with ?consistent, conflicting semantics.");
         }
+        try {
+            if (!call.parameter("max_stale").isEmpty()) {
+                GoDuration.parse(call.parameter("max_stale"));
+            }
+        } catch (NumberFormatException _) {
+            throw ApiException.badRequest("Invalid max_stale value: write a duration such as 5s");
+        }
         return new ReadOptions(
                 index(call.parameter("index")),
                 call.parameter("hash"),
                 timeout(call.parameter("wait")),
-                call.has("stale"),
+                isStale(call),
                 call.has("cached"));
+    }
+
+    /// A member does not know how old its state is, so it keeps a limit on the age with a current result.
+    static boolean isStale(ApiCall call) {
+        return call.has("stale") && call.parameter("max_stale").isEmpty();
     }
 
     private static long index(String text) {

@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// How a check is run, in Consul's words.
@@ -58,16 +59,18 @@ final class CheckDefinitionJson {
     }
 
     /// Empty unless the check has a target or is a script. Agents run what this says.
-    static JsonObject of(CheckDefinition definition) {
+    ///
+    /// @param showsSecrets whether it has the password of the URL, the headers and the body
+    static JsonObject of(CheckDefinition definition, boolean showsSecrets) {
         var json = new JsonObject();
         String target = TARGETS.get(definition.kind());
         if (target != null) {
-            json.addProperty(target, definition.target());
+            json.addProperty(target, showsSecrets ? definition.target() : definition.targetWithoutPassword());
         } else if (definition.kind() != CheckKind.SCRIPT) {
             return json;
         }
         TEXTS.forEach((option, field) -> {
-            if (definition.options().containsKey(option)) {
+            if (definition.options().containsKey(option) && (showsSecrets || !option.equals("body"))) {
                 json.addProperty(field, definition.options().get(option));
             }
         });
@@ -77,6 +80,12 @@ final class CheckDefinitionJson {
         if (definition.options().containsKey("tls-skip-verify")) {
             json.addProperty("TLSSkipVerify", true);
         }
+        if (definition.options().containsKey("disable-redirects")) {
+            json.addProperty("DisableRedirects", true);
+        }
+        if (definition.options().containsKey("output-bytes-max")) {
+            json.addProperty("OutputMaxSize", definition.outputBytesMax());
+        }
         var headers = new JsonObject();
         definition.options().tailMap(HEADER).forEach((option, value) -> {
             if (option.startsWith(HEADER)) {
@@ -85,7 +94,7 @@ final class CheckDefinitionJson {
                 headers.add(option.substring(HEADER.length()), values);
             }
         });
-        if (!headers.isEmpty()) {
+        if (showsSecrets && !headers.isEmpty()) {
             json.add("Header", headers);
         }
         json.addProperty("Interval", GoDuration.format(definition.interval()));
@@ -112,12 +121,6 @@ final class CheckDefinitionJson {
     /// @param agent the node whose agent runs the check; empty if the members do
     /// @throws ApiException if the check has no kind, or one that cannot be run there
     static CheckDefinition parseForAgent(JsonFields fields, String id, String agent) {
-        for (String unsupported : List.of("Script", "DockerContainerID", "OSService")) {
-            if (fields.has(unsupported)) {
-                throw ApiException.badRequest("Invalid check: " + unsupported
-                        + " is not supported: give the program and its arguments to an agent as Args");
-            }
-        }
         boolean isScript = !command(fields).isEmpty();
         if (isScript && agent.isEmpty()) {
             throw ApiException.badRequest("members of the cluster run no programs: register the check at an agent,"
@@ -127,6 +130,12 @@ final class CheckDefinitionJson {
         String alias = fields.text("AliasNode") + "/" + fields.text("AliasService");
         boolean isAlias = !alias.equals("/");
         CheckKind active = isScript ? CheckKind.SCRIPT : targetKind(fields);
+        if (Stream.of(!ttl.isZero(), isAlias, active != CheckKind.REPORTED)
+                        .filter(isSet -> isSet)
+                        .count()
+                > 1) {
+            throw ApiException.badRequest("Invalid check: it may have only one of a TTL, an alias and a target to run");
+        }
         CheckKind kind = ttl.isZero() ? isAlias ? CheckKind.ALIAS : active : CheckKind.TTL;
         if (kind == CheckKind.REPORTED) {
             throw ApiException.badRequest(
@@ -155,8 +164,10 @@ final class CheckDefinitionJson {
                 kind == CheckKind.ALIAS ? "" : agent);
     }
 
+    /// As in Consul, 0 means that the number is not set.
     private static int count(@Nullable JsonFields fields, String name, int absent) {
-        return fields == null ? absent : Math.max(1, fields.number(name, absent));
+        int count = fields == null ? 0 : fields.number(name, 0);
+        return count > 0 ? count : absent;
     }
 
     private static Duration longer(Duration one, Duration other) {
@@ -238,6 +249,12 @@ final class CheckDefinitionJson {
         }
         if (fields.flag("TLSSkipVerify")) {
             options.put("tls-skip-verify", "true");
+        }
+        if (fields.flag("DisableRedirects")) {
+            options.put("disable-redirects", "true");
+        }
+        if (fields.number("OutputMaxSize", 0) > 0) {
+            options.put("output-bytes-max", Integer.toString(fields.number("OutputMaxSize", 0)));
         }
         fields.entries("Header")
                 .forEach((name, values) ->

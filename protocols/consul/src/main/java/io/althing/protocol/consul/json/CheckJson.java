@@ -28,6 +28,11 @@ public final class CheckJson {
 
     /// @param instance that the check belongs to; null for a check of the node
     public static JsonObject of(Registered<Check> registered, @Nullable Instance instance) {
+        return of(registered, instance, false);
+    }
+
+    /// @param showsSecrets whether the definition has the password of its URL, its headers and its body
+    public static JsonObject of(Registered<Check> registered, @Nullable Instance instance, boolean showsSecrets) {
         Check check = registered.value();
         // In Consul the check of a server has no type and no TTL.
         CheckDefinition definition = MemberCheck.is(check) ? CheckDefinition.REPORTED : check.definition();
@@ -45,7 +50,7 @@ public final class CheckJson {
         json.addProperty("Interval", GoDuration.format(definition.interval()));
         json.addProperty("Timeout", GoDuration.format(definition.timeout()));
         json.addProperty("ExposedPort", 0);
-        json.add("Definition", CheckDefinitionJson.of(definition));
+        json.add("Definition", CheckDefinitionJson.of(definition, showsSecrets));
         json.addProperty("CreateIndex", registered.createRevision());
         json.addProperty("ModifyIndex", registered.changeRevision());
         return json;
@@ -92,7 +97,8 @@ public final class CheckJson {
     public static Map<String, JsonFields> inService(JsonFields service, String instance) {
         var descriptions = new ArrayList<JsonFields>();
         JsonFields single = service.object("Check");
-        if (single != null) {
+        // Clients send an empty object for no check.
+        if (single != null && !service.entries("Check").values().stream().allMatch(BodySchema::isEmpty)) {
             descriptions.add(single);
         }
         descriptions.addAll(service.objects("Checks"));

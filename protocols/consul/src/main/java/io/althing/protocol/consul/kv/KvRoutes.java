@@ -1,12 +1,14 @@
 package io.althing.protocol.consul.kv;
 
-import io.althing.protocol.consul.http.ApiCall;
-import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.ApiRoute;
 import java.util.List;
 
 /// Calls for keys, and transactions.
 public final class KvRoutes {
+    /// A restore would have to replace the state of all protocols, also of those with other clients.
+    private static final String SNAPSHOTS =
+            "snapshots of Consul are not supported: back the whole cluster up, see `althing ctl backup`";
+
     private KvRoutes() {}
 
     public static List<ApiRoute> all() {
@@ -15,13 +17,7 @@ public final class KvRoutes {
                 ApiRoute.put("/v1/kv/{*}", KvWrites::put),
                 ApiRoute.delete("/v1/kv/{*}", KvWrites::delete),
                 ApiRoute.put("/v1/txn", TransactionCall::execute),
-                ApiRoute.get("/v1/snapshot", KvRoutes::refuseSnapshot),
-                ApiRoute.put("/v1/snapshot", KvRoutes::refuseSnapshot));
-    }
-
-    /// A restore would have to replace the state of all protocols, also of those with other clients.
-    private static void refuseSnapshot(ApiCall call) {
-        throw new ApiException(
-                501, "snapshots of Consul are not supported: back the whole cluster up, see `althing ctl backup`");
+                ApiRoute.refused("GET", "/v1/snapshot", SNAPSHOTS),
+                ApiRoute.refused("PUT", "/v1/snapshot", SNAPSHOTS));
     }
 }

@@ -79,7 +79,10 @@ final class KvWrites {
     private static long number(ApiCall call, String parameter) {
         String text = call.parameter(parameter);
         try {
-            return text.isEmpty() ? 0 : Long.parseUnsignedLong(text);
+            // An empty index, as from a variable that is not set, must not mean "if there is no such key".
+            return text.isEmpty() && !(parameter.equals("cas") && call.has(parameter))
+                    ? 0
+                    : Long.parseUnsignedLong(text);
         } catch (NumberFormatException _) {
             throw ApiException.badRequest("Invalid " + parameter + ": \"" + text + "\" is not a number");
         }

@@ -8,9 +8,11 @@ import io.althing.consul.KvOperation;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.JsonFields;
+import io.althing.protocol.consul.json.BodySchema;
 import io.althing.protocol.consul.json.CheckJson;
 import io.althing.protocol.consul.json.NodeJson;
 import io.althing.protocol.consul.json.ServiceJson;
+import io.althing.protocol.consul.registry.RegistryReader;
 import io.althing.registry.Registered;
 import io.althing.registry.RegistryOperation;
 import io.althing.registry.RegistryView;
@@ -24,14 +26,18 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the operations of a transaction.
 final class TransactionParser {
+    private final ApiCall call;
     private final NodeJson nodeJson;
 
-    private TransactionParser(String datacenter) {
-        this.nodeJson = new NodeJson(datacenter);
+    private TransactionParser(ApiCall call) {
+        this.call = call;
+        this.nodeJson = new NodeJson(call.environment().datacenter());
     }
 
     /// @throws ApiException if one of them is not valid
@@ -47,10 +53,10 @@ final class TransactionParser {
                     "Transaction contains too many operations (" + operations.size() + " > "
                             + ConsulRequest.OPERATIONS_MAX + ")");
         }
-        var parser = new TransactionParser(call.environment().datacenter());
+        var parser = new TransactionParser(call);
         List<TransactionStep> steps = new ArrayList<>();
         for (JsonElement operation : operations) {
-            steps.add(parser.step(JsonFields.of(operation, "[" + steps.size() + "]")));
+            steps.add(parser.step(BodySchema.OPERATION.read(operation, "[" + steps.size() + "]")));
         }
         return steps;
     }
@@ -60,6 +66,9 @@ final class TransactionParser {
         JsonFields node = operation.object("Node");
         JsonFields service = operation.object("Service");
         JsonFields check = operation.object("Check");
+        if (Stream.of(keys, node, service, check).filter(Objects::nonNull).count() > 1) {
+            throw ApiException.badRequest("an operation may have only one of the fields KV, Node, Service and Check");
+        }
         if (keys != null) {
             return new TransactionStep.OnKeys(onKeys(keys));
         }
@@ -216,7 +225,9 @@ final class TransactionParser {
             var instance =
                     view.instance(new InstanceId(known.node(), check.value().instance()));
             JsonObject json = CheckJson.of(
-                    check, instance == null ? null : instance.value().definition());
+                    check,
+                    instance == null ? null : instance.value().definition(),
+                    RegistryReader.showsSecrets(call, check.value()));
             if (instance == null) {
                 json.add("ServiceTags", JsonNull.INSTANCE);
             }

@@ -124,17 +124,11 @@ final class QueryJson {
     }
 
     private static PreparedQuery.Target target(JsonFields fields) {
-        if (fields.flag("Connect")) {
-            throw ApiException.badRequest("Service.Connect is not supported: there is no service mesh");
-        }
         JsonFields failover = fields.object("Failover");
         List<String> datacenters = new ArrayList<>();
         if (failover != null) {
             datacenters.addAll(failover.texts("Datacenters"));
             for (JsonFields target : failover.objects("Targets")) {
-                if (!target.text("Peer").isEmpty()) {
-                    throw ApiException.badRequest("Service.Failover.Targets: there are no peers, name data centres");
-                }
                 datacenters.add(target.text("Datacenter"));
             }
         }

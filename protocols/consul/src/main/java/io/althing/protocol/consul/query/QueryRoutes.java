@@ -13,6 +13,7 @@ import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.ApiRoute;
 import io.althing.protocol.consul.http.BlockingQuery;
+import io.althing.protocol.consul.json.BodySchema;
 import io.althing.protocol.consul.kv.ConsulCommands;
 import io.althing.store.StoreView;
 import java.util.List;
@@ -35,7 +36,7 @@ public final class QueryRoutes {
     }
 
     private static void create(ApiCall call) {
-        var query = QueryJson.parse(call.fields(), UUID.randomUUID());
+        var query = parse(call, UUID.randomUUID());
         ConsulCommands.write(call, new ConsulRequest.PutQuery(query, null), response -> {
             check(response, query);
             var id = new JsonObject();
@@ -44,9 +45,19 @@ public final class QueryRoutes {
         });
     }
 
+    private static PreparedQuery parse(ApiCall call, UUID id) {
+        var query = QueryJson.parse(BodySchema.QUERY.read(call), id);
+        if (!query.token().isEmpty()
+                && call.environment().member().store().auth().isEnabled()) {
+            throw ApiException.badRequest("Token is not supported: a query runs with the permissions of its caller,"
+                    + " so let that user read the service");
+        }
+        return query;
+    }
+
     private static void update(ApiCall call) {
         find(call, before -> {
-            var query = QueryJson.parse(call.fields(), before.id());
+            var query = parse(call, before.id());
             ConsulCommands.write(call, new ConsulRequest.PutQuery(query, before.name()), response -> {
                 check(response, query);
                 call.respondOk();

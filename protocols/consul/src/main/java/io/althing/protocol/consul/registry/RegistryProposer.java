@@ -45,10 +45,14 @@ public final class RegistryProposer {
     ///
     /// @throws ApiException if the caller may not write it
     public static void checkPermission(ApiCall call, RegistryRequest request) {
-        var authorizer = call.environment().member().store().authorizer();
-        if (authorizer.check(request.command().onBehalfOf(call.caller())) != null) {
+        if (!isPermitted(call, request)) {
             throw ApiException.permissionDenied();
         }
+    }
+
+    static boolean isPermitted(ApiCall call, RegistryRequest request) {
+        var authorizer = call.environment().member().store().authorizer();
+        return authorizer.check(request.command().onBehalfOf(call.caller())) == null;
     }
 
     /// The error for the client.

@@ -13,6 +13,8 @@ import io.althing.protocol.consul.json.HealthText;
 import io.althing.protocol.consul.json.NodeJson;
 import io.althing.protocol.consul.json.ServiceJson;
 import io.althing.registry.Registered;
+import io.althing.registry.RegistryOperation;
+import io.althing.registry.RegistryRequest;
 import io.althing.registry.RegistryView;
 import io.althing.registry.model.Check;
 import io.althing.registry.model.CheckDefinition;
@@ -214,10 +216,21 @@ public final class RegistryReader {
                     : maySeeService(instance.value().definition().service());
             if (isVisible && (health == null || check.value().health() == health) && isOnWantedNode(id.node())) {
                 checks.add(CheckJson.of(
-                        check, instance == null ? null : instance.value().definition()));
+                        check,
+                        instance == null ? null : instance.value().definition(),
+                        showsSecrets(call, check.value())));
             }
         }
         return checks;
+    }
+
+    /// Whether the caller gets the credentials in the definition of a check. The agent that runs a check
+    /// needs them, and it may report the health. Members have them without this API.
+    public static boolean showsSecrets(ApiCall call, Check check) {
+        var report = new RegistryOperation.ReportHealth(check.id(), check.health(), "");
+        return !check.definition().agent().isEmpty()
+                && !call.registry().isCopy()
+                && RegistryProposer.isPermitted(call, RegistryRequest.of(report));
     }
 
     private boolean isOnWantedNode(String name) {

@@ -9,6 +9,7 @@ import io.althing.protocol.common.grpc.LeaseRules;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.JsonFields;
+import io.althing.protocol.consul.json.BodySchema;
 import io.althing.protocol.consul.kv.ConsulCommands;
 import io.althing.registry.RegistryModule;
 import io.althing.registry.RegistryOperation;
@@ -43,7 +44,7 @@ final class SessionCreation {
             throw new ApiException(429, "the cluster has too many sessions and leases: end some of them");
         }
         var body = call.parsedBody();
-        var fields = JsonFields.of(body == null ? new JsonObject() : body, "");
+        var fields = BodySchema.SESSION.read(body == null ? new JsonObject() : body, "");
         var session = session(call, fields);
         List<String> checks = new ArrayList<>(session.checks());
         checks.addAll(session.serviceChecks());

@@ -26,7 +26,8 @@ public final class CoordinateRoutes {
                 ApiRoute.get("/v1/coordinate/datacenters", CoordinateRoutes::datacenters),
                 ApiRoute.get("/v1/coordinate/nodes", CoordinateRoutes::nodes),
                 ApiRoute.get("/v1/coordinate/node/{*}", CoordinateRoutes::node),
-                ApiRoute.put("/v1/coordinate/update", ApiCall::respondOk));
+                ApiRoute.refused(
+                        "PUT", "/v1/coordinate/update", "distances between nodes are not kept: do not send them"));
     }
 
     private static JsonObject entry(String node) {

@@ -8,6 +8,7 @@ import io.althing.protocol.consul.ConsulFixture;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
 import io.althing.store.command.AuthChange;
+import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -196,5 +197,35 @@ class TokenTest {
             assertThat(response.statusCode()).isEqualTo(403);
             assertThat(response.body()).isEqualTo("ACL not found");
         }
+    }
+
+    @Test
+    void aUserWhoOnlyReadsACheckDoesNotGetItsPassword() throws Exception {
+        String registration = """
+            {"Node": "probed", "Address": "10.0.0.1", "Service": {"Service": "probed"},
+             "Check": {"CheckID": "c", "ServiceID": "probed", "Definition": {"HTTP": "http://a:s3cret@b/"}}}\
+            """;
+        var readable = new RangePermission(RangePermission.Access.READ, KeyRange.single(Bytes.utf8("service/probed")));
+        for (AuthChange change : List.of(
+                new AuthChange.AddRole("reader"),
+                new AuthChange.GrantPermission("reader", readable),
+                new AuthChange.GrantRole("null", "reader"))) {
+            var applied = new CompletableFuture<Object>();
+            CONSUL.member.write(new Command.Authenticated("root", change), applied::complete);
+            applied.get(10, TimeUnit.SECONDS);
+        }
+        assertThat(CONSUL.put("/v1/catalog/register?token=root:1", registration).body())
+                .isEqualTo("true");
+        assertThat(get("/v1/health/checks/probed", "root:1").body()).contains("s3cret");
+        assertThat(get("/v1/health/checks/probed", "null:1").body()).contains("http://a:***@b/");
+    }
+
+    @Test
+    void aQueryDoesNotTakeATokenThatItWouldNotUse() throws Exception {
+        var query = HttpRequest.BodyPublishers.ofString("{\"Token\": \"ann:1\", \"Service\": {\"Service\": \"web\"}}");
+        assertThat(CONSUL.send(HttpRequest.newBuilder(CONSUL.uri("/v1/query?token=root:1"))
+                                .POST(query))
+                        .body())
+                .startsWith("Token is not supported");
     }
 }

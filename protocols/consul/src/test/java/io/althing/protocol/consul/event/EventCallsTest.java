@@ -22,7 +22,7 @@ class EventCallsTest {
     @Test
     void clientsWaitForTheNextEventByTheIndexOfTheLast() throws Exception {
         var fired = (JsonObject) JsonParser.parseString(
-                CONSUL.put("/v1/event/fire/deploy?service=web", "v2").body());
+                CONSUL.put("/v1/event/fire/deploy?node=.", "v2").body());
         UUID id = UUID.fromString(fired.get("ID").getAsString());
         long index = id.getMostSignificantBits() ^ id.getLeastSignificantBits();
 

@@ -1,0 +1,188 @@
+package io.althing.protocol.consul.json;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import io.althing.protocol.consul.http.ApiCall;
+import io.althing.protocol.consul.http.ApiException;
+import io.althing.protocol.consul.http.JsonFields;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The fields that the body of a request may have. Consul refuses unknown fields in most bodies, so a
+/// misspelt `Check` does not register a service that is always healthy. A field with an empty value is
+/// always accepted, as many clients send all that they know.
+public final class BodySchema {
+    /// An object whose fields are data, or are kept as they are.
+    private static final BodySchema ANY = new BodySchema(false);
+
+    private static final String ENTERPRISE = "there are no namespaces and partitions, as in Consul's community edition";
+    private static final String PEERS = "there are no cluster peers: name a data centre";
+    private static final String PROGRAMS = "give the program and its arguments to an agent as Args";
+    private static final String INDEXES = " CreateIndex ModifyIndex";
+    private static final Set<String> SCOPES = Set.of("namespace", "partition");
+    private static final Set<String> EMPTY_VALUES = Set.of("null", "\"\"", "false", "0");
+
+    /// `/v1/agent/check/register`, and the checks in [#AGENT_SERVICE].
+    public static final BodySchema AGENT_CHECK = strict("ID CheckID Name Notes Status ServiceID Token TTL Args"
+                    + " ScriptArgs Shell HTTP Method Header Body DisableRedirects TCP TCPUseTLS UDP GRPC GRPCUseTLS"
+                    + " H2PING H2PingUseTLS TLSServerName TLSSkipVerify AliasNode AliasService Interval Timeout"
+                    + " SuccessBeforePassing FailuresBeforeWarning FailuresBeforeCritical OutputMaxSize"
+                    + " DeregisterCriticalServiceAfter")
+            .refusing("Script DockerContainerID OSService", PROGRAMS);
+
+    /// `/v1/agent/service/register`.
+    public static final BodySchema AGENT_SERVICE =
+            service("Name Token").with("Check", AGENT_CHECK).with("Checks", AGENT_CHECK);
+
+    /// `/v1/agent/check/update`.
+    public static final BodySchema CHECK_UPDATE = strict("Status Output");
+
+    /// Clients write back what they have read, so the fields of responses are accepted.
+    private static final BodySchema SERVICE = service("Service ContentHash Datacenter" + INDEXES);
+
+    private static final BodySchema CHECK = strict("Node CheckID Name Status Notes Output ServiceID ServiceName"
+                    + " ServiceTags Type Interval Timeout ExposedPort" + INDEXES)
+            .with("Definition", lenient().refusing("SessionName", "checks do not follow sessions: use a TTL check"));
+
+    /// `/v1/catalog/register`.
+    public static final BodySchema CATALOG_REGISTRATION = node("NodeMeta SkipNodeUpdate Token WriteRequest")
+            .with("Service", SERVICE)
+            .with("Check", CHECK)
+            .with("Checks", CHECK);
+
+    /// `/v1/catalog/deregister`. With a misspelt `ServiceID`, it would remove the whole node.
+    public static final BodySchema CATALOG_DEREGISTRATION =
+            strict("Node Address Datacenter ServiceID CheckID Token WriteRequest");
+
+    /// An operation of `/v1/txn`.
+    public static final BodySchema OPERATION = new BodySchema(true)
+            .with("KV", strict("Verb Key Value Flags Index Session"))
+            .with("Node", strict("Verb").with("Node", node("Meta")))
+            .with("Service", strict("Verb Node").with("Service", SERVICE))
+            .with("Check", strict("Verb").with("Check", CHECK));
+
+    /// `/v1/session/create`, where Consul ignores unknown fields.
+    public static final BodySchema SESSION = lenient().with("ServiceChecks", lenient());
+
+    /// `/v1/query`.
+    public static final BodySchema QUERY = strict("ID Name Session Token RaftIndex" + INDEXES)
+            .with("Template", strict("Type Regexp RemoveEmptyTags"))
+            .with("DNS", strict("TTL"))
+            .with(
+                    "Service",
+                    strict("Service OnlyPassing IgnoreCheckIDs Near Tags NodeMeta ServiceMeta")
+                            .refusing("Connect", "there is no service mesh")
+                            .with("Failover", strict("NearestN Datacenters").with("Targets", strict("Datacenter"))));
+
+    private final boolean isStrict;
+
+    /// By normalized name. Both are filled only while the constants are made.
+    private final Map<String, BodySchema> accepted = new TreeMap<>();
+
+    private final Map<String, String> reasons = new TreeMap<>();
+
+    private BodySchema(boolean isStrict) {
+        this.isStrict = isStrict;
+    }
+
+    private static BodySchema lenient() {
+        return new BodySchema(false).refusing("Namespace Partition", ENTERPRISE);
+    }
+
+    /// @param names separated by spaces
+    private static BodySchema strict(String names) {
+        var schema = new BodySchema(true)
+                .refusing("Namespace Partition", ENTERPRISE)
+                .refusing("Peer PeerName SamenessGroup", PEERS);
+        for (String name : names.split(" ", -1)) {
+            schema.with(name, ANY);
+        }
+        return schema;
+    }
+
+    private static BodySchema service(String names) {
+        return strict(names + " ID Kind Tags Address TaggedAddresses Meta Port Ports SocketPath Weights"
+                        + " EnableTagOverride Locality Proxy")
+                .with("Connect", lenient().refusing("SidecarService", "there is no service mesh: leave it out"));
+    }
+
+    private static BodySchema node(String names) {
+        return strict(names + " ID Node Address Datacenter TaggedAddresses" + INDEXES)
+                .refusing("Locality", "nodes have none: put it into their metadata");
+    }
+
+    /// @param schema of the object in the field, or of each object in its list
+    private BodySchema with(String name, BodySchema schema) {
+        accepted.put(JsonFields.normalized(name), schema);
+        return this;
+    }
+
+    private BodySchema refusing(String names, String reason) {
+        for (String name : names.split(" ", -1)) {
+            reasons.put(JsonFields.normalized(name), reason);
+        }
+        return this;
+    }
+
+    /// The body of a request as a JSON object.
+    ///
+    /// @throws ApiException if it is none, or has a field that is unknown or not served
+    public JsonFields read(ApiCall call) {
+        return read(call.parsedBody(), "");
+    }
+
+    /// @param place for errors: empty for the whole body
+    /// @throws ApiException as [#read(ApiCall)] does
+    public JsonFields read(@Nullable JsonElement json, String place) {
+        if (json instanceof JsonObject object) {
+            check(object, place.isEmpty() ? "" : place + ".");
+        }
+        return JsonFields.of(json, place);
+    }
+
+    /// Whether a value means the same as the absence of its field. `{}` does not: it asks for a sidecar.
+    static boolean isEmpty(JsonElement value) {
+        return value instanceof JsonArray list
+                ? list.isEmpty()
+                : !value.isJsonObject() && EMPTY_VALUES.contains(value.toString());
+    }
+
+    private void check(JsonObject object, String place) {
+        object.asMap().forEach((name, value) -> {
+            String normalized = JsonFields.normalized(name);
+            BodySchema schema = accepted.get(normalized);
+            if (schema != null) {
+                schema.checkObjects(value, place + name);
+            } else if (!isEmpty(value)
+                    && !(SCOPES.contains(normalized) && value.toString().equals("\"default\""))) {
+                refuse(normalized, place + name);
+            }
+        });
+    }
+
+    private void checkObjects(JsonElement value, String place) {
+        if (value instanceof JsonObject object) {
+            check(object, place + ".");
+        } else if (value instanceof JsonArray list) {
+            for (int i = 0; i < list.size(); i++) {
+                if (list.get(i) instanceof JsonObject object) {
+                    check(object, place + "[" + i + "].");
+                }
+            }
+        }
+    }
+
+    private void refuse(String normalized, String field) {
+        String reason = reasons.get(normalized);
+        if (reason != null) {
+            throw ApiException.badRequest("Request decode failed: " + field + " is not supported: " + reason);
+        }
+        if (isStrict) {
+            throw ApiException.badRequest("Request decode failed: json: unknown field \"" + field
+                    + "\": the known fields, in upper or lower case, are " + String.join(", ", accepted.keySet()));
+        }
+    }
+}
