@@ -48,7 +48,7 @@ final class TopicTargets {
             throw Status.INVALID_ARGUMENT
                     .withDescription(
                             "the topic " + name + " does not accept this message " + (hasKey ? "with" : "without")
-                                    + " an order key: change the key or the target; ctl topic list shows the types of topics")
+                                    + " an order key: change the key or the target; ctl topic list shows its type")
                     .asRuntimeException();
         }
     }
