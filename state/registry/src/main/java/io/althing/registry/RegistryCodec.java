@@ -26,6 +26,7 @@ final class RegistryCodec {
     private static final int RUN_CHECKS = 11;
     private static final int OVERRIDE_STATE = 12;
     private static final int LOSE_OWNER = 13;
+    private static final int DELETE_OWN_INSTANCE = 14;
 
     private RegistryCodec() {}
 
@@ -58,6 +59,8 @@ final class RegistryCodec {
             }
             case RegistryOperation.DeleteInstance(var instance, var ifRevision) ->
                 write(out.writeByte(DELETE_INSTANCE).writeLong(ifRevision), instance);
+            case RegistryOperation.DeleteOwnInstance(var instance, var lease) ->
+                write(out.writeByte(DELETE_OWN_INSTANCE).writeLong(lease), instance);
             case RegistryOperation.SetState(var instance, var state) ->
                 write(out.writeByte(SET_STATE).writeByte(state.ordinal()), instance);
             case RegistryOperation.OverrideState(var instance, var state) ->
@@ -129,6 +132,10 @@ final class RegistryCodec {
             case DELETE_INSTANCE -> {
                 long ifRevision = in.readLong();
                 yield new RegistryOperation.DeleteInstance(readInstanceId(in), ifRevision);
+            }
+            case DELETE_OWN_INSTANCE -> {
+                long lease = in.readLong();
+                yield new RegistryOperation.DeleteOwnInstance(readInstanceId(in), lease);
             }
             case SET_STATE -> {
                 var state = FieldCodec.readState(in);

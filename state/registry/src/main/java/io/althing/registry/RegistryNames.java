@@ -45,6 +45,7 @@ final class RegistryNames {
                 added.put(key, put.instance().service());
             }
             case RegistryOperation.DeleteInstance delete -> addInstance(delete.instance());
+            case RegistryOperation.DeleteOwnInstance delete -> addInstance(delete.instance());
             case RegistryOperation.SetState set -> addInstance(set.instance());
             case RegistryOperation.OverrideState set -> addInstance(set.instance());
             case RegistryOperation.PutCheck(var check, var _) -> {

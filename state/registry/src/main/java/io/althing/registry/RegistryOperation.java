@@ -30,6 +30,10 @@ public sealed interface RegistryOperation {
     /// Removes an instance with its checks.
     record DeleteInstance(InstanceId instance, long ifRevision) implements RegistryOperation {}
 
+    /// Removes an instance if it has this lease. One that another owner has registered since counts
+    /// as missing.
+    record DeleteOwnInstance(InstanceId instance, long lease) implements RegistryOperation {}
+
     /// Sets the state as the owner of the instance. See [OverrideState].
     record SetState(InstanceId instance, InstanceState state) implements RegistryOperation {}
 

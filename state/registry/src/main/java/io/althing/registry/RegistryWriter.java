@@ -43,6 +43,12 @@ final class RegistryWriter {
                 checkRevision(InstanceRecord.registered(instance(id)), ifRevision, id.name());
                 changes.deleteInstance(id);
             }
+            case RegistryOperation.DeleteOwnInstance(var id, var lease) -> {
+                if (instance(id).lease() != lease) {
+                    throw new RefusedException(Reason.NO_SUCH_INSTANCE, id.name());
+                }
+                changes.deleteInstance(id);
+            }
             case RegistryOperation.SetState(var id, var state) -> changes.instances.setState(instance(id), state);
             case RegistryOperation.OverrideState(var id, var state) ->
                 changes.instances.overrideState(instance(id), state);

@@ -47,6 +47,7 @@ final class RequestLimits {
             case RegistryOperation.DeleteNode(var node, var _) -> checkName(node);
             case RegistryOperation.PutInstance put -> checkInstance(put.instance());
             case RegistryOperation.DeleteInstance(var id, var _) -> checkId(id);
+            case RegistryOperation.DeleteOwnInstance(var id, var _) -> checkId(id);
             case RegistryOperation.SetState(var id, var _) -> checkId(id);
             case RegistryOperation.OverrideState(var id, var _) -> checkId(id);
             case RegistryOperation.PutCheck(var check, var _) -> checkCheck(check);

@@ -79,15 +79,17 @@ final class Registrations implements AutoCloseable {
 
         /// Begins to replace the instances in a service.
         ///
-        /// @param operations gets the removal of those that are not wanted any more
+        /// @param operations gets the removal of those that are not wanted any more, unless
+        ///     another connection has registered the same address since
         /// @return the number of the change
-        synchronized long begin(ServiceId service, Set<InstanceId> wanted, List<RegistryOperation> operations) {
+        synchronized long begin(
+                ServiceId service, Set<InstanceId> wanted, long ownLease, List<RegistryOperation> operations) {
             Set<InstanceId> all = ids();
             all.addAll(wanted);
             for (InstanceId before :
                     services.getOrDefault(service, Registered.NONE).ids()) {
                 if (all.add(before)) {
-                    operations.add(new RegistryOperation.DeleteInstance(before, RegistryOperation.ANY));
+                    operations.add(new RegistryOperation.DeleteOwnInstance(before, ownLease));
                 }
             }
             services.put(service, new Registered(++changes, all));
@@ -134,7 +136,7 @@ final class Registrations implements AutoCloseable {
             operations.add(new RegistryOperation.PutInstance(
                     Instances.registered(service, instance), Instances.state(instance), lease, RegistryOperation.ANY));
         }
-        long change = registrant.begin(service, ids, operations);
+        long change = registrant.begin(service, ids, lease, operations);
         return writes.write(caller, Instances.node(service), operations)
                 .thenRun(() -> registrant.succeeded(service, ids, change));
     }

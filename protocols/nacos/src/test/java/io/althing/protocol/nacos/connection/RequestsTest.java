@@ -69,9 +69,14 @@ class RequestsTest {
         return result.get(60, TimeUnit.SECONDS);
     }
 
-    @SuppressWarnings("unchecked") // the handler of this type
     private <Q extends Request> Response send(List<RequestHandler<?, ?>> handlers, Caller caller, Q request)
             throws Exception {
+        return send(connection, handlers, caller, request);
+    }
+
+    @SuppressWarnings("unchecked") // the handler of this type
+    private static <Q extends Request> Response send(
+            Connection connection, List<RequestHandler<?, ?>> handlers, Caller caller, Q request) throws Exception {
         var handler = (RequestHandler<Q, ?>) handlers.stream()
                 .filter(each -> each.type().equals(request.getClass()))
                 .findFirst()
@@ -197,5 +202,15 @@ class RequestsTest {
         var all = new ServiceListRequest("", "DEFAULT_GROUP", 1, Integer.MAX_VALUE);
         assertThat(((ServiceListResponse) send(naming.handlers(), ROOT, all)).getServiceNames())
                 .hasSize(1_001);
+    }
+
+    @Test
+    void aProcessThatStopsDoesNotRemoveItsSuccessorAtTheSameAddress() throws Exception {
+        sendInstance(NamingRemoteConstants.REGISTER_INSTANCE, instance());
+        var request =
+                new InstanceRequest("", "web", "DEFAULT_GROUP", NamingRemoteConstants.REGISTER_INSTANCE, instance());
+        send(new Connection("2", "", context.timers()), naming.handlers(), ROOT, request);
+        sendInstance(NamingRemoteConstants.DE_REGISTER_INSTANCE, instance());
+        assertThat(instances()).hasSize(1);
     }
 }
