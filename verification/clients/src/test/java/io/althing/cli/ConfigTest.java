@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -140,5 +141,30 @@ class ConfigTest {
         cliRunner.piping("a=é".getBytes(StandardCharsets.ISO_8859_1));
         assertThat(cliRunner.run("config", "publish", "--app", "latin", "-").err())
                 .contains("not text in UTF-8");
+    }
+
+    @Test
+    void whatIsMeantForACanaryIsNotReleasedForAllClients() {
+        publish("careful", "a=1\n");
+        cliRunner.piping("a=2\n".getBytes(StandardCharsets.UTF_8));
+        for (String option : List.of("--canary-name=new", "--halt-after=3", "--canary-percent=0")) {
+            cliRunner.run("config", "publish", "--app", "careful", option, "-");
+            assertThat(ran("config", "get", "--app", "careful").out())
+                    .as(option)
+                    .isEqualTo("a=1\n");
+        }
+        assertThat(cliRunner
+                        .run("config", "publish", "--app", "careful", "--canary-ip=10.0.0.1", "--canary-zone=a", "-")
+                        .err())
+                .contains("--canary-zone needs --canary-percent");
+    }
+
+    @Test
+    void inputHasTheFormatOfTheNameOfItsNamespace() {
+        cliRunner.piping("a:\n  b: 1\n".getBytes(StandardCharsets.UTF_8));
+        ran("config", "publish", "--app", "piped", "-n", "limits.yaml", "-");
+        assertThat(ran("config", "render", "--app", "piped", "-n", "limits.yaml")
+                        .out())
+                .isEqualTo("A_B=1\n");
     }
 }

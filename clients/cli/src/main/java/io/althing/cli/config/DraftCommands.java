@@ -87,8 +87,7 @@ final class DraftCommands {
             if (!releases.isEmpty()) {
                 return releases.getFirst().file();
             }
-            ConfigFile.Format format = ConfigFile.Format.ofFile(name().name());
-            return new ConfigFile(format == ConfigFile.Format.TEXT ? ConfigFile.Format.PROPERTIES : format, "");
+            return new ConfigFile(formatOfNamespace(), "");
         }
 
         private ConfigDrafts.Saved save(ConfigDrafts drafts, ConfigFile edited, String original, Path file) {

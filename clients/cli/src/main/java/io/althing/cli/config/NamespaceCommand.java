@@ -6,6 +6,7 @@ import io.althing.cli.command.CommandFailure;
 import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.config.ConfigAdmin.Release;
+import io.althing.client.config.ConfigFile;
 import io.althing.client.config.ConfigName;
 import java.util.List;
 
@@ -40,5 +41,13 @@ abstract class NamespaceCommand extends ClusterCommand {
     /// Prints the result of a change.
     void reportChange(String what, long revision) {
         commonOptions.print(what + " as release " + revision, "namespace", name().path(), "release", revision);
+    }
+
+    /// Returns the format that the name of the namespace ends like. Others usually have items.
+    final ConfigFile.Format formatOfNamespace() {
+        ConfigFile.Format format = ConfigFile.Format.ofFile(name().name());
+        return format == ConfigFile.Format.TEXT && !name().name().endsWith(".txt")
+                ? ConfigFile.Format.PROPERTIES
+                : format;
     }
 }

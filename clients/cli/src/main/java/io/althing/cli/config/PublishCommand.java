@@ -17,6 +17,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Releases a file for all clients, or as a canary.
@@ -29,10 +30,10 @@ final class PublishCommand extends NamespaceCommand {
     private long ifRelease = ConfigAdmin.ANY;
     private List<String> ips = List.of();
     private List<String> labels = List.of();
-    private int percent;
+    private @Nullable Integer percent;
     private List<String> zones = List.of();
-    private String canary = CANARY;
-    private int haltAfter = 1;
+    private @Nullable String canary;
+    private @Nullable Integer haltAfter;
     private int promoteAfterMinutes;
 
     PublishCommand(Terminal terminal) {
@@ -48,7 +49,7 @@ final class PublishCommand extends NamespaceCommand {
         arguments.option(
                 "--format",
                 "properties|yaml|json|toml|xml|html|text",
-                "by default that of the file's extension; properties without one",
+                "by default that of the extension of the file, else of the namespace, else properties",
                 ConfigFile.Format.class,
                 value -> format = value);
         arguments.option("--reason", "TEXT", "shown in the history", value -> reason = value);
@@ -90,20 +91,31 @@ final class PublishCommand extends NamespaceCommand {
 
     @Override
     protected void execute(Althing althing) throws IOException {
-        boolean isCanary = !ips.isEmpty() || !labels.isEmpty() || percent != 0;
-        if (!isCanary && (!zones.isEmpty() || promoteAfterMinutes != 0)) {
+        boolean isCanary = !ips.isEmpty() || !labels.isEmpty() || percent != null;
+        if (!isCanary && (!zones.isEmpty() || promoteAfterMinutes != 0 || canary != null || haltAfter != null)) {
             throw CommandFailure.misused("a canary needs --canary-ip, --canary-label or --canary-percent");
+        }
+        if (!zones.isEmpty() && percent == null) {
+            throw CommandFailure.misused("--canary-zone needs --canary-percent: it limits only that share");
         }
         if (isCanary && ifRelease != ConfigAdmin.ANY) {
             throw CommandFailure.misused("--if-release is for releases for all clients, not for canaries");
         }
         ConfigFile read = read();
         if (isCanary) {
-            var rule = new CanaryRule(ips, labels, zones, percent);
+            var rule = new CanaryRule(ips, labels, zones, Objects.requireNonNullElse(percent, 0));
+            String canaryName = Objects.requireNonNullElse(canary, CANARY);
             long revision = althing.configAdmin()
-                    .startCanary(name(), canary, read, rule, haltAfter, Duration.ofMinutes(promoteAfterMinutes), reason)
+                    .startCanary(
+                            name(),
+                            canaryName,
+                            read,
+                            rule,
+                            Objects.requireNonNullElse(haltAfter, 1),
+                            Duration.ofMinutes(promoteAfterMinutes),
+                            reason)
                     .await();
-            reportChange("released to the clients of the canary " + canary, revision);
+            reportChange("released to the clients of the canary " + canaryName, revision);
         } else {
             long revision = althing.configAdmin()
                     .publish(List.of(new Publication(name(), read, ifRelease)), reason)
@@ -115,10 +127,8 @@ final class PublishCommand extends NamespaceCommand {
     private ConfigFile read() throws IOException {
         boolean isInput = file.equals("-");
         ConfigFile.Format given = format;
-        // Input and files without an extension usually have items.
-        ConfigFile.Format usual = file.lastIndexOf('.') > file.lastIndexOf('/')
-                ? ConfigFile.Format.ofFile(file)
-                : ConfigFile.Format.PROPERTIES;
+        ConfigFile.Format usual =
+                file.lastIndexOf('.') > file.lastIndexOf('/') ? ConfigFile.Format.ofFile(file) : formatOfNamespace();
         String text;
         try {
             text = isInput
