@@ -52,6 +52,8 @@ export interface Canary {
 
 export interface Draft {
   readonly draft: number;
+  /** The release that it was made from; 0 for none. */
+  readonly base: number;
   readonly file: File;
   readonly authors: readonly string[];
   readonly note: Note;
@@ -105,6 +107,7 @@ interface WireDescription {
   readonly draft?: {
     draft?: string;
     file?: Partial<File>;
+    base?: string;
     authors?: string[];
     note?: WireNote;
     reviews?: { approved?: boolean; note?: WireNote }[];
@@ -191,6 +194,7 @@ export async function describe(namespace: Namespace): Promise<Description> {
       ? {
           draft: Number(draft.draft ?? 0),
           file: file(draft.file),
+          base: Number(draft.base ?? 0),
           authors: draft.authors ?? [],
           note: note(draft.note),
           reviews: (draft.reviews ?? []).map((each) => ({ approved: each.approved ?? false, note: note(each.note) })),

@@ -23,7 +23,11 @@ export function FileEditor(props: {
   const [percent, setPercent] = useState(PERCENT);
   const [merged, setMerged] = useState<Merged | null>(null);
   const [failure, setFailure] = useState('');
-  const file = { ...before, text };
+  // A text area ends all lines with \n.
+  const hasCrLf = before.text.includes('\r\n') && !/(^|[^\r])\n/.test(before.text);
+  const file = { ...before, text: hasCrLf ? text.replace(/\r?\n/g, '\r\n') : text };
+  // The release that the text was made from: a draft lacks later ones until it is merged with them.
+  const base = begin.draft && original !== begin.release?.file.text ? begin.draft.base : begin.release?.release ?? 0;
 
   async function run(request: Promise<Merged | null | void>): Promise<void> {
     setFailure('');
@@ -64,10 +68,7 @@ export function FileEditor(props: {
         <button type="button" onClick={() => void run(saveDraft(props.namespace, file, original, why))}>
           {t('configs.saveDraft')}
         </button>
-        <button
-          type="button"
-          onClick={() => void run(publish(props.namespace, file, begin.release?.release ?? 0, why))}
-        >
+        <button type="button" onClick={() => void run(publish(props.namespace, file, base, why))}>
           {t('configs.publish')}
         </button>
       </div>

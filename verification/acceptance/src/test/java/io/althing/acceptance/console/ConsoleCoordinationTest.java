@@ -488,6 +488,38 @@ class ConsoleCoordinationTest {
         }
     }
 
+    @Test
+    void anEditKeepsTheEndsOfLinesAndUndoesNoLaterRelease() throws IOException {
+        var namespace = ConfigNamespace.newBuilder()
+                .setApplication("windows")
+                .setName("limits")
+                .build();
+        publish(namespace, "a=1\r\nb=1\r\n");
+        try (Page page = open(1, "configs")) {
+            page.locator("[data-namespace='default/windows/default/default/limits']")
+                    .getByRole(AriaRole.BUTTON)
+                    .click();
+            button(page, "Edit").click();
+            Locator editor = page.locator("[data-test=config-editor]");
+            editor.locator("textarea").fill("a=2\nb=1\n");
+            editor.getByText("Save as draft").click();
+            assertThat(page.locator("[data-test=draft]")).containsText("a=2");
+            var request = DescribeNamespaceRequest.newBuilder()
+                    .setNamespace(namespace)
+                    .build();
+            var draft = ConfigsGrpc.newBlockingStub(channel).describe(request).getDraft();
+            assertThat(draft.getFile().getText()).isEqualTo("a=2\r\nb=1\r\n");
+
+            publish(namespace, "a=1\r\nb=9\r\n");
+            assertThat(page.locator("[data-test=config-text]")).containsText("b=9");
+            button(page, "Edit").click();
+            editor.getByText("Release", new Locator.GetByTextOptions().setExact(true))
+                    .click();
+            assertThat(editor.getByRole(AriaRole.ALERT)).containsText("was changed by another client");
+        }
+        browser.errors.removeIf(error -> error.contains("status of 400"));
+    }
+
     private static ReportConfigRequest refusal(ConfigNamespace namespace, long session) {
         long canary = ConfigsGrpc.newBlockingStub(channel)
                 .describe(DescribeNamespaceRequest.newBuilder()
