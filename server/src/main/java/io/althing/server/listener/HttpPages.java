@@ -20,6 +20,7 @@ import java.util.function.Consumer;
 /// another thread.
 final class HttpPages {
     private static final String LIVE = "/livez";
+    private static final RangeQuery PROBE = RangeQuery.of(KeyRange.single(Bytes.utf8("health")));
     private static final String JSON = "application/json";
     private static final String TEXT = "text/plain; charset=utf-8";
 
@@ -98,7 +99,7 @@ final class HttpPages {
         if (alarm.isPresent()) {
             reply.accept(healthPage("ALARM " + alarm.get()));
         } else if (has(request, "serializable", "true")) {
-            reply.accept(healthPage(""));
+            afterLocalRead(() -> reply.accept(healthPage("")));
         } else if (member.status().leaderId() == 0) {
             reply.accept(healthPage("RAFT NO LEADER"));
         } else {
@@ -137,6 +138,8 @@ final class HttpPages {
         boolean isVerbose = request.parameters().containsKey("verbose");
         if (names.contains("linearizable_read")) {
             linearizableRead(failure -> reply.accept(probePage(root, names, failure, isVerbose)));
+        } else if (names.contains("serializable_read")) {
+            afterLocalRead(() -> reply.accept(probePage(root, names, "", isVerbose)));
         } else {
             reply.accept(probePage(root, names, "", isVerbose));
         }
@@ -177,11 +180,21 @@ final class HttpPages {
                 });
     }
 
+    /// Continues once the member has responded to a read, so that the probe of a member that hangs
+    /// times out. A refusal is a response, too: a restart does not help against overload. Nor does it
+    /// help a member that has not caught up, which holds such reads back.
+    private void afterLocalRead(Runnable next) {
+        if (member.isCaughtUp()) {
+            member.readLocal(PROBE, _ -> next.run());
+        } else {
+            next.run();
+        }
+    }
+
     /// Replies with the reason why a linearizable read fails; empty if it succeeds.
     private void linearizableRead(Consumer<String> reply) {
-        RangeQuery query = RangeQuery.of(KeyRange.single(Bytes.utf8("health")));
         member.read(
-                query,
+                PROBE,
                 outcome -> reply.accept(
                         switch (outcome) {
                             case Outcome.Answered<?> answered -> "";

@@ -13,6 +13,7 @@ import io.althing.client.guard.Fence;
 import io.althing.client.guard.KvGuard;
 import io.althing.client.kv.Get;
 import io.althing.client.kv.Put;
+import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -20,8 +21,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -176,6 +180,27 @@ class MemberFaultsTest {
             assertThatThrownBy(() -> alone.kv().withTimeout(SOON).get("x").await())
                     .as("it reaches only itself")
                     .isInstanceOf(UnavailableException.class);
+        }
+    }
+
+    @Test
+    void aMemberThatHangsDoesNotPassForLive(TestCluster cluster) throws Exception {
+        int member = cluster.leader();
+        Polling.await("it has caught up", Duration.ofSeconds(60), cluster.member(member)::isCaughtUp);
+        try (HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            cluster.pause(member);
+            var responses = Stream.of("/livez", "/health?serializable=true")
+                    .map(page -> HttpRequest.newBuilder(cluster.endpoint(member).resolve(page))
+                            .build())
+                    .map(request -> http.sendAsync(request, BodyHandlers.discarding()))
+                    .toList();
+
+            assertThatThrownBy(() -> CompletableFuture.anyOf(responses.getFirst(), responses.getLast())
+                            .get(500, TimeUnit.MILLISECONDS))
+                    .isInstanceOf(TimeoutException.class);
+            cluster.resume(member);
+            assertThat(responses).allMatch(response -> response.join().statusCode() == 200);
         }
     }
 }

@@ -47,16 +47,17 @@ public final class MaintenanceCommands {
             arguments.alias("compaction");
             arguments.parameter("REVISION", "", long.class, value -> revision = value);
             arguments.flag(
-                    "--physical",
-                    "accepted for compatibility with etcdctl; without effect",
-                    value -> isPhysical = value);
+                    "--physical", "wait until the member has removed the old values", value -> isPhysical = value);
             confirmOption.declare(arguments);
         }
 
         @Override
         protected void execute(Althing althing) {
             commonOptions.confirm("delete the history before revision " + revision, confirmOption.isConfirmed());
-            althing.kv().compact(revision).await();
+            (isPhysical
+                            ? althing.kv().compactPhysically(revision)
+                            : althing.kv().compact(revision))
+                    .await();
             commonOptions.print("compacted revision " + revision, "compacted", revision);
         }
     }

@@ -133,8 +133,19 @@ public final class Kv {
     /// Compacts the history: values that were replaced or deleted up to `revision` can no longer be
     /// read. Current values stay. Completes with the store's revision.
     public Answer<Long> compact(long revision) {
-        CompactionRequest request =
-                CompactionRequest.newBuilder().setRevision(revision).build();
+        return compact(CompactionRequest.newBuilder().setRevision(revision).build());
+    }
+
+    /// Like [#compact(long)], but completes only when the member that responds has removed the old
+    /// values, as with etcd's `physical`.
+    public Answer<Long> compactPhysically(long revision) {
+        return compact(CompactionRequest.newBuilder()
+                .setRevision(revision)
+                .setPhysical(true)
+                .build());
+    }
+
+    private Answer<Long> compact(CompactionRequest request) {
         // A repeated compaction is refused, which does no harm.
         return rpc.ask(
                 KVGrpc.getCompactMethod(),

@@ -65,6 +65,9 @@ public final class SoloMember implements Member, AutoCloseable {
 
     public volatile boolean isCaughtUp = true;
 
+    /// Whether compacted versions stay until the test removes them.
+    public volatile boolean isCompactionHeld;
+
     /// The reason why requests that need a quorum fail; null if they succeed.
     public volatile Outcome.@Nullable Reason trouble;
 
@@ -118,7 +121,7 @@ public final class SoloMember implements Member, AutoCloseable {
         long index = logged.incrementAndGet() + 1;
         List<CommandResult> commandResults = store.apply(TERM, index, commands);
         store.publish();
-        while (store.compactStep()) {
+        while (!isCompactionHeld && store.compactStep()) {
             // A step at a time.
         }
         return commandResults;

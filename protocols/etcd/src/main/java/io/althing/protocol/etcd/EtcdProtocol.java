@@ -37,7 +37,7 @@ public final class EtcdProtocol implements Protocol {
         Member member = context.member();
         EtcdLockQueues lockQueues = new EtcdLockQueues(member, context.waitingCalls());
         List<ServerServiceDefinition> services = List.of(
-                new KvService(member, options, context.responseBudget()).definition(),
+                new KvService(member, options, context.responseBudget(), context.timers()).definition(),
                 new EtcdLeaseService(member).definition(),
                 new WatchService(member, options, context.watchExecutor(), context.timers()).definition(),
                 new ClusterService(member, options, InstantSource.system()).bindService(),

@@ -21,6 +21,7 @@ import io.althing.store.command.MemoryBudget;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.command.RangeQuery.Order;
 import io.althing.store.command.RangeQuery.Target;
+import io.althing.store.engine.EngineClosedException;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.CompactionResponse;
 import io.etcd.jetcd.api.DeleteRangeRequest;
@@ -38,17 +39,24 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// etcdserverpb.KV.
 final class KvService extends KVGrpc.KVImplBase {
+    private static final long COMPACTION_POLL_MILLIS = 20;
+
     private final Member member;
     private final EtcdOptions options;
     private final EtcdResponses responses;
     private final ResponseBudget budget;
+    private final ScheduledExecutorService timers;
 
-    KvService(Member member, EtcdOptions options, ResponseBudget budget) {
+    KvService(Member member, EtcdOptions options, ResponseBudget budget, ScheduledExecutorService timers) {
+        this.timers = timers;
         this.member = member;
         this.options = options;
         this.responses = new EtcdResponses(member);
@@ -205,12 +213,30 @@ final class KvService extends KVGrpc.KVImplBase {
     public void compact(CompactionRequest request, StreamObserver<CompactionResponse> call) {
         member.write(
                 new Command.Compact(request.getRevision()).onBehalfOf(AuthenticationInterceptor.currentCaller()),
-                UnaryResponses.respondWith(
-                        call,
-                        CommandResult.Compacted.class,
-                        result -> CompactionResponse.newBuilder()
-                                .setHeader(responses.header(result.revision()))
-                                .build()));
+                UnaryResponses.onSuccess(call, result -> {
+                    var response = CompactionResponse.newBuilder()
+                            .setHeader(responses.header(((CommandResult.Compacted) result).revision()))
+                            .build();
+                    if (request.getPhysical()) {
+                        respondAfterRemoval((ServerCallStreamObserver<CompactionResponse>) call, response);
+                    } else {
+                        UnaryResponses.complete(call, response);
+                    }
+                }));
+    }
+
+    /// Responds once this member has removed the compacted versions, unless the client gives up.
+    private void respondAfterRemoval(ServerCallStreamObserver<CompactionResponse> call, CompactionResponse response) {
+        try {
+            if (member.store().isCompactionDone()) {
+                UnaryResponses.complete(call, response);
+            } else if (!call.isCancelled()) {
+                timers.schedule(
+                        () -> respondAfterRemoval(call, response), COMPACTION_POLL_MILLIS, TimeUnit.MILLISECONDS);
+            }
+        } catch (EngineClosedException | RejectedExecutionException _) {
+            call.onError(GrpcErrors.of(Outcome.Reason.STOPPED));
+        }
     }
 
     private void checkSize(MessageLite request) {

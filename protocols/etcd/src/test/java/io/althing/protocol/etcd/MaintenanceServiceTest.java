@@ -18,6 +18,7 @@ import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.HashKVRequest;
 import io.etcd.jetcd.api.HashKVResponse;
 import io.etcd.jetcd.api.HashRequest;
+import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.Member;
 import io.etcd.jetcd.api.MemberListRequest;
@@ -29,6 +30,8 @@ import io.etcd.jetcd.api.StatusResponse;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -176,6 +179,26 @@ class MaintenanceServiceTest {
                 .hasMessage("OUT_OF_RANGE: etcdserver: mvcc: required revision is a future revision");
         maintenance.defragment(DefragmentRequest.getDefaultInstance());
         assertThat(maintenance.hash(HashRequest.getDefaultInstance()).getHash()).isEqualTo(compacted.getHash());
+    }
+
+    /// Scripts defragment next, and expect that to free the space.
+    @Test
+    void aPhysicalCompactionRespondsWhenTheOldVersionsAreRemoved() throws Exception {
+        fixture.put("a", "1");
+        fixture.put("a", "2");
+        fixture.member().isCompactionHeld = true;
+
+        var response = KVGrpc.newFutureStub(fixture.channel())
+                .compact(CompactionRequest.newBuilder()
+                        .setRevision(3)
+                        .setPhysical(true)
+                        .build());
+
+        assertThatThrownBy(() -> response.get(300, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
+        fixture.member().isCompactionHeld = false;
+        fixture.put("a", "3");
+        assertThat(response.get(60, TimeUnit.SECONDS).getHeader().getRevision()).isPositive();
+        assertThat(fixture.member().store().isCompactionDone()).isTrue();
     }
 
     /// Zeros would be omitted in JSON, and clients would miss the fields.
