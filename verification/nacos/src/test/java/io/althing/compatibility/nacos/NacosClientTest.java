@@ -27,7 +27,7 @@ class NacosClientTest {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = new NacosCluster(1);
+        cluster = NacosCluster.withLeaderWithoutProtocol();
     }
 
     @AfterAll

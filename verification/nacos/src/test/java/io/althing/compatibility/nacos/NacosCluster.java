@@ -10,6 +10,7 @@ import io.althing.store.command.AuthChange;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.testkit.FreePorts;
+import io.althing.testkit.Leadership;
 import io.althing.testkit.TestCluster;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -27,15 +28,29 @@ final class NacosCluster implements AutoCloseable {
     private final TestCluster members;
 
     NacosCluster(int size) throws IOException {
+        this(size, 0);
+    }
+
+    /// One member serves Nacos' clients, and another one leads that has the protocol off.
+    static NacosCluster withLeaderWithoutProtocol() throws IOException {
+        var cluster = new NacosCluster(1, 1);
+        Leadership.move(cluster.members, 1);
+        return cluster;
+    }
+
+    /// @param others further members, which have the protocol off
+    private NacosCluster(int size, int others) throws IOException {
         for (int i = 0; i < size; i++) {
             ports.add(portWithNext());
         }
         members = TestCluster.start(
-                size,
-                i -> List.of(
-                        "--protocols=nacos",
-                        "--nacos-listen-urls=tcp://127.0.0.1:" + ports.get(i),
-                        "--nacos-grpc-listen-urls=tcp://127.0.0.1:" + (ports.get(i) + GRPC_PORT_OFFSET)));
+                size + others,
+                i -> i >= size
+                        ? List.of()
+                        : List.of(
+                                "--protocols=nacos",
+                                "--nacos-listen-urls=tcp://127.0.0.1:" + ports.get(i),
+                                "--nacos-grpc-listen-urls=tcp://127.0.0.1:" + (ports.get(i) + GRPC_PORT_OFFSET)));
     }
 
     static int portWithNext() throws IOException {
@@ -55,7 +70,8 @@ final class NacosCluster implements AutoCloseable {
     /// Creates a user who may read and change keys with this prefix, and turns authentication on.
     /// Does nothing if it is on.
     void turnAuthenticationOn(String user, String password, String prefix) throws Exception {
-        Member member = members.member(members.leader());
+        // A member that the clients use has applied each change when it responds.
+        Member member = members.member(0);
         if (member.store().auth().isEnabled()) {
             return;
         }

@@ -8,7 +8,9 @@ import io.althing.messaging.model.TopicType;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import io.althing.store.command.Command;
+import io.althing.testkit.Leadership;
 import io.althing.testkit.TestCluster;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -18,8 +20,14 @@ import java.util.stream.IntStream;
 /// Runs a cluster for [RocketMqCluster], with class loaders that do not have the client. They share only
 /// classes of the JDK, so requests are texts.
 public final class ClusterCommands implements UnaryOperator<String> {
-    private final TestCluster cluster =
-            TestCluster.start(3, "--protocols=rocketmq", "--rocketmq-listen-urls=tcp://127.0.0.1:0");
+    /// The member that has the protocol off, if any.
+    private int withoutProtocol = -1;
+
+    private final TestCluster cluster = TestCluster.start(
+            3,
+            member -> member == withoutProtocol
+                    ? List.of()
+                    : List.of("--protocols=rocketmq", "--rocketmq-listen-urls=tcp://127.0.0.1:0"));
 
     @Override
     public String apply(String command) {
@@ -46,6 +54,13 @@ public final class ClusterCommands implements UnaryOperator<String> {
                     cluster.stop(leader);
                     yield Integer.toString(leader);
                 }
+                case "turn-off-at-leader" -> {
+                    withoutProtocol = (cluster.leader() + 1) % cluster.size();
+                    cluster.stop(withoutProtocol);
+                    cluster.restart(withoutProtocol);
+                    Leadership.move(cluster, withoutProtocol);
+                    yield "";
+                }
                 case "restart" -> {
                     cluster.restart(Integer.parseInt(words[1]));
                     yield "";
@@ -65,7 +80,7 @@ public final class ClusterCommands implements UnaryOperator<String> {
     private String endpoints() {
         int leader = cluster.leader();
         return IntStream.range(0, cluster.size())
-                .filter(cluster::isRunning)
+                .filter(member -> cluster.isRunning(member) && member != withoutProtocol)
                 .boxed()
                 .sorted((one, other) -> Boolean.compare(other == leader, one == leader))
                 .map(member -> "127.0.0.1:" + cluster.protocolPort(member, "rocketmq"))

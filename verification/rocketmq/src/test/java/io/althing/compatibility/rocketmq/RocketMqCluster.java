@@ -82,6 +82,11 @@ final class RocketMqCluster implements AutoCloseable {
         return commands.apply("stop-leader");
     }
 
+    /// Lets a member lead that does not serve RocketMQ's clients.
+    void turnOffAtLeader() {
+        commands.apply("turn-off-at-leader");
+    }
+
     void restart(String member) {
         commands.apply("restart " + member);
     }

@@ -1,0 +1,35 @@
+package io.althing.protocol.seata.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.protocol.common.ProtocolContext;
+import io.althing.protocol.common.SoloMember;
+import io.althing.protocol.common.TestOptions;
+import io.althing.protocol.common.endpoint.ClientConnection;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class UndoLogDeletionTest {
+    /// The leader may have the protocol off, or no connection to the application.
+    @Test
+    void aFollowerTellsItsApplicationsToDeleteOldUndoLogs() {
+        try (var member = new SoloMember();
+                var context = new ProtocolContext(member, TestOptions.DEFAULT)) {
+            member.leaderId = SoloMember.ID + 1;
+            var environment = SeataEnvironment.start(context, "");
+            var channel = new EmbeddedChannel();
+            var connection = new ClientConnectionHandler(environment, new ClientConnection("127.0.0.1", ""), channel);
+            environment.participants().add(connection, List.of("jdbc:h2:mem:bank", "reserve"));
+
+            new UndoLogDeletion(environment.participants()).run();
+
+            channel.runPendingTasks();
+            assertThat(channel.outboundMessages()).hasSize(1);
+            assertThat(channel.<ByteBuf>readOutbound().toString(StandardCharsets.ISO_8859_1))
+                    .contains("jdbc:h2:mem:bank");
+        }
+    }
+}
