@@ -85,6 +85,15 @@ class SeataClientTest {
     }
 
     @Test
+    @Order(1)
+    void applicationsAreCalledWhileTheLeaderHasTheProtocolOff() throws Exception {
+        try (var members = SeataCluster.withLeaderWithoutProtocol()) {
+            List<String> follower = List.of("127.0.0.1:" + members.protocolPort(0, "seata"));
+            SeataClient.run(TccProgram.class, follower, databases(1), () -> {});
+        }
+    }
+
+    @Test
     @Order(2)
     void transactionsGoOnWhenTheLeaderStops() throws Exception {
         List<String> addresses = cluster.addresses();

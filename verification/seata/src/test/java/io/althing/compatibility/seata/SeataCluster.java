@@ -1,6 +1,7 @@
 package io.althing.compatibility.seata;
 
 import io.althing.client.transaction.TransactionSummary.State;
+import io.althing.testkit.Leadership;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;
 import java.time.Duration;
@@ -9,10 +10,19 @@ import java.util.stream.IntStream;
 
 /// A cluster whose members serve Seata's clients.
 final class SeataCluster implements AutoCloseable {
+    private static final List<String> FLAGS = List.of("--protocols=seata", "--seata-listen-urls=tcp://127.0.0.1:0");
+
     private final TestCluster members;
 
     SeataCluster(int size) {
-        members = TestCluster.start(size, "--protocols=seata", "--seata-listen-urls=tcp://127.0.0.1:0");
+        members = TestCluster.start(size, _ -> FLAGS);
+    }
+
+    /// Two members, of which only the follower, the first one, serves Seata's clients.
+    static TestCluster withLeaderWithoutProtocol() {
+        var members = TestCluster.start(2, member -> member == 0 ? FLAGS : List.of());
+        Leadership.move(members, 1);
+        return members;
     }
 
     /// Of the running members, the leader first.

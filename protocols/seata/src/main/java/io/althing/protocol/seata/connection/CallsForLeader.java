@@ -47,9 +47,7 @@ public final class CallsForLeader implements Runnable {
     @Override
     public void run() {
         var status = member.status();
-        if (status.leaderId() == status.memberId()
-                || participants.resourceCount() == 0
-                || !isReading.compareAndSet(false, true)) {
+        if (status.leaderId() == status.memberId() || !isReading.compareAndSet(false, true)) {
             return;
         }
         access.readOwnState(this::calls)
@@ -70,7 +68,7 @@ public final class CallsForLeader implements Runnable {
         BiPredicate<String, CallKey> isLeftOut =
                 (participant, call) -> !participant.startsWith(BranchTarget.SCHEME) || underWay.contains(call);
         return reader.due(clock.millis() + AHEAD_MILLIS, CALLS_MAX, isLeftOut).stream()
-                .filter(due -> due.attempt() > 1 && participants.isConnected(due) && isUnreachable(reader, due))
+                .filter(due -> due.attempt() > 1 && participants.canFinish(due) && isUnreachable(reader, due))
                 .toList();
     }
 

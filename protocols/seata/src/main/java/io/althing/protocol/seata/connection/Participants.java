@@ -112,8 +112,9 @@ public final class Participants implements ParticipantCaller {
         return outcome;
     }
 
-    boolean isConnected(DueCall due) {
-        return connection(BranchTarget.of(due.call()), due.attempt()) != null;
+    /// Whether [#call] finds the application, or does not need it.
+    boolean canFinish(DueCall due) {
+        return due.tried() == TryState.FAILED || connection(BranchTarget.of(due.call()), due.attempt()) != null;
     }
 
     /// First one at the address where the branch was registered. Another one with each attempt, as

@@ -12,6 +12,7 @@ import io.althing.store.data.Bytes;
 import io.althing.transactions.TransactionOperation.Begin;
 import io.althing.transactions.TransactionOperation.Decide;
 import io.althing.transactions.TransactionOperation.ReportCall;
+import io.althing.transactions.TransactionOperation.ReportTry;
 import io.althing.transactions.model.BranchCall;
 import io.althing.transactions.model.BranchSpec;
 import io.althing.transactions.model.DueCall;
@@ -19,6 +20,7 @@ import io.althing.transactions.model.RetryPolicy;
 import io.althing.transactions.model.TransactionKind;
 import io.althing.transactions.model.TransactionState;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -48,5 +50,35 @@ class CallsForLeaderTest {
                     TransactionAccess.read(member, reader -> reader.find("t").state());
             assertThat(state).isEqualTo(TransactionState.COMMITTED);
         }
+    }
+
+    /// The leader would finish it without a call if it had the protocol on.
+    @Test
+    void aBranchThatItsApplicationHasUndoneNeedsNoConnection() throws Exception {
+        var call = new BranchCall("seata:reserve", "", 10_000);
+        var branch = new BranchSpec("1", List.of(), call, call, Bytes.EMPTY, List.of());
+        var begin =
+                new Begin("t", TransactionKind.TCC, "shop", 600_000, RetryPolicy.DEFAULT, null, List.of(branch), false);
+        try (var member = new SoloMember();
+                var context = new ProtocolContext(member, TestOptions.DEFAULT)) {
+            member.leaderId = SoloMember.ID + 1;
+            var access = new TransactionAccess(context, member.clusterClock());
+            access.write(Caller.ANONYMOUS, begin, new ReportTry("t", "1", false, ""), new Decide("t", false, ""))
+                    .get();
+            var ofLeader = new ReportCall("t", "1", DueCall.Direction.BACKWARD, 1, CallOutcomes.unreachable("none"));
+            access.write(Caller.ANONYMOUS, ofLeader).get();
+
+            new CallsForLeader(context, new Participants(access)).run();
+
+            long endNanos = System.nanoTime() + 10_000_000_000L;
+            while (state(member) != TransactionState.ROLLED_BACK && System.nanoTime() - endNanos < 0) {
+                LockSupport.parkNanos(1_000_000);
+            }
+            assertThat(state(member)).isEqualTo(TransactionState.ROLLED_BACK);
+        }
+    }
+
+    private static TransactionState state(SoloMember member) {
+        return TransactionAccess.read(member, reader -> reader.find("t").state());
     }
 }
