@@ -9,9 +9,16 @@ import io.althing.config.model.NamespaceFile;
 import io.althing.config.model.NamespaceId;
 import io.althing.config.model.ReportStatus;
 import io.althing.protocol.common.metrics.PrometheusText;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.command.MembershipChange;
+import io.althing.store.module.StateMachineModules;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
+import java.util.Scanner;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
@@ -147,5 +154,31 @@ class ClientCallsTest {
         assertThat(report.client().labels()).containsExactly("blue");
         assertThat(report.release()).isEqualTo(release);
         assertThat(report.status()).isEqualTo(ReportStatus.SENT);
+    }
+
+    @Test
+    void aMemberThatDoesNotRespondIsNotAmongTheServices() throws Exception {
+        var joined = new CompletableFuture<Object>();
+        var modules = StateMachineModules.installed().numbers();
+        apollo.member.write(
+                new MembershipChange.Publish(
+                        9,
+                        "silent",
+                        List.of("http://silent:1"),
+                        List.of("http://silent:2"),
+                        "directory",
+                        FeatureLevel.NEWEST,
+                        modules),
+                joined::complete);
+        joined.get(60, TimeUnit.SECONDS);
+        assertThat(apollo.member.members()).hasSize(2);
+        var port = apollo.port.uri("/");
+        try (var socket = new Socket(port.getHost(), port.getPort())) {
+            // The client uses the host that this member advertises.
+            String request = "GET /services/config HTTP/1.1\r\nHost: client:8080\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            var response = new Scanner(socket.getInputStream(), StandardCharsets.UTF_8).useDelimiter("]");
+            assertThat(response.next()).contains("http://client:8080/").doesNotContain("silent");
+        }
     }
 }

@@ -10,9 +10,13 @@ import java.net.URI;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /// Tells programs where they find members: what Apollo calls its meta service.
 public final class ServiceRoutes {
+    /// Clients wait one second for the list.
+    private static final long HEALTH_MILLIS_MAX = 500;
+
     private final Member member;
     private final String scheme;
     private final List<String> addresses;
@@ -29,12 +33,21 @@ public final class ServiceRoutes {
         return List.of(new ApiRoute(
                 "GET",
                 "/services/config",
-                request -> CompletableFuture.completedFuture(ApiResponse.json(services(request)))));
+                request -> alive().thenApply(alive -> ApiResponse.json(services(request, alive)))));
+    }
+
+    /// Returns the members that are alive, as Apollo lists only those; all if the leader is slow.
+    private CompletableFuture<List<Member.MemberView>> alive() {
+        var all = member.members();
+        var alive = new CompletableFuture<List<Member.MemberView>>();
+        member.health(health -> alive.complete(
+                all.stream().filter(each -> health.isAlive(each.id())).toList()));
+        return alive.completeOnTimeout(all, HEALTH_MILLIS_MAX, TimeUnit.MILLISECONDS);
     }
 
     /// The address that the client used comes first. A client that reaches this member by its own
     /// name, and not through a load balancer, reaches the others in the same way.
-    private List<ServiceDTO> services(ApiRequest request) {
+    private List<ServiceDTO> services(ApiRequest request, List<Member.MemberView> alive) {
         String used = request.header("Host");
         URI address;
         try {
@@ -44,7 +57,7 @@ public final class ServiceRoutes {
         }
         var hosts = new LinkedHashSet<String>();
         hosts.add(used);
-        var others = member.members().stream()
+        var others = alive.stream()
                 .flatMap(each -> each.clientUrls().stream())
                 .map(url -> URI.create(url).getHost())
                 .toList();
