@@ -56,6 +56,9 @@ public final class SoloMember implements Member, AutoCloseable {
     /// The number of linearizable reads.
     public final AtomicLong confirmed = new AtomicLong();
 
+    /// The number of leases that were to be renewed.
+    public final AtomicLong renewals = new AtomicLong();
+
     /// The number of pages of ranges that were read.
     public final AtomicLong pieces = new AtomicLong();
 
@@ -213,6 +216,7 @@ public final class SoloMember implements Member, AutoCloseable {
 
     @Override
     public void keepAlive(List<Long> leaseIds, Consumer<Outcome<List<Long>>> reply) {
+        renewals.addAndGet(leaseIds.size());
         onThread(reply, () -> leaseIds.stream().map(this::ttlSeconds).toList());
     }
 

@@ -63,6 +63,21 @@ class SessionTest {
                 .hasMessageContaining("--zookeeper-max-session-timeout");
     }
 
+    /// The client counts the timeout from that request.
+    @Test
+    void theLastRequestBeforeADisconnectRenewsTheSession() throws Exception {
+        try (var client = RawClient.connected(server.port())) {
+            client.send(-2, ZooDefs.OpCode.ping);
+            client.header();
+        }
+
+        long endNanos = System.nanoTime() + 10_000_000_000L;
+        while (server.member.renewals.get() == 0 && System.nanoTime() - endNanos < 0) {
+            LockSupport.parkNanos(1_000_000);
+        }
+        assertThat(server.member.renewals).hasPositiveValue();
+    }
+
     @Test
     void aSilentClientIsDisconnected() throws Exception {
         try (var client = new RawClient(server.port())) {

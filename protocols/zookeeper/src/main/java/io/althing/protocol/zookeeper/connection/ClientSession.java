@@ -256,6 +256,10 @@ final class ClientSession {
     void disconnected() {
         if (attachment != null) {
             environment.connections().remove(attachment.session(), connection);
+            if (!isEnding && !isReadOnly && heardNanos - renewedNanos > 0) {
+                // The last renewal can be a third of the timeout older than the last request.
+                environment.member().keepAlive(attachment.session(), _ -> {});
+            }
         }
     }
 }
