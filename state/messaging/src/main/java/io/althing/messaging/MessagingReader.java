@@ -85,11 +85,23 @@ public final class MessagingReader {
     ///
     /// @param after the last name of the page before; empty for the first page
     public List<Topic> topics(String after, int limit) {
-        return page(MessagingKeys.TOPIC, after, limit).stream()
-                .map(RecordCodec::topic)
-                .filter(each -> !each.isDeleted())
-                .map(TopicEntry::topic)
-                .toList();
+        var topics = new ArrayList<Topic>();
+        String last = after;
+        // Topics that are being deleted must not shorten the page: a short one ends the list.
+        while (topics.size() < limit) {
+            var page = page(MessagingKeys.TOPIC, last, limit - topics.size());
+            if (page.isEmpty()) {
+                break;
+            }
+            for (KeyValue pair : page) {
+                var entry = RecordCodec.topic(pair);
+                last = entry.topic().name();
+                if (!entry.isDeleted()) {
+                    topics.add(entry.topic());
+                }
+            }
+        }
+        return topics;
     }
 
     /// In the order of their names.
@@ -261,7 +273,8 @@ public final class MessagingReader {
         }
         long waiting = 0;
         for (int queue = 0; queue < subscription.next.length; queue++) {
-            waiting += Math.max(0, end(topic, queue).nextOffset() - subscription.next[queue]);
+            var end = end(topic, queue);
+            waiting += Math.max(0, end.nextOffset() - Math.max(end.firstOffset(), subscription.next[queue]));
         }
         String generation = MessagingKeys.generation(group, subscription.generation);
         return new GroupState(

@@ -61,6 +61,9 @@ public sealed interface MessagingResponse extends ModuleResponse {
     /// Of an operation that has no result of its own.
     record Completed() implements Result {}
 
+    /// @param isCreated whether the topic or the group did not exist before
+    record Saved(boolean isCreated) implements Result {}
+
     /// @param positions of the messages; empty if they are for later, or for a repeated request
     /// @param scheduled the number of the first message that is for later, and those after it have the
     ///     following ones; 0 if there is none

@@ -11,6 +11,7 @@ import io.althing.messaging.MessagingResponse.Published;
 import io.althing.messaging.MessagingResponse.Reason;
 import io.althing.messaging.MessagingResponse.Replayed;
 import io.althing.messaging.MessagingResponse.Result;
+import io.althing.messaging.MessagingResponse.Saved;
 import io.althing.messaging.MessagingResponse.Taken;
 import io.althing.messaging.entry.MessagingKeys;
 import io.althing.messaging.entry.RecordCodec;
@@ -59,9 +60,13 @@ final class MessagingWriter {
             case OfSubscription ofSubscription -> {
                 return execute(ofSubscription);
             }
-            case MessagingOperation.SaveTopic(var topic, var isNew) -> topics.save(topic, isNew);
+            case MessagingOperation.SaveTopic(var topic, var isNew) -> {
+                return new Saved(topics.save(topic, isNew));
+            }
             case MessagingOperation.DeleteTopic(var topic) -> topics.delete(topic);
-            case MessagingOperation.SaveGroup(var group, var isNew) -> topics.save(group, isNew);
+            case MessagingOperation.SaveGroup(var group, var isNew) -> {
+                return new Saved(topics.save(group, isNew));
+            }
             case MessagingOperation.DeleteGroup(var group) -> topics.deleteGroup(group);
             case MessagingOperation.Prepare prepare -> {
                 var topic = topic(prepare.topic());

@@ -28,13 +28,14 @@ final class TopicWriter {
         this.reader = new MessagingReader(keys);
     }
 
-    void save(Topic topic, boolean isNew) throws RefusalException {
+    /// Returns whether it did not exist before.
+    boolean save(Topic topic, boolean isNew) throws RefusalException {
         var existing = reader.topicEntry(topic.name());
         if (existing != null && existing.isDeleted()) {
             throw new RefusalException(Reason.BEING_DELETED, topic.name());
         }
         if (existing != null && existing.topic().equals(topic)) {
-            return;
+            return false;
         }
         if (existing != null && (isNew || existing.topic().queues() != topic.queues())) {
             throw new RefusalException(Reason.EXISTS, topic.name());
@@ -49,6 +50,7 @@ final class TopicWriter {
                 keys.put(QueueWriter.timer(topic.name(), queue, 0), Bytes.EMPTY);
             }
         }
+        return existing == null;
     }
 
     /// Only for what clients send: messages that were accepted for later are delivered in any case.
@@ -85,7 +87,8 @@ final class TopicWriter {
         keys.put(MessagingKeys.timer(0, new DueTask(DueTask.Kind.DELETE_ALL, name, "", 0)), Bytes.EMPTY);
     }
 
-    void save(ConsumerGroup group, boolean isNew) throws RefusalException {
+    /// Returns whether it did not exist before.
+    boolean save(ConsumerGroup group, boolean isNew) throws RefusalException {
         var existing = reader.group(group.name());
         if (isNew && existing != null && !existing.equals(group)) {
             throw new RefusalException(Reason.EXISTS, group.name());
@@ -93,6 +96,7 @@ final class TopicWriter {
         if (!group.equals(existing)) {
             keys.put(MessagingKeys.named(MessagingKeys.GROUP, group.name()), RecordCodec.encode(group));
         }
+        return existing == null;
     }
 
     void deleteGroup(String name) throws RefusalException {

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.messaging.MessagingResponse.Reason;
 import io.althing.messaging.model.ConsumerGroup;
 import io.althing.messaging.model.Message;
+import io.althing.messaging.model.Topic;
 import io.althing.messaging.model.TopicType;
 import io.althing.store.command.Command;
 import java.util.Collections;
@@ -214,6 +215,29 @@ final class ConsumeTest {
         messaging.pass(600_000);
         messaging.revoke(lease);
         assertRefused("A");
+    }
+
+    @Test
+    void messagesThatTheRetentionHasDeletedDoNotCountAsWaiting() {
+        assertThat(messaging.tryTake(1)).isNull();
+        messaging.publish("a", "b");
+        messaging.pass(Topic.RETENTION_MILLIS_DEFAULT + 1);
+        messaging.publish("c");
+
+        assertThat(Objects.requireNonNull(messaging.reader().state(TOPIC, GROUP))
+                        .waiting())
+                .isEqualTo(1);
+    }
+
+    /// A short page is the last one.
+    @Test
+    void aTopicThatIsBeingDeletedDoesNotShortenAPage() {
+        for (String name : List.of("a", "b", "c")) {
+            messaging.done(new MessagingOperation.SaveTopic(Topic.of(name, TopicType.ANY), true));
+        }
+        messaging.done(new MessagingOperation.DeleteTopic("b"));
+
+        assertThat(messaging.reader().topics("", 2)).extracting(Topic::name).containsExactly("a", "c");
     }
 
     @Test

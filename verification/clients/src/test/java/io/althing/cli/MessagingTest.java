@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.cli.CliRunner.Ran;
 import io.althing.client.Althing;
 import io.althing.client.messaging.NewMessage;
+import io.althing.client.messaging.ReceivedMessage;
 import io.althing.testkit.AlthingTest;
 import io.althing.testkit.TestCluster;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The commands `topic` and `group`.
 @AlthingTest
@@ -33,9 +36,7 @@ class MessagingTest {
     void aTopicIsCreatedFilledReadAndDeleted() {
         ran("topic", "create", "orders", "--type", "fifo", "--queues", "2");
         ran("topic", "publish", "orders", "order 17", "--order-key", "ann", "--tag", "paid", "--property", "a=b");
-        String queue = ran("topic", "read", "orders").out().isEmpty() ? "1" : "0";
-        assertThat(ran("topic", "read", "orders", "--queue", queue).out())
-                .contains("key=ann", "tag=paid", "a=b", "order 17");
+        assertThat(ran("topic", "read", "orders").out()).contains("key=ann", "tag=paid", "a=b", "order 17");
         assertThat(ran("topic", "list").out()).contains("orders", "fifo");
         assertThat(ran("topic", "list", "-o", "json").out()).contains("\"messages\":1");
         assertThat(cliRunner.run("topic", "publish", "orders", "no order key").err())
@@ -80,5 +81,70 @@ class MessagingTest {
         var settings = althing.messagingAdmin().topic("logs").await().settings();
         assertThat(settings.retentionBytes()).isEqualTo(2 << 20);
         assertThat(settings.retention()).isEqualTo(Duration.ofDays(3));
+    }
+
+    @Test
+    void createSaysWhetherItHasCreatedSomething() {
+        assertThat(ran("topic", "create", "twice").out()).contains("topic twice is created");
+        assertThat(ran("topic", "create", "twice").out()).contains("topic twice exists already");
+        assertThat(ran("group", "create", "twice").out()).contains("consumer group twice is created", "oldest");
+        assertThat(ran("group", "create", "twice", "-o", "json").out()).contains("\"created\":false");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "topic create zero --queues 0",
+                "topic create zero --retention-hours 0",
+                "topic create zero --retention-mib 0",
+                "topic create zero --retention-mib 17592186044417",
+                "group create zero --max-retries=-1",
+                "group create zero --first-delay-seconds 0"
+            })
+    void aNumberOutsideItsRangeIsNotReplacedByAnother(String command) {
+        assertThat(cliRunner.run(command.split(" ")).err()).contains(command.split("[ =]")[3] + " must be");
+    }
+
+    @Test
+    void readShowsAllQueuesAndBodiesThatAreNoText(Althing althing) {
+        ran("topic", "create", "spread", "--queues", "2");
+        althing.topic("spread")
+                .publish(
+                        NewMessage.of("even").orderKey("b"),
+                        NewMessage.of(new byte[] {-1}).orderKey("a"))
+                .await();
+        assertThat(ran("topic", "read", "spread", "-o", "json").out())
+                .contains("\"body\":\"even\"", "\"bodyBase64\":\"/w==\"");
+        assertThat(ran("topic", "read", "spread", "--queue", "1").out())
+                .contains("queue=1")
+                .doesNotContain("even");
+    }
+
+    @Test
+    void aNewGroupBeginsAtTheEndIfItIsToldTo(Althing althing) {
+        ran("topic", "create", "news");
+        ran("topic", "publish", "news", "old");
+        assertThat(cliRunner
+                        .run("group", "seek", "late", "news", "--to", "last", "--yes")
+                        .err())
+                .contains("ctl group create late");
+        ran("group", "create", "late");
+        assertThat(cliRunner
+                        .run("group", "seek", "late", "news", "--to", "2999-01-01", "--yes")
+                        .err())
+                .contains("future");
+        assertThat(ran("group", "seek", "late", "news", "--to", "last", "--yes").out())
+                .contains("after the last message");
+        ran("topic", "publish", "news", "new");
+        assertThat(althing.topic("news").take("late", 10, Duration.ZERO).await())
+                .extracting(ReceivedMessage::text)
+                .containsExactly("new");
+    }
+
+    @Test
+    void quotaNamesBothLimits() {
+        ran("topic", "create", "limited");
+        ran("topic", "quota", "limited", "--mib", "5");
+        assertThat(ran("topic", "quota", "limited", "--messages", "7").out()).contains("7 messages", "no limit of MiB");
     }
 }

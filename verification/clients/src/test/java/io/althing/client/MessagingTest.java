@@ -238,6 +238,13 @@ class MessagingTest {
     }
 
     @Test
+    void settingsOfZeroDoNotBecomeDefaults() {
+        assertThatThrownBy(() -> TopicSettings.of("zero").retention(Duration.ZERO))
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> GroupSettings.of("zero").maxAttempts(0)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
     void aTransactionSendsAMessage(TestInfo test) {
         Topic topic = topic(test);
         var message = Message.to(Target.topic(topic.name())).body("paid");

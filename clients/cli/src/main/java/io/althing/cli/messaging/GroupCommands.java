@@ -1,5 +1,7 @@
 package io.althing.cli.messaging;
 
+import static io.althing.cli.messaging.OptionRanges.atLeast;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.althing.cli.command.Arguments;
@@ -91,11 +93,20 @@ public final class GroupCommands {
         @Override
         protected void execute(Althing althing) {
             var defaults = GroupSettings.of(name);
-            var first = Duration.ofSeconds(firstDelaySeconds);
+            var first = Duration.ofSeconds(atLeast(1, "--first-delay-seconds", firstDelaySeconds));
             var most = first.compareTo(defaults.maxDelay()) > 0 ? first : defaults.maxDelay();
-            var settings = new GroupSettings(name, isOrdered, maxRetries + 1, first, most);
-            long revision = althing.messagingAdmin().create(settings).await();
-            commonOptions.print("consumer group " + EscapedText.cell(name) + " exists", "revision", revision);
+            var settings =
+                    new GroupSettings(name, isOrdered, (int) atLeast(0, "--max-retries", maxRetries) + 1, first, most);
+            var creation = althing.messagingAdmin().create(settings).await();
+            String outcome = creation.isNew()
+                    ? " is created; it begins with the oldest message of each topic, unless you move it with group seek"
+                    : " exists already with these settings";
+            commonOptions.print(
+                    "consumer group " + EscapedText.cell(name) + outcome,
+                    "revision",
+                    creation.revision(),
+                    "created",
+                    creation.isNew());
         }
     }
 
@@ -117,7 +128,7 @@ public final class GroupCommands {
                 return;
             }
             try (TextTable textTable = commonOptions.table(
-                    "GROUP", "FIFO", "RETRIES", "DEAD LETTERS", "TOPIC", "WAITING", "DELIVERED", "CONSUMERS")) {
+                    "GROUP", "FIFO", "RETRIES", "DEAD LETTERS", "TOPIC", "WAITING", "DELIVERIES", "IDLE CONSUMERS")) {
                 show(althing, each -> {
                     row(
                             textTable,
@@ -179,7 +190,8 @@ public final class GroupCommands {
         @Override
         protected void execute(Althing althing) {
             commonOptions.confirm(
-                    "delete the consumer group " + EscapedText.cell(name) + ", which forgets what it has read",
+                    "delete the consumer group " + EscapedText.cell(name)
+                            + ": a consumer that still runs creates it again, and gets all messages again",
                     confirmOption.isConfirmed());
             long revision = althing.messagingAdmin().deleteGroup(name).await();
             commonOptions.print("consumer group " + EscapedText.cell(name) + " is deleted", "revision", revision);
@@ -215,12 +227,17 @@ public final class GroupCommands {
         @Override
         protected void execute(Althing althing) {
             Instant time = time();
-            commonOptions.confirm(
-                    "let " + EscapedText.cell(group) + " continue "
-                            + (time == null ? "after the last message" : "at " + InstantFormat.of(time)),
-                    confirmOption.isConfirmed());
+            if (time != null && time.isAfter(Instant.now())) {
+                throw CommandFailure.misused(
+                        "--to is in the future, and a group cannot wait for a time: use --to last");
+            }
+            String where = time == null
+                    ? "after the last message"
+                    : time.isAfter(Instant.EPOCH) ? "at " + InstantFormat.of(time) : "at the oldest message";
+            commonOptions.confirm("let " + EscapedText.cell(group) + " continue " + where, confirmOption.isConfirmed());
             long revision = althing.messagingAdmin().seek(topic, group, time).await();
-            commonOptions.print("the group continues there", "revision", revision);
+            commonOptions.print(
+                    "consumer group " + EscapedText.cell(group) + " continues " + where, "revision", revision);
         }
 
         private @Nullable Instant time() {

@@ -1,5 +1,7 @@
 package io.althing.cli.messaging;
 
+import static io.althing.cli.messaging.OptionRanges.atLeast;
+
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
@@ -45,10 +47,10 @@ final class PublishCommand extends ClusterCommand {
         for (Map.Entry<String, String> each : properties.entrySet()) {
             message = message.property(each.getKey(), each.getValue());
         }
-        if (delaySeconds > 0) {
+        if (atLeast(0, "--delay-seconds", delaySeconds) > 0) {
             var time = Instant.now().plus(Duration.ofSeconds(delaySeconds));
             long number = althing.topic(name).publishAt(time, message).await().number();
-            commonOptions.print("the message is delivered at " + time, "scheduled", number);
+            commonOptions.print("the message will be delivered at " + time, "scheduled", number);
         } else {
             var offsets = althing.topic(name).publish(message).await();
             commonOptions.print("the message is stored", "offset", offsets.isEmpty() ? -1 : offsets.getFirst());

@@ -1,5 +1,7 @@
 package io.althing.cli.messaging;
 
+import static io.althing.cli.messaging.OptionRanges.atLeast;
+
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.terminal.EscapedText;
@@ -32,11 +34,15 @@ final class QuotaCommand extends ClusterCommand {
     protected void execute(Althing althing) {
         var settings = althing.messagingAdmin().topic(name).await().settings();
         long revision = althing.messagingAdmin()
-                .save(settings.quota(messages, mib << 20))
+                .save(settings.quota(messages, atLeast(0, "--mib", mib) << 20))
                 .await();
         commonOptions.print(
-                "topic " + EscapedText.cell(name) + " has " + (messages + mib == 0 ? "no quota" : "a quota"),
+                "topic " + EscapedText.cell(name) + " has " + limit(messages, "messages") + " and " + limit(mib, "MiB"),
                 "revision",
                 revision);
+    }
+
+    private static String limit(long value, String unit) {
+        return value == 0 ? "no limit of " + unit : "a limit of " + value + " " + unit;
     }
 }

@@ -1,5 +1,7 @@
 package io.althing.cli.messaging;
 
+import static io.althing.cli.messaging.OptionRanges.atLeast;
+
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
@@ -33,15 +35,15 @@ final class RetentionCommand extends ClusterCommand {
 
     @Override
     protected void execute(Althing althing) {
-        if (hours == null && mib == null || hours != null && hours < 1 || mib != null && mib < 1) {
+        if (hours == null && mib == null) {
             throw CommandFailure.misused("give --hours or --mib, with a number of at least 1");
         }
         var settings = althing.messagingAdmin().topic(name).await().settings();
         if (hours != null) {
-            settings = settings.retention(Duration.ofHours(hours));
+            settings = settings.retention(Duration.ofHours(atLeast(1, "--hours", hours)));
         }
         if (mib != null) {
-            settings = settings.retentionBytes(mib << 20);
+            settings = settings.retentionBytes(atLeast(1, "--mib", mib) << 20);
         }
         commonOptions.confirm(
                 "delete the messages of " + EscapedText.cell(name) + " beyond the new retention",

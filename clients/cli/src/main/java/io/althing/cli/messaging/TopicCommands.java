@@ -1,5 +1,7 @@
 package io.althing.cli.messaging;
 
+import static io.althing.cli.messaging.OptionRanges.atLeast;
+
 import com.google.gson.JsonObject;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
@@ -17,7 +19,10 @@ import io.althing.client.messaging.MessagingAdmin.TopicState;
 import io.althing.client.messaging.ReceivedMessage;
 import io.althing.client.messaging.SubscriptionState;
 import io.althing.client.messaging.TopicSettings;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -105,11 +110,17 @@ public final class TopicCommands {
             }
             var settings = TopicSettings.of(name)
                     .type(Objects.requireNonNull(wanted))
-                    .queues(queues)
-                    .retention(Duration.ofHours(retentionHours))
-                    .retentionBytes(retentionMib << 20);
-            long revision = althing.messagingAdmin().create(settings).await();
-            commonOptions.print("topic " + EscapedText.cell(name) + " exists", "revision", revision);
+                    .queues((int) atLeast(1, "--queues", queues))
+                    .retention(Duration.ofHours(atLeast(1, "--retention-hours", retentionHours)))
+                    .retentionBytes(atLeast(1, "--retention-mib", retentionMib) << 20);
+            var creation = althing.messagingAdmin().create(settings).await();
+            commonOptions.print(
+                    "topic " + EscapedText.cell(name)
+                            + (creation.isNew() ? " is created" : " exists already with these settings"),
+                    "revision",
+                    creation.revision(),
+                    "created",
+                    creation.isNew());
         }
     }
 
@@ -131,7 +142,15 @@ public final class TopicCommands {
                 return;
             }
             try (TextTable textTable = commonOptions.table(
-                    "TOPIC", "TYPE", "QUEUES", "MESSAGES", "SIZE", "GROUP", "WAITING", "DELIVERED", "CONSUMERS")) {
+                    "TOPIC",
+                    "TYPE",
+                    "QUEUES",
+                    "MESSAGES",
+                    "SIZE",
+                    "GROUP",
+                    "WAITING",
+                    "DELIVERIES",
+                    "IDLE CONSUMERS")) {
                 show(althing, each -> {
                     row(
                             textTable,
@@ -210,7 +229,7 @@ public final class TopicCommands {
     static final class Read extends ClusterCommand {
         private static final int PAGE = 100;
         private String name = "";
-        private int queue;
+        private @Nullable Integer queue;
         private long offset;
         private int limit = 20;
 
@@ -223,11 +242,16 @@ public final class TopicCommands {
             super.declare(arguments);
             arguments.name("read", "Show messages of a topic without consuming them.");
             arguments.parameter("NAME", value -> name = value);
-            arguments.option("--queue", "N", "0 by default", Integer.class, value -> queue = value);
+            arguments.option(
+                    "--queue",
+                    "N",
+                    "only this queue; all by default, one after the other",
+                    Integer.class,
+                    value -> queue = value);
             arguments.option(
                     "--offset",
                     "N",
-                    "where to begin; the oldest message by default",
+                    "where to begin in each queue; the oldest message by default",
                     Long.class,
                     value -> offset = value);
             arguments.option(
@@ -236,22 +260,34 @@ public final class TopicCommands {
 
         @Override
         protected void execute(Althing althing) {
-            long next = offset;
+            int queues = althing.messagingAdmin().topic(name).await().settings().queues();
+            int first = queue == null ? 0 : queue;
+            int last = queue == null ? queues - 1 : queue;
             int left = limit;
-            while (left > 0) {
-                var messages = althing.topic(name)
-                        .fetch(queue, next, Math.min(left, PAGE), 0, Duration.ZERO)
-                        .await();
-                if (messages.isEmpty()) {
-                    return;
-                }
-                messages.forEach(this::print);
-                left -= messages.size();
-                next = messages.getLast().offset() + 1;
+            for (int each = first; each <= last && left > 0; each++) {
+                left -= read(althing, each, left, queues > 1);
             }
         }
 
-        private void print(ReceivedMessage message) {
+        /// Returns how many messages it has printed.
+        private int read(Althing althing, int from, int countMax, boolean showsQueue) {
+            long next = offset;
+            int left = countMax;
+            while (left > 0) {
+                var messages = althing.topic(name)
+                        .fetch(from, next, Math.min(left, PAGE), 0, Duration.ZERO)
+                        .await();
+                if (messages.isEmpty()) {
+                    break;
+                }
+                messages.forEach(each -> print(each, showsQueue));
+                left -= messages.size();
+                next = messages.getLast().offset() + 1;
+            }
+            return countMax - left;
+        }
+
+        private void print(ReceivedMessage message, boolean showsQueue) {
             if (commonOptions.isStructured()) {
                 JsonObject properties = new JsonObject();
                 message.properties().forEach(properties::addProperty);
@@ -262,8 +298,12 @@ public final class TopicCommands {
                         "id", message.id(),
                         "orderKey", message.orderKey(),
                         "tag", message.tag(),
-                        "keys", message.keys(),
-                        "body", message.text());
+                        "keys", message.keys());
+                if (Arrays.equals(message.body(), message.text().getBytes(StandardCharsets.UTF_8))) {
+                    out.addProperty("body", message.text());
+                } else {
+                    out.addProperty("bodyBase64", Base64.getEncoder().encodeToString(message.body()));
+                }
                 out.add("properties", properties);
                 commonOptions.print(out);
                 return;
@@ -272,6 +312,7 @@ public final class TopicCommands {
                     .map(each -> each.getKey() + "=" + each.getValue())
                     .collect(Collectors.joining(" "));
             commonOptions.print(message.offset() + " " + InstantFormat.of(message.storedAt())
+                    + (showsQueue ? " queue=" + message.queue() : "")
                     + (message.orderKey().isEmpty() ? "" : " key=" + EscapedText.cell(message.orderKey()))
                     + (message.tag().isEmpty() ? "" : " tag=" + EscapedText.cell(message.tag()))
                     + (details.isEmpty() ? "" : " " + EscapedText.cell(details)));

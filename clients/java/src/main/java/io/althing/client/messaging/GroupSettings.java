@@ -10,6 +10,16 @@ import java.time.Duration;
 ///     `NAME.dead-letters`
 /// @param firstDelay until a rejected message is delivered again; each further delay is twice as long
 public record GroupSettings(String name, boolean isOrdered, int maxAttempts, Duration firstDelay, Duration maxDelay) {
+    /// @throws IllegalArgumentException if `maxAttempts` is not positive, or a delay is less than 1 ms
+    public GroupSettings {
+        // The API would read 0 as its default.
+        if (maxAttempts < 1 || firstDelay.toMillis() < 1 || maxDelay.toMillis() < 1) {
+            throw new IllegalArgumentException(
+                    "a consumer group needs at least 1 attempt and delays of at least 1 ms, not " + maxAttempts + ", "
+                            + firstDelay + " and " + maxDelay);
+        }
+    }
+
     /// As a group that begins to exist with its first consumer.
     public static GroupSettings of(String name) {
         return new GroupSettings(name, false, 16, Duration.ofSeconds(1), Duration.ofMinutes(10));

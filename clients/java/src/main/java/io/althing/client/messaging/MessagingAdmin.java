@@ -64,6 +64,15 @@ public final class MessagingAdmin {
         }
     }
 
+    /// What a request to create a topic or a group did.
+    ///
+    /// @param isNew false if it existed with the same settings, also if the client had to repeat its request
+    public record Creation(long revision, boolean isNew) {
+        static Creation of(MessagingChangeResponse wire) {
+            return new Creation(wire.getRevision(), wire.getCreated());
+        }
+    }
+
     /// A part of a list.
     ///
     /// @param next continues the list; empty at its end
@@ -74,21 +83,21 @@ public final class MessagingAdmin {
     }
 
     /// Fails with [io.althing.client.error.RefusedException] if it exists with other settings.
-    public Answer<Long> create(TopicSettings topic) {
-        return save(topic, true);
+    public Answer<Creation> create(TopicSettings topic) {
+        return save(topic, true).map(Creation::of);
     }
 
     /// Creates a topic, or changes it.
     public Answer<Long> save(TopicSettings topic) {
-        return save(topic, false);
+        return save(topic, false).map(MessagingChangeResponse::getRevision);
     }
 
-    private Answer<Long> save(TopicSettings topic, boolean isNew) {
+    private Answer<MessagingChangeResponse> save(TopicSettings topic, boolean isNew) {
         SaveTopicRequest request = SaveTopicRequest.newBuilder()
                 .setTopic(topic.toWire())
                 .setOnlyNew(isNew)
                 .build();
-        return change(MessagingGrpc.getSaveTopicMethod(), request);
+        return rpc.ask(MessagingGrpc.getSaveTopicMethod(), request, RetryMode.DEDUPLICATED, response -> response);
     }
 
     /// Deletes a topic with all its messages.
@@ -120,21 +129,21 @@ public final class MessagingAdmin {
     }
 
     /// Fails with [io.althing.client.error.RefusedException] if it exists with other settings.
-    public Answer<Long> create(GroupSettings group) {
-        return save(group, true);
+    public Answer<Creation> create(GroupSettings group) {
+        return save(group, true).map(Creation::of);
     }
 
     /// Creates a group, or changes it.
     public Answer<Long> save(GroupSettings group) {
-        return save(group, false);
+        return save(group, false).map(MessagingChangeResponse::getRevision);
     }
 
-    private Answer<Long> save(GroupSettings group, boolean isNew) {
+    private Answer<MessagingChangeResponse> save(GroupSettings group, boolean isNew) {
         SaveGroupRequest request = SaveGroupRequest.newBuilder()
                 .setGroup(group.toWire())
                 .setOnlyNew(isNew)
                 .build();
-        return change(MessagingGrpc.getSaveGroupMethod(), request);
+        return rpc.ask(MessagingGrpc.getSaveGroupMethod(), request, RetryMode.DEDUPLICATED, response -> response);
     }
 
     /// Deletes a group. Its dead letters stay.
@@ -173,7 +182,7 @@ public final class MessagingAdmin {
         SeekRequest request = SeekRequest.newBuilder()
                 .setTopic(topic)
                 .setGroup(group)
-                .setTimeMillis(time == null ? -1 : time.toEpochMilli())
+                .setTimeMillis(time == null ? -1 : Math.max(0, time.toEpochMilli()))
                 .build();
         return change(MessagingGrpc.getSeekMethod(), request);
     }

@@ -34,6 +34,16 @@ public record TopicSettings(
         TRANSACTIONAL
     }
 
+    /// @throws IllegalArgumentException if `queues`, `retention` or `retentionBytes` is not positive
+    public TopicSettings {
+        // The API would read 0 as its default.
+        if (queues < 1 || retention.toMillis() < 1 || retentionBytes < 1) {
+            throw new IllegalArgumentException(
+                    "a topic needs at least 1 queue, and a retention of at least 1 ms and 1 byte, not " + queues + ", "
+                            + retention + " and " + retentionBytes);
+        }
+    }
+
     /// One queue that keeps messages for three days, up to 1 GiB.
     public static TopicSettings of(String name) {
         return new TopicSettings(name, Type.ANY, 1, Duration.ofDays(3), 1 << 30, 0, 0);

@@ -2,7 +2,7 @@ package io.althing.messaging.model;
 
 /// What a consumer group has left of one topic.
 ///
-/// @param waiting messages that were never delivered
+/// @param waiting messages that were never delivered, and are still kept
 /// @param delivered deliveries without acknowledgement of all their messages
 /// @param retries messages to be delivered again, or whose turn has come
 /// @param blocked messages behind another one with the same order key

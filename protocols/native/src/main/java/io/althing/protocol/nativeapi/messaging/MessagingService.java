@@ -36,6 +36,7 @@ import io.althing.messaging.MessagingResponse.Acknowledged;
 import io.althing.messaging.MessagingResponse.Extended;
 import io.althing.messaging.MessagingResponse.Published;
 import io.althing.messaging.MessagingResponse.Replayed;
+import io.althing.messaging.MessagingResponse.Saved;
 import io.althing.messaging.model.Handle;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.protocol.common.ProtocolContext;
@@ -97,7 +98,8 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
         respond(
                 call,
                 caller -> access.send(caller, operation.get())
-                        .thenApply(_ -> MessagingChangeResponse.newBuilder()
+                        .thenApply(results -> MessagingChangeResponse.newBuilder()
+                                .setCreated(results.contains(new Saved(true)))
                                 .setRevision(context.member().store().revision())
                                 .build()));
     }
