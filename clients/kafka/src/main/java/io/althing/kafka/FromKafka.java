@@ -7,7 +7,6 @@ import io.althing.client.messaging.NewMessage;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +18,7 @@ import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
@@ -28,17 +28,14 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 /// the cluster. Another program that copies the same topic changes the key, so this one's next commit is
 /// refused.
 final class FromKafka implements KafkaBridge.Connection {
+    private static final System.Logger LOG = System.getLogger(FromKafka.class.getName());
     private static final Duration WAIT = Duration.ofMillis(500);
     private static final long PARTITIONS_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int DESCRIBE_MILLIS = 10_000;
     private static final int BYTES_MAX = 900_000;
     private static final int MESSAGES_MAX = 500;
-    private static final int KEY_LENGTH_MAX = 128;
 
     private static final int BODY_BYTES_MAX = 1_000_000;
-
-    /// What decoding makes of bytes that are no text.
-    private static final char REPLACEMENT = '\uFFFD';
 
     private final Althing althing;
     private final String kafkaTopic;
@@ -60,7 +57,8 @@ final class FromKafka implements KafkaBridge.Connection {
         Map<String, Object> settings = new HashMap<>(kafka);
         settings.put("isolation.level", "read_committed");
         settings.put("max.poll.records", MESSAGES_MAX);
-        settings.put("auto.offset.reset", "earliest");
+        // Else the consumer skips records that Kafka has deleted without an error.
+        settings.put("auto.offset.reset", "none");
         settings.put("enable.auto.commit", "false");
         // Else the consumer creates a topic that was deleted again, with the broker's default settings.
         settings.put("allow.auto.create.topics", "false");
@@ -123,12 +121,9 @@ final class FromKafka implements KafkaBridge.Connection {
         if (System.nanoTime() - assignedNanos > PARTITIONS_NANOS) {
             assign();
         }
-        ConsumerRecords<byte[], byte[]> polled = consumer.poll(WAIT);
+        ConsumerRecords<byte[], byte[]> polled = poll();
         // Also without records: the consumer may wait for an offset of the old topic.
-        if (!topicId().equals(copied.topicId())) {
-            // The next connection has a consumer that knows nothing of the old one.
-            throw new KafkaException("topic " + kafkaTopic + " was deleted and created again");
-        }
+        checkSameTopic();
         List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
         int bytes = 0;
         for (ConsumerRecord<byte[], byte[]> each : polled) {
@@ -146,8 +141,31 @@ final class FromKafka implements KafkaBridge.Connection {
         }
     }
 
+    private ConsumerRecords<byte[], byte[]> poll() {
+        try {
+            return consumer.poll(WAIT);
+        } catch (OffsetOutOfRangeException e) {
+            checkSameTopic();
+            LOG.log(
+                    System.Logger.Level.ERROR,
+                    "Kafka has deleted records before they were copied, from the offsets "
+                            + e.offsetOutOfRangePartitions()
+                            + " on: raise the retention of its topic. The copy continues with the oldest ones");
+            consumer.seekToBeginning(e.partitions());
+            return ConsumerRecords.empty();
+        }
+    }
+
+    private void checkSameTopic() {
+        if (!topicId().equals(copied.topicId())) {
+            // The next connection has a consumer that knows nothing of the old one.
+            throw new KafkaException("topic " + kafkaTopic + " was deleted and created again");
+        }
+    }
+
     private static int size(ConsumerRecord<byte[], byte[]> record) {
         int size = record.value() == null ? 0 : record.value().length;
+        size += record.key() == null ? 0 : record.key().length;
         for (Header header : record.headers()) {
             size += header.key().length() + (header.value() == null ? 0 : header.value().length);
         }
@@ -163,7 +181,7 @@ final class FromKafka implements KafkaBridge.Connection {
                 throw new InvalidRequestException(
                         "it has " + first.value().length + " bytes, and a message can have " + BODY_BYTES_MAX, null);
             }
-            commit(records, topic, records.stream().map(FromKafka::convert).toList());
+            commit(records, topic, records.stream().map(KafkaRecords::message).toList());
         } catch (InvalidRequestException e) {
             if (records.size() > 1) {
                 int middle = records.size() / 2;
@@ -194,27 +212,6 @@ final class FromKafka implements KafkaBridge.Connection {
                 .commit()
                 .await();
         copied = after;
-    }
-
-    /// The cluster accepts only short texts. Other keys keep their order, too.
-    private static String orderKey(byte[] key) {
-        String text = new String(key, StandardCharsets.UTF_8);
-        boolean isText = text.length() <= KEY_LENGTH_MAX
-                && text.chars().noneMatch(each -> Character.isISOControl(each) || each == REPLACEMENT);
-        return isText ? text : "hash:" + Integer.toHexString(Arrays.hashCode(key));
-    }
-
-    private static NewMessage convert(ConsumerRecord<byte[], byte[]> from) {
-        NewMessage message = NewMessage.of(from.value() == null ? new byte[0] : from.value());
-        if (from.key() != null) {
-            message = message.orderKey(orderKey(from.key()));
-        }
-        for (Header header : from.headers()) {
-            if (header.value() != null) {
-                message = message.property(header.key(), new String(header.value(), StandardCharsets.UTF_8));
-            }
-        }
-        return message;
     }
 
     @Override

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// commit, and the bridge continues. Its properties `refused.topic`, `refused.partition`, `refused.offset` and
 /// `refused.reason` say where the record is.
 ///
-/// Bodies become values. The order key becomes the key, and tag and properties become headers; back from
-/// Kafka, the key becomes the order key, and headers become properties.
+/// Bodies correspond to values, order keys to keys, and properties to headers. What the other side
+/// has no field for is kept in headers that begin with `althing.` and in properties that begin with
+/// `kafka.`; docs/messaging.md lists them.
 public final class KafkaBridge implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(KafkaBridge.class.getName());
     private static final long PAUSE_MILLIS_MIN = 1_000;
@@ -80,7 +81,7 @@ public final class KafkaBridge implements AutoCloseable {
     }
 
     /// Copies a topic of Kafka to one of the cluster. Records without a value become messages without a
-    /// body.
+    /// body, with the property `kafka.tombstone`.
     ///
     /// @param kafka settings of Kafka's clients, at least `bootstrap.servers`
     /// @param topic must exist

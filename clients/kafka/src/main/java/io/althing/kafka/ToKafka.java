@@ -3,6 +3,7 @@ package io.althing.kafka;
 import io.althing.client.Althing;
 import io.althing.client.messaging.MessagingAdmin;
 import io.althing.client.messaging.MessagingAdmin.TopicState;
+import io.althing.client.messaging.NewMessage;
 import io.althing.client.messaging.ReceivedMessage;
 import io.althing.client.messaging.Topic;
 import java.nio.charset.StandardCharsets;
@@ -158,7 +159,7 @@ final class ToKafka implements KafkaBridge.Connection {
                         refusal.set(failure);
                     }
                 });
-                if (each.value().length > batchBytes / 2) {
+                if (each.value() != null && each.value().length > batchBytes / 2) {
                     // Alone in its batch: if Kafka refuses one with several records, its client divides it, but
                     // not below the size of a batch, and tries again without an end.
                     producer.flush();
@@ -187,15 +188,16 @@ final class ToKafka implements KafkaBridge.Connection {
     }
 
     private ProducerRecord<byte[], byte[]> convert(ReceivedMessage message) {
-        byte[] key = message.orderKey().isEmpty() ? null : message.orderKey().getBytes(StandardCharsets.UTF_8);
-        ProducerRecord<byte[], byte[]> out =
-                new ProducerRecord<>(kafkaTopic, null, message.sentAt().toEpochMilli(), key, message.body());
-        message.properties()
-                .forEach((property, value) -> out.headers().add(property, value.getBytes(StandardCharsets.UTF_8)));
-        if (!message.tag().isEmpty()) {
-            out.headers().add("tag", message.tag().getBytes(StandardCharsets.UTF_8));
-        }
-        return out;
+        return KafkaRecords.record(
+                kafkaTopic,
+                new NewMessage(
+                        message.body(),
+                        message.id(),
+                        message.orderKey(),
+                        message.tag(),
+                        message.keys(),
+                        message.properties(),
+                        message.sentAt()));
     }
 
     @Override

@@ -3,9 +3,11 @@ package io.althing.client.messaging;
 import com.google.protobuf.UnsafeByteOperations;
 import io.althing.api.v1.TopicMessage;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// A message to send. Immutable.
 ///
@@ -22,15 +24,22 @@ import java.util.TreeMap;
 ///     for none
 /// @param tag for filters; may be empty
 /// @param keys by which people find the message, such as an order number
+/// @param sentAt for a copy of an earlier message; null for the time of the request
 public record NewMessage(
-        byte[] body, String id, String orderKey, String tag, List<String> keys, Map<String, String> properties) {
+        byte[] body,
+        String id,
+        String orderKey,
+        String tag,
+        List<String> keys,
+        Map<String, String> properties,
+        @Nullable Instant sentAt) {
     public NewMessage {
         keys = List.copyOf(keys);
         properties = Map.copyOf(properties);
     }
 
     public static NewMessage of(byte[] body) {
-        return new NewMessage(body, "", "", "", List.of(), Map.of());
+        return new NewMessage(body, "", "", "", List.of(), Map.of(), null);
     }
 
     public static NewMessage of(String text) {
@@ -38,25 +47,29 @@ public record NewMessage(
     }
 
     public NewMessage id(String value) {
-        return new NewMessage(body, value, orderKey, tag, keys, properties);
+        return new NewMessage(body, value, orderKey, tag, keys, properties, sentAt);
     }
 
     public NewMessage orderKey(String value) {
-        return new NewMessage(body, id, value, tag, keys, properties);
+        return new NewMessage(body, id, value, tag, keys, properties, sentAt);
     }
 
     public NewMessage tag(String value) {
-        return new NewMessage(body, id, orderKey, value, keys, properties);
+        return new NewMessage(body, id, orderKey, value, keys, properties, sentAt);
     }
 
     public NewMessage keys(String... values) {
-        return new NewMessage(body, id, orderKey, tag, List.of(values), properties);
+        return new NewMessage(body, id, orderKey, tag, List.of(values), properties, sentAt);
     }
 
     public NewMessage property(String name, String value) {
         Map<String, String> more = new TreeMap<>(properties);
         more.put(name, value);
-        return new NewMessage(body, id, orderKey, tag, keys, more);
+        return new NewMessage(body, id, orderKey, tag, keys, more, sentAt);
+    }
+
+    public NewMessage sentAt(Instant value) {
+        return new NewMessage(body, id, orderKey, tag, keys, properties, value);
     }
 
     TopicMessage toWire() {
@@ -67,7 +80,7 @@ public record NewMessage(
                 .setTag(tag)
                 .addAllKeys(keys)
                 .putAllProperties(properties)
-                .setBornMillis(System.currentTimeMillis())
+                .setBornMillis(sentAt == null ? System.currentTimeMillis() : sentAt.toEpochMilli())
                 .build();
     }
 }

@@ -2,6 +2,9 @@ package io.althing.compatibility.programs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.althing.client.Althing;
 import io.althing.client.error.AlthingException;
 import io.althing.client.messaging.NewMessage;
@@ -16,9 +19,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /// Topics are copied to a Kafka broker and back. The broker uses the same cluster as its ZooKeeper.
 @Timeout(180)
@@ -33,6 +40,8 @@ class KafkaBridgeTest {
                 KafkaBroker broker = KafkaBroker.start("127.0.0.1:" + port, folder);
                 Althing althing = cluster.connect()) {
             eachMessageIsCopiedOnce(broker, althing);
+            aMessageComesBackWithAllItsParts(broker, althing);
+            recordsThatKafkaHasDeletedAreReported(broker, althing);
             recordsThatTheClusterRefusesAreNamed(broker, althing);
             messagesThatKafkaRefusesAreNamed(broker, althing);
             aNewTopicOfTheClusterIsCopiedFromItsBeginning(broker, althing);
@@ -65,6 +74,66 @@ class KafkaBridgeTest {
                 .extracting(ReceivedMessage::text)
                 .containsExactlyInAnyOrderElementsOf(sent);
         assertThat(broker.receive("copy", sent.size(), LIMIT)).hasSameSizeAs(sent);
+    }
+
+    private static void aMessageComesBackWithAllItsParts(KafkaBroker broker, Althing althing) throws Exception {
+        Map<String, Object> kafka = Map.of("bootstrap.servers", broker.address());
+        broker.createTopic("parts", 1);
+        althing.messagingAdmin().create(TopicSettings.of("before")).await();
+        althing.messagingAdmin().create(TopicSettings.of("after")).await();
+        althing.topic("before")
+                .publish(NewMessage.of("a")
+                        .id("17")
+                        .orderKey("k")
+                        .tag("paid")
+                        .keys("1", "2")
+                        .property("tag", "other"))
+                .await();
+        try (var _ = KafkaBridge.toKafka(althing, "before", kafka, "parts");
+                var _ = KafkaBridge.fromKafka(althing, kafka, "parts", "after")) {
+            await(althing, "after", 1);
+        }
+        assertThat(parts(althing, "after")).isEqualTo(parts(althing, "before"));
+    }
+
+    private static List<Object> parts(Althing althing, String topic) {
+        var message =
+                althing.topic(topic).fetch(0, 0, 1, 0, Duration.ZERO).await().getFirst();
+        return List.of(
+                message.text(),
+                message.id(),
+                message.orderKey(),
+                message.tag(),
+                message.keys(),
+                message.properties(),
+                message.sentAt());
+    }
+
+    private static void recordsThatKafkaHasDeletedAreReported(KafkaBroker broker, Althing althing) throws Exception {
+        Map<String, Object> kafka = Map.of("bootstrap.servers", broker.address());
+        broker.createTopic("short", 1);
+        althing.messagingAdmin().create(TopicSettings.of("gap")).await();
+        broker.send("short", List.of("a"));
+        try (var _ = KafkaBridge.fromKafka(althing, kafka, "short", "gap")) {
+            await(althing, "gap", 1);
+        }
+        broker.send("short", List.of("b", "c"));
+        try (Admin admin = Admin.create(kafka)) {
+            admin.deleteRecords(Map.of(new TopicPartition("short", 0), RecordsToDelete.beforeOffset(2)))
+                    .all()
+                    .get();
+        }
+        var logger = (Logger) LoggerFactory.getLogger("io.althing.kafka");
+        var log = new ListAppender<ILoggingEvent>();
+        log.start();
+        logger.addAppender(log);
+        try (var _ = KafkaBridge.fromKafka(althing, kafka, "short", "gap")) {
+            await(althing, "gap", 2);
+        } finally {
+            logger.detachAppender(log);
+        }
+        assertThat(texts(althing, "gap")).containsExactly("a", "c");
+        assertThat(log.list).anyMatch(event -> event.getFormattedMessage().contains("from the offsets {short-0=1}"));
     }
 
     private static void recordsThatTheClusterRefusesAreNamed(KafkaBroker broker, Althing althing) throws Exception {
