@@ -110,8 +110,7 @@ public final class BodySchema {
     }
 
     private static BodySchema node(String names) {
-        return strict(names + " ID Node Address Datacenter TaggedAddresses" + INDEXES)
-                .refusing("Locality", "nodes have none: put it into their metadata");
+        return strict(names + " ID Node Address Datacenter TaggedAddresses Locality" + INDEXES);
     }
 
     /// @param schema of the object in the field, or of each object in its list

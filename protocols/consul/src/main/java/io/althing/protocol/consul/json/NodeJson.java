@@ -5,11 +5,18 @@ import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.JsonFields;
 import io.althing.registry.Registered;
 import io.althing.registry.model.Node;
+import java.util.List;
+import java.util.TreeMap;
 
 /// Nodes as `/v1/catalog/nodes` returns them.
 ///
 /// @param datacenter of all nodes
 public record NodeJson(String datacenter) {
+    /// The labels that keep the fields of `Locality` begin with this. Clients of Consul do not see them.
+    private static final String LOCALITY = "consul.locality.";
+
+    private static final List<String> LOCALITY_FIELDS = List.of("Region", "Zone");
+
     public JsonObject of(Registered<Node> registered) {
         Node node = registered.value();
         var json = new JsonObject();
@@ -18,7 +25,17 @@ public record NodeJson(String datacenter) {
         json.addProperty("Address", node.address());
         json.addProperty("Datacenter", datacenter);
         json.add("TaggedAddresses", JsonLists.of(node.taggedAddresses()));
-        json.add("Meta", JsonLists.of(node.labels()));
+        JsonObject labels = JsonLists.of(node.labels());
+        var locality = new JsonObject();
+        for (String field : LOCALITY_FIELDS) {
+            if (labels.has(LOCALITY + field)) {
+                locality.add(field, labels.remove(LOCALITY + field));
+            }
+        }
+        json.add("Meta", labels);
+        if (!locality.isEmpty()) {
+            json.add("Locality", locality);
+        }
         json.addProperty("CreateIndex", registered.createRevision());
         json.addProperty("ModifyIndex", registered.changeRevision());
         return json;
@@ -35,11 +52,16 @@ public record NodeJson(String datacenter) {
 
     /// As before, but the node may lack an address, until it is registered again.
     public static Node parseIncomplete(JsonFields fields, String labels) {
+        var all = new TreeMap<>(fields.textEntries(labels));
+        JsonFields locality = fields.object("Locality");
+        if (locality != null) {
+            LOCALITY_FIELDS.forEach(field -> all.put(LOCALITY + field, locality.text(field)));
+        }
         return new Node(
                 Names.checked("node name", fields.text("Node")),
                 fields.text("ID"),
                 fields.text("Address"),
                 fields.textEntries("TaggedAddresses"),
-                fields.textEntries(labels));
+                all);
     }
 }

@@ -100,6 +100,13 @@ class IgnoredOptionsTest {
     }
 
     @Test
+    void aNodeKeepsItsLocality() throws Exception {
+        served("PUT catalog/register {'Node':'placed','Address':'a','Locality':{'Region':'eu','Zone':'eu-1'}}");
+        assertThat(served("GET catalog/node/placed"))
+                .contains("\"Meta\":{},\"Locality\":{\"Region\":\"eu\",\"Zone\":\"eu-1\"}");
+    }
+
+    @Test
     void replacingChecksNeedsNoValue() throws Exception {
         served("PUT agent/service/register {'Name':'replaced','Check':{'TTL':'1h'}}");
         served("PUT agent/service/register?replace-existing-checks {'Name':'replaced'}");
