@@ -1,5 +1,6 @@
 package io.althing.agent;
 
+import io.althing.protocol.consul.http.ReadOptions;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -10,9 +11,6 @@ import java.util.List;
 
 /// Path and parameters of a request, still encoded.
 record ApiQuery(String path, List<String> parameters) {
-    private static final Duration WAIT = Duration.ofMinutes(5);
-    private static final Duration WAIT_MAX = Duration.ofMinutes(10);
-
     ApiQuery {
         parameters = List.copyOf(parameters);
     }
@@ -70,15 +68,7 @@ record ApiQuery(String path, List<String> parameters) {
 
     /// How long a blocking query waits: `wait`, such as 30s or 5m.
     Duration waitTime() {
-        String wait = value("wait");
-        if (!wait.matches("\\d{1,9}(ms|s|m)")) {
-            return WAIT;
-        }
-        long number = Long.parseLong(wait.replaceAll("\\D", ""));
-        Duration time = wait.endsWith("ms")
-                ? Duration.ofMillis(number)
-                : wait.endsWith("s") ? Duration.ofSeconds(number) : Duration.ofMinutes(number);
-        return time.compareTo(WAIT_MAX) > 0 ? WAIT_MAX : time;
+        return ReadOptions.timeout(value("wait"));
     }
 
     /// Path and query for a member.

@@ -49,6 +49,10 @@ final class OwnAgent {
         if (method.equals("GET") && path.equals("/metrics")) {
             return ServerResponse.text(200, metrics());
         }
+        if (path.equals("/v1/agent/host") || path.equals("/v1/agent/metrics")) {
+            // A member would describe its own machine.
+            return ServerResponse.text(501, "an agent does not serve " + path + ": scrape /metrics on this port");
+        }
         if (method.equals("PUT") && path.startsWith("/v1/agent/join/")) {
             return join(URI.create(path).getPath().substring("/v1/agent/join/".length()));
         }

@@ -128,6 +128,13 @@ class AgentProcessTest {
     }
 
     @Test
+    void theMachineOfAMemberIsNotShownAsThatOfTheAgent() throws IOException {
+        Ports agent = start("n1", port());
+        assertThat(send(agent, "GET", "/v1/agent/host").statusCode()).isEqualTo(501);
+        assertThat(send(agent, "GET", "/v1/agent/metrics").body()).contains("scrape /metrics");
+    }
+
+    @Test
     void onlyItsOwnerCanReadANewDataDirectory() throws IOException {
         start("n1", port());
         assertThat(Files.getPosixFilePermissions(directory.resolve("n1")))

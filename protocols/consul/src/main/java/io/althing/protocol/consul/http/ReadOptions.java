@@ -11,7 +11,7 @@ import java.util.concurrent.ThreadLocalRandom;
 /// @param timeout how long it waits
 /// @param isStale whether the member's own state is enough, without the leader
 /// @param isCached whether a result of an agent's cache is enough; it gets a current one
-record ReadOptions(long index, String hash, Duration timeout, boolean isStale, boolean isCached) {
+public record ReadOptions(long index, String hash, Duration timeout, boolean isStale, boolean isCached) {
     private static final Duration WAIT_DEFAULT = Duration.ofMinutes(5);
     private static final Duration WAIT_MAX = Duration.ofMinutes(10);
 
@@ -52,7 +52,11 @@ record ReadOptions(long index, String hash, Duration timeout, boolean isStale, b
         }
     }
 
-    private static Duration timeout(String text) {
+    /// How long a query with this parameter `wait` waits.
+    ///
+    /// @param text empty for the default
+    /// @throws ApiException if it is no duration
+    public static Duration timeout(String text) {
         Duration timeout = WAIT_DEFAULT;
         if (!text.isEmpty()) {
             try {
