@@ -33,11 +33,11 @@ public final class CatalogRoutes {
                 ApiRoute.get("/v1/catalog/datacenters", CatalogRoutes::datacenters),
                 ApiRoute.get("/v1/catalog/nodes", CatalogRoutes::nodes),
                 ApiRoute.get("/v1/catalog/services", CatalogRoutes::services),
-                ApiRoute.get("/v1/catalog/service/{}", CatalogRoutes::service),
-                ApiRoute.get("/v1/catalog/connect/{}", CatalogRoutes::connect),
+                ApiRoute.get("/v1/catalog/service/{*}", CatalogRoutes::service),
+                ApiRoute.get("/v1/catalog/connect/{*}", CatalogRoutes::connect),
                 ApiRoute.get("/v1/catalog/node/{}", CatalogRoutes::node),
                 ApiRoute.get("/v1/catalog/node-services/{}", CatalogRoutes::nodeServices),
-                ApiRoute.get("/v1/catalog/gateway-services/{}", CatalogRoutes::gatewayServices));
+                ApiRoute.get("/v1/catalog/gateway-services/{*}", CatalogRoutes::gatewayServices));
     }
 
     /// Only configuration entries, which do not exist here, give services to a gateway.

@@ -106,6 +106,14 @@ class IgnoredOptionsTest {
                 .contains("\"Meta\":{},\"Locality\":{\"Region\":\"eu\",\"Zone\":\"eu-1\"}");
     }
 
+    /// Consul's client for Go does not encode the slash.
+    @Test
+    void theNameOfAServiceMayHaveASlash() throws Exception {
+        served("PUT agent/service/register {'Name':'shop/cart'}");
+        assertThat(served("GET health/service/shop/cart")).contains("shop/cart");
+        assertThat(served("GET catalog/service/shop/cart")).contains("shop/cart");
+    }
+
     @Test
     void replacingChecksNeedsNoValue() throws Exception {
         served("PUT agent/service/register {'Name':'replaced','Check':{'TTL':'1h'}}");
