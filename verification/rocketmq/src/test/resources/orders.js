@@ -1,11 +1,12 @@
-// Arguments: endpoints, and the name of a topic and a group. Sends 16 orders and receives them with a push consumer,
-// whose listener fails twice for the first one. Prints the body and the time in milliseconds of each delivery.
+// Arguments: endpoints, and the name of a topic and a group in the namespace `shop`. Sends 16 orders and receives them
+// with a push consumer, whose listener fails twice for the first one. Prints the body and the time in milliseconds of
+// each delivery.
 const { writeSync } = require('node:fs');
 const { ConsumeResult, Producer, PushConsumer } = require('rocketmq-client-nodejs');
 
 const [endpoints, name] = process.argv.slice(2);
 // This client cannot resolve a list of addresses.
-const configuration = { endpoints: endpoints.split(';')[0], namespace: '', requestTimeout: 20000 };
+const configuration = { endpoints: endpoints.split(';')[0], namespace: 'shop', requestTimeout: 20000 };
 let processed = 0;
 
 function consume(message) {

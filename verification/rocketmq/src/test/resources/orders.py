@@ -1,5 +1,6 @@
-# Arguments: endpoints, and the name of a topic and a group. Sends 16 orders and receives them with a push consumer,
-# whose listener fails twice for the first one. Prints the body and the time in milliseconds of each delivery.
+# Arguments: endpoints, and the name of a topic and a group in the namespace `shop`. Sends 16 orders and receives them
+# with a push consumer, whose listener fails twice for the first one. Prints the body and the time in milliseconds of
+# each delivery.
 import os
 import sys
 import threading
@@ -9,7 +10,7 @@ from rocketmq import (ClientConfiguration, ConsumeResult, Credentials, FilterExp
                       Producer, PushConsumer)
 
 endpoints, name = sys.argv[1:]
-configuration = ClientConfiguration(endpoints, Credentials(), request_timeout=20)
+configuration = ClientConfiguration(endpoints, Credentials(), namespace="shop", request_timeout=20)
 processed = threading.Semaphore(0)
 
 

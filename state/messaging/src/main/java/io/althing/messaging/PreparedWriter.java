@@ -35,9 +35,11 @@ final class PreparedWriter {
     void prepare(MessagingOperation.Prepare prepare) throws RefusalException {
         var existing = reader.prepared().entry(prepare.id());
         if (existing != null) {
-            if (existing.state() == State.OPEN
-                    && prepare.topic().equals(existing.topic())
-                    && prepare.message().equals(existing.message())) {
+            // A client that repeats a request gives its message another time, and may have decided meanwhile.
+            boolean isSameSender =
+                    !prepare.sender().isEmpty() && prepare.sender().equals(existing.sender());
+            if (prepare.topic().equals(existing.topic())
+                    && (isSameSender || prepare.message().equals(existing.message()))) {
                 return;
             }
             throw new RefusalException(Reason.EXISTS, prepare.id());

@@ -274,6 +274,39 @@ class RequestsTest {
                 .isEqualTo(Code.OK);
     }
 
+    /// The client for Node.js names its namespace in what it sends, and otherwise only in a header.
+    @Test
+    void theHeaderNamesTheNamespaceOfResourcesWithoutOne() {
+        var inShop = fixture.client(Map.of("x-mq-client-id", "client", "x-mq-namespace", "shop"));
+        inShop.queryRoute(QueryRouteRequest.newBuilder()
+                .setTopic(TOPIC)
+                .setEndpoints(ENDPOINTS)
+                .build());
+        send("of no shop");
+        send(message("of the shop", properties(MessageType.NORMAL))
+                .setTopic(TOPIC.toBuilder().setResourceNamespace("shop")));
+
+        var responses = inShop.receiveMessage(ReceiveMessageRequest.newBuilder()
+                .setGroup(GROUP)
+                .setMessageQueue(QUEUE)
+                .setInvisibleDuration(seconds(60))
+                .build());
+
+        assertThat(responses.next().getStatus().getCode()).isEqualTo(Code.OK);
+        assertThat(responses.next().getMessage().getBody().toStringUtf8()).isEqualTo("of the shop");
+    }
+
+    @Test
+    void aTransactionalMessageWithTheIdOfAnotherSendersIsNotReportedAsStored() {
+        var system = properties(MessageType.TRANSACTION);
+        assertThat(codeOf(message("a", system))).isEqualTo(Code.OK);
+        var response = fixture.client(Map.of("x-mq-client-id", "other"))
+                .sendMessage(SendMessageRequest.newBuilder()
+                        .addMessages(message("b", system))
+                        .build());
+        assertThat(response.getStatus().getCode()).isEqualTo(Code.BAD_REQUEST);
+    }
+
     @Test
     void aTagIsNeverReadAsACondition() {
         send(message("a", properties(MessageType.NORMAL).setTag("sql:insert")));

@@ -24,6 +24,6 @@ public record PreparedEntry(
     }
 
     public PreparedEntry decided(boolean isCommit) {
-        return new PreparedEntry(isCommit ? State.COMMITTED : State.ROLLED_BACK, topic, null, checks, 0, 0, "");
+        return new PreparedEntry(isCommit ? State.COMMITTED : State.ROLLED_BACK, topic, null, checks, 0, 0, sender);
     }
 }

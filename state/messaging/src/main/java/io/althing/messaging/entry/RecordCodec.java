@@ -229,7 +229,7 @@ public final class RecordCodec {
                 .writeVarint(entry.checks())
                 .writeVarint(entry.checkAfterMillis())
                 .writeVarint(entry.checkMillis());
-        return end(message == null ? out : write(out, message).writeText(entry.sender()));
+        return end((message == null ? out : write(out, message)).writeText(entry.sender()));
     }
 
     public static PreparedEntry prepared(KeyValue pair) {

@@ -317,6 +317,41 @@ class RocketMqClientTest {
         }
     }
 
+    @Test
+    void aProducerAtAnotherMemberDoesNotRollBackWhatTheSenderIsStillDoing() throws Exception {
+        cluster.createTopic("slow", "TRANSACTIONAL");
+        var members = List.of(cluster.endpoints().split(";", -1));
+        BlockingQueue<String> asked = new LinkedBlockingQueue<>();
+        try (var _ = checkingProducer(members.getFirst(), TransactionResolution.ROLLBACK, asked);
+                var _ = checkingProducer(members.getLast(), TransactionResolution.ROLLBACK, asked);
+                var sender = checkingProducer(members.getLast(), TransactionResolution.COMMIT, asked);
+                var consumer = consumer("slow", "slow")) {
+            for (int i = 0; i < 4; i++) {
+                sender.send(message("slow", "m" + i).build(), sender.beginTransaction());
+            }
+            for (int i = 0; i < 4; i++) {
+                assertThat(asked.poll(60, TimeUnit.SECONDS)).isEqualTo("COMMIT");
+            }
+            assertThat(receive(consumer, 4)).containsExactlyInAnyOrder("m0", "m1", "m2", "m3");
+        }
+    }
+
+    /// @param asked gets the answer for each question
+    private static Producer checkingProducer(String endpoint, TransactionResolution answer, BlockingQueue<String> asked)
+            throws ClientException {
+        return PROVIDER.newProducerBuilder()
+                .setClientConfiguration(cluster.configuration()
+                        .setEndpoints(endpoint)
+                        .enableSsl(false)
+                        .build())
+                .setTopics("slow")
+                .setTransactionChecker(_ -> {
+                    asked.add(answer.name());
+                    return answer;
+                })
+                .build();
+    }
+
     private static Transaction send(Producer producer, String text) throws ClientException {
         var transaction = producer.beginTransaction();
         producer.send(message("payments", text).build(), transaction);
@@ -335,7 +370,7 @@ class RocketMqClientTest {
 
     /// @param home gets the logs of the client
     private static void checkOrders(Path program, String script, String topic, Path home) throws Exception {
-        cluster.createTopic(topic, "NORMAL");
+        cluster.createTopic("shop%" + topic, "NORMAL");
         Path output = home.resolve("output");
         var builder = new ProcessBuilder(program.toString(), "src/test/resources/" + script, cluster.endpoints(), topic)
                 .redirectErrorStream(true)

@@ -1,8 +1,10 @@
 package io.althing.protocol.rocketmq.client;
 
 import io.althing.protocol.common.authentication.AuthenticationInterceptor;
+import io.althing.protocol.rocketmq.wire.ResourceNames;
 import io.grpc.Context;
 import io.grpc.Contexts;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -17,6 +19,7 @@ record CallHeaders(String clientId, String authorization, String dateTime, Strin
     private static final Metadata.Key<String> CLIENT_ID = key("x-mq-client-id");
     private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
     private static final Metadata.Key<String> DATE_TIME = key("x-mq-date-time");
+    private static final Metadata.Key<String> NAMESPACE = key("x-mq-namespace");
 
     private static Metadata.Key<String> key(String name) {
         return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
@@ -27,7 +30,7 @@ record CallHeaders(String clientId, String authorization, String dateTime, Strin
         return Objects.requireNonNull(CURRENT.get(), "the interceptor sets them");
     }
 
-    /// Makes [#current] work.
+    /// Makes [#current] work, and adds the namespace of the header to requests.
     static final class Interceptor implements ServerInterceptor {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
@@ -37,7 +40,16 @@ record CallHeaders(String clientId, String authorization, String dateTime, Strin
                     text(headers.get(AUTHORIZATION)),
                     text(headers.get(DATE_TIME)),
                     text(call.getAttributes().get(AuthenticationInterceptor.CERTIFICATE_USER)));
-            return Contexts.interceptCall(Context.current().withValue(CURRENT, read), call, headers, next);
+            var listener = Contexts.interceptCall(Context.current().withValue(CURRENT, read), call, headers, next);
+            String namespace = text(headers.get(NAMESPACE));
+            return namespace.isEmpty()
+                    ? listener
+                    : new SimpleForwardingServerCallListener<>(listener) {
+                        @Override
+                        public void onMessage(Q request) {
+                            super.onMessage(ResourceNames.withNamespace(request, namespace));
+                        }
+                    };
         }
 
         private static String text(@org.jspecify.annotations.Nullable String value) {

@@ -15,10 +15,8 @@ import io.althing.messaging.MessagingOperation;
 import io.althing.messaging.MessagingOperation.Prepare;
 import io.althing.messaging.MessagingOperation.Publish;
 import io.althing.messaging.MessagingResponse.Published;
-import io.althing.messaging.MessagingResponse.Reason;
 import io.althing.messaging.MessagingResponse.Result;
 import io.althing.messaging.model.Message;
-import io.althing.protocol.common.grpc.GrpcErrors;
 import io.althing.protocol.messaging.MessagingAccess;
 import io.althing.protocol.rocketmq.client.ClientCall;
 import io.althing.protocol.rocketmq.client.ClientSessions;
@@ -54,9 +52,7 @@ public final class SendRequests {
         var operations = request.getMessagesList().stream()
                 .map(message -> operation(client, message))
                 .toArray(MessagingOperation[]::new);
-        return access.send(client.caller(), operations)
-                .exceptionally(failure -> repeated(failure, operations))
-                .thenApply(results -> response(operations, results));
+        return access.send(client.caller(), operations).thenApply(results -> response(operations, results));
     }
 
     private MessagingOperation operation(ClientCall client, apache.rocketmq.v2.Message sent) {
@@ -99,18 +95,6 @@ public final class SendRequests {
                     Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
                     "message group or delivery time do not fit a message of the type " + system.getMessageType());
         }
-    }
-
-    /// A client that did not get a response sends its message again, with the same id: the first request
-    /// has prepared it.
-    private static List<Result> repeated(Throwable failure, MessagingOperation[] operations) {
-        var error = GrpcErrors.of(failure);
-        if (operations.length == 1
-                && operations[0] instanceof Prepare
-                && GrpcErrors.reason(error).equals(Reason.EXISTS.name())) {
-            return List.of(new Published(List.of(), 0, true));
-        }
-        throw error;
     }
 
     private static SendMessageResponse response(MessagingOperation[] operations, List<Result> results) {
