@@ -2,6 +2,7 @@ package io.althing.kafka;
 
 import io.althing.client.Althing;
 import io.althing.client.error.InvalidRequestException;
+import io.althing.client.error.RefusedException;
 import io.althing.client.kv.KeyValue;
 import io.althing.client.messaging.NewMessage;
 import java.nio.charset.StandardCharsets;
@@ -36,6 +37,9 @@ final class FromKafka implements KafkaBridge.Connection {
     private static final int MESSAGES_MAX = 500;
 
     private static final int BODY_BYTES_MAX = 1_000_000;
+
+    /// The cluster's reason for refusing a message that the type of its topic does not allow.
+    private static final String WRONG_TYPE = "WRONG_TYPE";
 
     private final Althing althing;
     private final String kafkaTopic;
@@ -182,7 +186,11 @@ final class FromKafka implements KafkaBridge.Connection {
                         "it has " + first.value().length + " bytes, and a message can have " + BODY_BYTES_MAX, null);
             }
             commit(records, topic, records.stream().map(KafkaRecords::message).toList());
-        } catch (InvalidRequestException e) {
+        } catch (InvalidRequestException | RefusedException e) {
+            if (e instanceof RefusedException refusal && !WRONG_TYPE.equals(refusal.reason())) {
+                // It can pass, such as when another program has copied these records.
+                throw refusal;
+            }
             if (records.size() > 1) {
                 int middle = records.size() / 2;
                 copy(records.subList(0, middle));

@@ -43,6 +43,7 @@ class KafkaBridgeTest {
             aMessageComesBackWithAllItsParts(broker, althing);
             recordsThatKafkaHasDeletedAreReported(broker, althing);
             recordsThatTheClusterRefusesAreNamed(broker, althing);
+            aRecordWithAKeyEndsTheCopyToATopicWithoutKeys(broker, althing);
             messagesThatKafkaRefusesAreNamed(broker, althing);
             aNewTopicOfTheClusterIsCopiedFromItsBeginning(broker, althing);
             aNewTopicOfKafkaIsCopiedFromItsBeginning(broker, althing);
@@ -162,6 +163,19 @@ class KafkaBridgeTest {
                         .containsEntry("refused.topic", "large")
                         .containsEntry("refused.partition", "0")
                         .containsEntry("refused.offset", "1"));
+    }
+
+    private static void aRecordWithAKeyEndsTheCopyToATopicWithoutKeys(KafkaBroker broker, Althing althing) {
+        althing.messagingAdmin()
+                .create(TopicSettings.of("unordered").type(TopicSettings.Type.NORMAL))
+                .await();
+        try (var stops =
+                KafkaBridge.fromKafka(althing, Map.of("bootstrap.servers", broker.address()), "large", "unordered")) {
+            assertThat(stops.ended())
+                    .failsWithin(LIMIT)
+                    .withThrowableOfType(ExecutionException.class)
+                    .withMessageContaining("does not accept messages of this type");
+        }
     }
 
     private static void messagesThatKafkaRefusesAreNamed(KafkaBroker broker, Althing althing) throws Exception {
