@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.althing.client.error.InvalidRequestException;
 import io.althing.client.error.NotFoundException;
 import io.althing.client.error.QuotaExceededException;
 import io.althing.client.error.RefusedException;
@@ -242,6 +243,16 @@ class MessagingTest {
         assertThatThrownBy(() -> TopicSettings.of("zero").retention(Duration.ZERO))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> GroupSettings.of("zero").maxAttempts(0)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void aTimeOfMoreThanADayIsRefusedInsteadOfShortened(TestInfo test) {
+        Topic topic = topic(test);
+        topic.publish(NewMessage.of("a")).await();
+        var taken = topic.take(GROUP, 1, LONG).await().getFirst();
+        assertThatThrownBy(() -> topic.renew(GROUP, taken, Duration.ofDays(2)).await())
+                .isInstanceOf(InvalidRequestException.class)
+                .hasMessageContaining("a day");
     }
 
     @Test

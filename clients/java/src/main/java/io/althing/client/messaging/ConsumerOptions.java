@@ -9,7 +9,8 @@ import java.time.Duration;
 ///     While other consumers want messages that it leaves out, this one gets none and logs why
 /// @param concurrency how many messages are processed at the same time
 /// @param maxBytes of the bodies of messages that are being processed or wait for it in this program
-/// @param processingTime a message that takes longer is delivered to another consumer, too
+/// @param processingTime a message that takes longer is delivered to another consumer, too; at
+///     most a day
 public record ConsumerOptions(String group, String filter, int concurrency, long maxBytes, Duration processingTime) {
     /// @throws IllegalArgumentException if a number is not positive
     public ConsumerOptions {

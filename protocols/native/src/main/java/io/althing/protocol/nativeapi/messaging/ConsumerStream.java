@@ -156,7 +156,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
         abandoned = whenAbandoned;
         int messagesMax = (int) Math.min(messages, Take.MESSAGES_MAX);
         int bytesMax = withinBudget((int) Math.min(bytes, BYTES_MAX));
-        long expiresAfter = MessagingMessages.orDefault(subscription.getExpiresAfterMillis(), EXPIRES_MILLIS);
+        long expiresAfter = MessagingMessages.expiresAfterMillis(subscription.getExpiresAfterMillis(), EXPIRES_MILLIS);
         lease.id()
                 .thenCompose(id -> access.take(
                         caller,

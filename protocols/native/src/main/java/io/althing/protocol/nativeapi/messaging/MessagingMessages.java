@@ -17,6 +17,7 @@ import io.althing.messaging.model.TopicType;
 import io.althing.protocol.common.grpc.ByteStrings;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /// Converts messages of the API to operations, and what was read to messages.
 ///
@@ -76,6 +77,14 @@ final class MessagingMessages {
     /// Zero stands for a default.
     static long orDefault(long value, long otherwise) {
         return value == 0 ? otherwise : value;
+    }
+
+    /// Returns how long a consumer keeps its messages. The state machine would shorten a longer time.
+    static long expiresAfterMillis(long wire, long ifZero) {
+        if (wire < 0 || wire > TimeUnit.DAYS.toMillis(1)) {
+            throw new IllegalArgumentException("a consumer can keep a message for 1 ms to a day, not " + wire + " ms");
+        }
+        return orDefault(wire, ifZero);
     }
 
     static MessagingOperation.Publish publish(PublishRequest request, long nowMillis) {

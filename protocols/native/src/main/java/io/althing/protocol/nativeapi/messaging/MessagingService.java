@@ -203,7 +203,7 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
                     request.getFilter(),
                     request.getMaxMessages() == 0 ? MESSAGES : request.getMaxMessages(),
                     request.getMaxBytes() == 0 ? BYTES : Math.min(request.getMaxBytes(), BYTES),
-                    MessagingMessages.orDefault(request.getExpiresAfterMillis(), EXPIRES_MILLIS),
+                    MessagingMessages.expiresAfterMillis(request.getExpiresAfterMillis(), EXPIRES_MILLIS),
                     false,
                     0,
                     false);
@@ -248,7 +248,7 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
                     request.getTopic(),
                     request.getGroup(),
                     Handle.parse(request.getHandle()),
-                    MessagingMessages.orDefault(request.getExpiresAfterMillis(), EXPIRES_MILLIS));
+                    MessagingMessages.expiresAfterMillis(request.getExpiresAfterMillis(), EXPIRES_MILLIS));
             return access.send(caller, Extended.class, extend)
                     .thenApply(extended -> ExtendResponse.newBuilder()
                             .setHandle(extended.handle().toString())
