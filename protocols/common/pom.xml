@@ -13,10 +13,6 @@
   <dependencies>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-coordination</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.althing</groupId>
       <artifactId>althing-node</artifactId>
     </dependency>
     <dependency>

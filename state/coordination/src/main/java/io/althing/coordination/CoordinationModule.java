@@ -1,19 +1,35 @@
 package io.althing.coordination;
 
+import io.althing.store.StoreView;
+import io.althing.store.auth.Caller;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
+import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceOptions;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.Workspace;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The state machine of locks, semaphores, elections, barriers, counters, worker numbers and rate
 /// limits.
 public final class CoordinationModule implements StateMachineModule {
     /// Of the module and its keyspace, in the log and on disk.
     public static final int NUMBER = 1;
+
+    /// Returns why a caller may not renew a lease; null if it may. The lease may be a session.
+    public static @Nullable Failure checkRenewal(StoreView store, Caller caller, long lease) {
+        KeyspaceView keys = store.keys(NUMBER);
+        if (keys.hasLease(lease) && !keys.hasClientLease(lease)) {
+            return Failure.LEASE_NOT_FOUND;
+        }
+        if (!store.auth().isEnabled()) {
+            return null;
+        }
+        return store.authorizer().checkLeaseRenewal(caller, lease, new CoordinationQueries(keys).userOf(lease));
+    }
 
     @Override
     public int number() {

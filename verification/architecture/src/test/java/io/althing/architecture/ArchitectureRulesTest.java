@@ -91,7 +91,7 @@ class ArchitectureRulesTest {
                 Map.entry("backup", "raft journal store node"),
                 Map.entry("format.bolt", ""),
                 Map.entry("format.snapshot", "format.bolt store node"),
-                Map.entry("protocol.common", "raft store node coordination"),
+                Map.entry("protocol.common", "raft store node"),
                 Map.entry("protocol.etcd", "protocol.common format.snapshot raft store node coordination api"),
                 Map.entry("healthcheck", "protocol.common raft store node registry"),
                 Map.entry("protocol.config", "protocol.common raft store node config"),

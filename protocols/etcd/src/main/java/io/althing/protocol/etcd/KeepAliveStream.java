@@ -5,7 +5,6 @@ import io.althing.coordination.CoordinationQueries;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.protocol.common.grpc.GrpcErrors;
-import io.althing.protocol.common.grpc.LeaseRules;
 import io.althing.protocol.etcd.message.EtcdResponses;
 import io.althing.protocol.etcd.message.NewerFields;
 import io.althing.store.auth.Caller;
@@ -53,7 +52,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
     @Override
     public void onNext(LeaseKeepAliveRequest request) {
-        Failure refusal = LeaseRules.checkRenewal(member, caller, request.getID());
+        Failure refusal = CoordinationModule.checkRenewal(member.store(), caller, request.getID());
         if (refusal != null) {
             fail(GrpcErrors.of(refusal));
             return;

@@ -72,7 +72,7 @@ final class AcquireCall {
     /// with this request timed out. Only a call without time limit gets an error for it.
     private void cancelled(CoordinationResponse result, long revision) {
         if (waitMillis < 0) {
-            call.onError(NativeErrors.cancelled());
+            call.onError(CoordinationErrors.cancelled());
         } else {
             respond(result, revision);
         }
@@ -102,7 +102,7 @@ final class AcquireCall {
                 }
             }
             case CoordinationResponse.Granted granted -> respond(granted, keys.revision());
-            case CoordinationResponse.Rejected rejected -> call.onError(NativeErrors.of(rejected));
+            case CoordinationResponse.Rejected rejected -> call.onError(CoordinationErrors.of(rejected));
             case CoordinationResponse.Cancelled cancelled -> cancelled(cancelled, keys.revision());
             case CoordinationResponse.Busy _,
                     CoordinationResponse.Released _,

@@ -10,6 +10,7 @@ import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.protocol.common.authentication.AuthenticationInterceptor;
 import io.althing.protocol.common.grpc.GrpcErrors;
+import io.althing.protocol.common.grpc.PageLimit;
 import io.althing.protocol.common.grpc.UnaryResponses;
 import io.althing.store.AuditLogReader;
 import io.althing.store.StoreView;
@@ -39,7 +40,7 @@ public final class AuditService extends AuditGrpc.AuditImplBase {
     @Override
     public void list(ListAuditRequest request, StreamObserver<ListAuditResponse> call) {
         read(call, store -> {
-            int limit = ListResponses.limit(request.getLimit());
+            int limit = PageLimit.of(request.getLimit());
             long before = request.getBefore() <= 0 ? Long.MAX_VALUE : request.getBefore();
             ArrayDeque<AuditRecord> last = new ArrayDeque<>();
             store.readAuditLog(0, (place, record) -> {

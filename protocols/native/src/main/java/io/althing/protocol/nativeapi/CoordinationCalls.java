@@ -6,6 +6,7 @@ import io.althing.coordination.CoordinationResponse;
 import io.althing.coordination.InvalidArgumentException;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
+import io.althing.protocol.common.grpc.GrpcErrors;
 import io.althing.protocol.common.grpc.UnaryResponses;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
@@ -56,7 +57,7 @@ final class CoordinationCalls {
             CommandResult.ModuleResult moduleResult = (CommandResult.ModuleResult) commandResult;
             CoordinationResponse result = (CoordinationResponse) moduleResult.response();
             if (result instanceof CoordinationResponse.Rejected rejected) {
-                call.onError(NativeErrors.of(rejected));
+                call.onError(CoordinationErrors.of(rejected));
             } else {
                 handler.handle(result, moduleResult.revision());
             }
@@ -78,12 +79,12 @@ final class CoordinationCalls {
     void checked(StreamObserver<?> call, int level, Runnable request) {
         UnaryResponses.checked(call, () -> {
             if (!isAtLeast(level)) {
-                throw NativeErrors.notCapable();
+                throw GrpcErrors.missingAtSomeMembers();
             }
             try {
                 request.run();
             } catch (InvalidArgumentException e) {
-                throw NativeErrors.of(e);
+                throw CoordinationErrors.of(e);
             }
         });
     }
@@ -94,7 +95,7 @@ final class CoordinationCalls {
             try {
                 return response.apply(store);
             } catch (InvalidArgumentException e) {
-                throw NativeErrors.of(e);
+                throw CoordinationErrors.of(e);
             }
         });
     }

@@ -18,6 +18,7 @@ import io.althing.coordination.ResourceListing;
 import io.althing.coordination.ResourceRequest;
 import io.althing.coordination.ResourceType;
 import io.althing.protocol.common.grpc.GrpcErrors;
+import io.althing.protocol.common.grpc.PageLimit;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Bytes;
@@ -30,9 +31,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Builds pages of lists from one state.
 final class ListResponses {
-    static final int DEFAULT_LIMIT = 100;
-    static final int LIMIT_MAX = 1000;
-
     private final StoreView store;
     private final KeyspaceView keys;
     private final ResourceListing listing;
@@ -51,10 +49,6 @@ final class ListResponses {
         GrpcErrors.throwIfFailed(authorizer.checkAuthenticated(caller));
     }
 
-    static int limit(int requested) {
-        return requested <= 0 ? DEFAULT_LIMIT : Math.min(requested, LIMIT_MAX);
-    }
-
     /// Lists one kind after the other. A page can contain several kinds.
     ListResourcesResponse resources(ListResourcesRequest request) {
         List<ResourceType> types = request.getKindsCount() == 0
@@ -65,7 +59,7 @@ final class ListResponses {
                         .sorted()
                         .toList();
         Bytes prefix = Bytes.utf8(request.getPrefix());
-        int limit = limit(request.getLimit());
+        int limit = PageLimit.of(request.getLimit());
         PageToken from = PageToken.read(request.getPage());
         var response = ListResourcesResponse.newBuilder().setRevision(keys.revision());
         for (ResourceType type : types) {
@@ -116,7 +110,7 @@ final class ListResponses {
 
     ListCountersResponse counters(ListCountersRequest request) {
         Bytes after = request.getPage().isEmpty() ? null : Bytes.utf8(request.getPage());
-        var page = listing.counters(Bytes.utf8(request.getPrefix()), after, limit(request.getLimit()));
+        var page = listing.counters(Bytes.utf8(request.getPrefix()), after, PageLimit.of(request.getLimit()));
         var response = ListCountersResponse.newBuilder().setRevision(keys.revision());
         for (ResourceListing.Counter each : page.items()) {
             response.addCounters(
@@ -133,7 +127,7 @@ final class ListResponses {
         } catch (NumberFormatException _) {
             throw invalidPageToken();
         }
-        var page = listing.sessions(after, limit(request.getLimit()));
+        var page = listing.sessions(after, PageLimit.of(request.getLimit()));
         var response = ListSessionsResponse.newBuilder().setRevision(keys.revision());
         for (ResourceListing.Session each : page.items()) {
             var lease = store.lease(each.id());

@@ -31,6 +31,7 @@ import io.althing.node.Member;
 import io.althing.protocol.common.authentication.AuthenticationInterceptor;
 import io.althing.protocol.common.grpc.ByteStrings;
 import io.althing.protocol.common.grpc.GrpcErrors;
+import io.althing.protocol.common.grpc.PageLimit;
 import io.althing.protocol.common.grpc.UnaryResponses;
 import io.althing.protocol.common.waiting.CallbackExecutor;
 import io.althing.protocol.common.waiting.WaitingCalls;
@@ -228,7 +229,7 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
     }
 
     private static int limit(LookRequest request) {
-        return ListResponses.limit(request.getLimit());
+        return PageLimit.of(request.getLimit());
     }
 
     private ResourceState state(ResourceRequest resource, int limit) {

@@ -60,7 +60,7 @@ public final class MembersService extends MembersGrpc.MembersImplBase {
         UnaryResponses.checked(call, () -> {
             GrpcErrors.throwIfFailed(member.store().authorizer().checkRoot(caller));
             if (member.store().membership().featureLevel() < FeatureLevel.AUDIT) {
-                throw NativeErrors.notCapable();
+                throw GrpcErrors.missingAtSomeMembers();
             }
             if (member.members().stream().noneMatch(each -> each.id() == target && !each.isLearner())) {
                 throw GrpcErrors.badTransferee();

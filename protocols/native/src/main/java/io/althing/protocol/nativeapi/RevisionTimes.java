@@ -47,7 +47,7 @@ public final class RevisionTimes {
 
     /// Returns when a revision was first seen, in milliseconds since 1970; 0 if it is not newer
     /// than the first sample.
-    synchronized long firstSeenMillis(long revision, long nowMillis) {
+    public synchronized long firstSeenMillis(long revision, long nowMillis) {
         if (size == 0 || revision <= revisions[0]) {
             return 0;
         }

@@ -80,7 +80,7 @@ public final class SessionsService extends SessionsGrpc.SessionsImplBase {
     public void keepAlive(KeepSessionAliveRequest request, StreamObserver<KeepSessionAliveResponse> call) {
         Caller caller = AuthenticationInterceptor.currentCaller();
         UnaryResponses.checked(call, () -> {
-            GrpcErrors.throwIfFailed(LeaseRules.checkRenewal(member, caller, request.getSession()));
+            GrpcErrors.throwIfFailed(CoordinationModule.checkRenewal(member.store(), caller, request.getSession()));
             member.keepAlive(request.getSession(), outcome -> {
                 switch (outcome) {
                     case Outcome.Answered<Long>(var ttlSeconds)
@@ -93,7 +93,8 @@ public final class SessionsService extends SessionsGrpc.SessionsImplBase {
                                                         member.store().keys(CoordinationModule.NUMBER))
                                                 .forcedReleaseRevision(request.getSession()))
                                         .build());
-                    case Outcome.Answered<Long>(var _) -> call.onError(NativeErrors.sessionLost(request.getSession()));
+                    case Outcome.Answered<Long>(var _) ->
+                        call.onError(CoordinationErrors.sessionLost(request.getSession()));
                     case Outcome.Unavailable<Long>(var reason, var isDefinite) -> call.onError(GrpcErrors.of(reason));
                 }
             });
@@ -109,7 +110,7 @@ public final class SessionsService extends SessionsGrpc.SessionsImplBase {
                         request.getClaimsCount() + " claims in one request: send at most " + CLAIMS_MAX);
             }
             calls.respondLinearizable(call, store -> {
-                GrpcErrors.throwIfFailed(LeaseRules.checkRenewal(member, caller, request.getSession()));
+                GrpcErrors.throwIfFailed(CoordinationModule.checkRenewal(member.store(), caller, request.getSession()));
                 return review(request, store);
             });
         });
@@ -118,7 +119,7 @@ public final class SessionsService extends SessionsGrpc.SessionsImplBase {
     private static ReviewClaimsResponse review(ReviewClaimsRequest request, StoreView store) {
         KeyspaceView keys = store.keys(CoordinationModule.NUMBER);
         if (!keys.hasLease(request.getSession())) {
-            throw NativeErrors.sessionLost(request.getSession());
+            throw CoordinationErrors.sessionLost(request.getSession());
         }
         CoordinationQueries queries = new CoordinationQueries(keys);
         var response = ReviewClaimsResponse.newBuilder().setRevision(keys.revision());
@@ -154,7 +155,7 @@ public final class SessionsService extends SessionsGrpc.SessionsImplBase {
                 new Command.RevokeLease(session).onBehalfOf(AuthenticationInterceptor.currentCaller()), outcome -> {
                     if (outcome instanceof Outcome.Answered<CommandResult>(CommandResult.Failed failed)
                             && failed.failure() == CommandResult.Failure.LEASE_NOT_FOUND) {
-                        call.onError(NativeErrors.sessionLost(session));
+                        call.onError(CoordinationErrors.sessionLost(session));
                     } else {
                         UnaryResponses.onSuccess(
                                         call,

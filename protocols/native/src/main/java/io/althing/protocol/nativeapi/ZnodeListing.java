@@ -7,6 +7,7 @@ import io.althing.api.v1.ListZooKeeperSessionsResponse;
 import io.althing.api.v1.Znode;
 import io.althing.api.v1.ZooKeeperSession;
 import io.althing.protocol.common.grpc.GrpcErrors;
+import io.althing.protocol.common.grpc.PageLimit;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
 import io.althing.zookeeper.AclCheck;
@@ -43,7 +44,7 @@ final class ZnodeListing {
         List<String> names = tree.children(path);
         String prefix = path.equals("/") ? path : path + "/";
         var response = ListZnodesResponse.newBuilder().setZxid(tree.zxid());
-        int limit = ListResponses.limit(request.getLimit());
+        int limit = PageLimit.of(request.getLimit());
         int bytes = 0;
         for (int i = after(names, request.getPage()); i < names.size(); i++) {
             var node = tree.find(prefix + names.get(i));
@@ -72,7 +73,7 @@ final class ZnodeListing {
 
     ListZooKeeperSessionsResponse sessions(ListZooKeeperSessionsRequest request) {
         long after = request.getPage().isEmpty() ? 0 : page(request.getPage());
-        int limit = ListResponses.limit(request.getLimit());
+        int limit = PageLimit.of(request.getLimit());
         var sessions = tree.sessions().stream()
                 .filter(each -> Long.compareUnsigned(each.attachment().session(), after) > 0)
                 .sorted(Comparator.comparing(each -> each.attachment().session(), Long::compareUnsigned))

@@ -202,7 +202,7 @@ public final class ZnodesService extends ZnodesGrpc.ZnodesImplBase {
     private void checked(StreamObserver<?> call, Runnable request) {
         UnaryResponses.checked(call, () -> {
             if (member.store().membership().featureLevel() < FeatureLevel.MODULES) {
-                throw NativeErrors.notCapable();
+                throw GrpcErrors.missingAtSomeMembers();
             }
             request.run();
         });

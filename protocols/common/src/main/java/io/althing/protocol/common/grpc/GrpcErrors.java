@@ -32,6 +32,14 @@ public final class GrpcErrors {
         return status.withDescription("althing: " + status.getDescription()).asRuntimeException(trailers);
     }
 
+    /// For a call of the native API that needs a feature which not all members have.
+    public static StatusRuntimeException missingAtSomeMembers() {
+        return withReason(
+                Status.FAILED_PRECONDITION.withDescription("some members run a version without this feature:"
+                        + " upgrade them, or raise their --feature-level-max"),
+                "NOT_CAPABLE");
+    }
+
     /// Returns the reason for programs; empty if the error has none.
     public static String reason(StatusRuntimeException error) {
         Metadata trailers = error.getTrailers();

@@ -1,17 +1,10 @@
 package io.althing.protocol.common.grpc;
 
-import io.althing.coordination.CoordinationModule;
-import io.althing.coordination.CoordinationQueries;
 import io.althing.node.Member;
-import io.althing.store.StoreView;
-import io.althing.store.auth.Caller;
 import io.althing.store.command.Command;
-import io.althing.store.command.CommandResult.Failure;
-import io.althing.store.module.KeyspaceView;
 import io.grpc.StatusRuntimeException;
-import org.jspecify.annotations.Nullable;
 
-/// Rules for the leases of all protocols: their TTL, their number, and who may renew them.
+/// Rules for the leases of all protocols: their TTL and their number.
 public final class LeaseRules {
     private static final long TTL_SECONDS_MAX = 9_000_000_000L;
 
@@ -39,19 +32,5 @@ public final class LeaseRules {
     /// Whether this member accepts no more leases.
     public static boolean isFull(Member member) {
         return member.store().leaseCount() >= LEASES_MAX;
-    }
-
-    /// Returns why a caller may not renew a lease; null if it may. The lease may be a session.
-    public static @Nullable Failure checkRenewal(Member member, Caller caller, long lease) {
-        StoreView store = member.store();
-        KeyspaceView keys = store.keys(CoordinationModule.NUMBER);
-        if (keys.hasLease(lease) && !keys.hasClientLease(lease)) {
-            return Failure.LEASE_NOT_FOUND;
-        }
-        if (!store.auth().isEnabled()) {
-            return null;
-        }
-        CoordinationQueries queries = new CoordinationQueries(keys);
-        return store.authorizer().checkLeaseRenewal(caller, lease, queries.userOf(lease));
     }
 }

@@ -46,7 +46,6 @@ import io.althing.protocol.common.grpc.UnaryResponses;
 import io.althing.protocol.common.metrics.MetricsSource;
 import io.althing.protocol.common.metrics.PrometheusText;
 import io.althing.protocol.messaging.MessagingAccess;
-import io.althing.protocol.transactions.TransactionCoordinator;
 import io.althing.store.auth.Caller;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -79,7 +78,6 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
         this.context = context;
         this.access = MessagingAccess.of(context);
         context.waitingCalls().register("fetch", fetches);
-        TransactionCoordinator.of(context).register(new TopicCaller(access));
         this.progress = context.timers()
                 .scheduleAtFixedRate(
                         () -> consumers.forEach(ConsumerStream::sendProgress),

@@ -77,6 +77,7 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
         coordinator.keepEnded(keepEnded);
         List.of(new HttpCaller(http, false), new HttpCaller(http, true), grpc, encryptedGrpc, workers)
                 .forEach(coordinator::register);
+        coordinator.register(new TopicCaller(MessagingAccess.of(context)));
     }
 
     private static <T> void respond(StreamObserver<T> call, Function<Caller, CompletableFuture<T>> request) {

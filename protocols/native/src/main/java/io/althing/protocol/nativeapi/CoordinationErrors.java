@@ -6,9 +6,9 @@ import io.althing.protocol.common.grpc.GrpcErrors;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
-/// Errors of the native services: a status, a text with the next step, and a reason for programs.
-final class NativeErrors {
-    private NativeErrors() {}
+/// Errors of sessions, locks and counters: a status, a text with the next step, and a reason for programs.
+final class CoordinationErrors {
+    private CoordinationErrors() {}
 
     static StatusRuntimeException of(CoordinationResponse.Rejected rejected) {
         Status status = switch (rejected.reason()) {
@@ -51,13 +51,6 @@ final class NativeErrors {
                 Status.ABORTED,
                 "CANCELLED",
                 "the request is not waiting any more: it was cancelled, or its claimant made another request");
-    }
-
-    static StatusRuntimeException notCapable() {
-        return error(
-                Status.FAILED_PRECONDITION,
-                "NOT_CAPABLE",
-                "some members run a version without this feature: upgrade them, or raise their --feature-level-max");
     }
 
     private static StatusRuntimeException error(Status status, String reason, String text) {

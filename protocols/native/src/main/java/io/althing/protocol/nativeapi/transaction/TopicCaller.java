@@ -1,4 +1,4 @@
-package io.althing.protocol.nativeapi.messaging;
+package io.althing.protocol.nativeapi.transaction;
 
 import io.althing.messaging.MessagingOperation;
 import io.althing.messaging.MessagingResponse.Published;
