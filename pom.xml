@@ -18,7 +18,7 @@
   <!-- In order of dependency: a module may use only those above it. -->
   <modules>
     <module>verification/suite</module>
-    <module>protocols/api</module>
+    <module>api</module>
     <module>clients/java</module>
     <module>clients/cli</module>
     <module>clients/kafka</module>
@@ -27,25 +27,20 @@
     <module>core/journal</module>
     <module>core/store</module>
     <module>core/gossip</module>
-    <module>state/coordination</module>
-    <module>state/zookeeper</module>
-    <module>state/registry</module>
-    <module>state/consul</module>
-    <module>state/config</module>
-    <module>state/transactions</module>
-    <module>state/messaging</module>
     <module>core/node</module>
+    <module>platform</module>
+    <module>features/coordination</module>
+    <module>features/zookeeper</module>
+    <module>features/registry</module>
+    <module>features/consul</module>
+    <module>features/config</module>
+    <module>features/messaging</module>
+    <module>features/transactions</module>
     <module>backup</module>
     <module>verification/simulation</module>
     <module>formats/etcd-snapshot</module>
-    <module>protocols/common</module>
     <module>protocols/etcd</module>
-    <module>protocols/healthcheck</module>
-    <module>protocols/config</module>
-    <module>protocols/transactions</module>
-    <module>protocols/messaging</module>
     <module>protocols/native</module>
-    <module>protocols/datacenters</module>
     <module>protocols/zookeeper</module>
     <module>protocols/consul</module>
     <module>protocols/dns</module>
@@ -194,37 +189,37 @@
       </dependency>
       <dependency>
         <groupId>io.althing</groupId>
-        <artifactId>althing-coordination</artifactId>
+        <artifactId>althing-feature-coordination</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.althing</groupId>
-        <artifactId>althing-zookeeper</artifactId>
+        <artifactId>althing-feature-zookeeper</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.althing</groupId>
-        <artifactId>althing-registry</artifactId>
+        <artifactId>althing-feature-registry</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.althing</groupId>
-        <artifactId>althing-consul</artifactId>
+        <artifactId>althing-feature-consul</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.althing</groupId>
-        <artifactId>althing-config</artifactId>
+        <artifactId>althing-feature-config</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.althing</groupId>
-        <artifactId>althing-transactions</artifactId>
+        <artifactId>althing-feature-transactions</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.althing</groupId>
-        <artifactId>althing-messaging</artifactId>
+        <artifactId>althing-feature-messaging</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -249,37 +244,12 @@
       </dependency>
       <dependency>
         <groupId>io.althing</groupId>
-        <artifactId>althing-protocol-common</artifactId>
+        <artifactId>althing-platform</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.althing</groupId>
         <artifactId>althing-protocol-etcd</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.althing</groupId>
-        <artifactId>althing-healthcheck</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.althing</groupId>
-        <artifactId>althing-protocol-datacenters</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.althing</groupId>
-        <artifactId>althing-protocol-config</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.althing</groupId>
-        <artifactId>althing-protocol-transactions</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.althing</groupId>
-        <artifactId>althing-protocol-messaging</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -55,7 +55,7 @@ need_node() {
 # Folders are compared too, as only they show deleted files.
 is_build_current() {
     [ -f "$jar" ] && [ -f "$built_stamp" ] || return 1
-    [ -z "$(cd "$root" && find pom.xml core state protocols formats backup server clients/agent clients/java clients/cli clients/console \
+    [ -z "$(cd "$root" && find pom.xml api core platform features protocols formats backup server clients/agent clients/java clients/cli clients/console \
         -type d \( -name target -o -name node_modules -o -path '*/src/test' \) -prune -o -newer "$built_stamp" \
         \( -name pom.xml -o -name package-lock.json -o -name vite.config.ts -o -path '*/src/main/*' \) -print 2>/dev/null)" ]
 }
@@ -147,7 +147,7 @@ bench() {
 
 sim() {
     find_jdk
-    if [ ! -f "$simulation_jar" ] || [ -n "$(cd "$root" && find core state verification/simulation -path '*/src/main/*' -newer "$simulation_jar" -print 2>/dev/null)" ]; then
+    if [ ! -f "$simulation_jar" ] || [ -n "$(cd "$root" && find api core platform features verification/simulation -path '*/src/main/*' -newer "$simulation_jar" -print 2>/dev/null)" ]; then
         say 'Building the simulator ...'
         package verification/simulation
         [ -f "$simulation_jar" ] || fail "the build succeeded but created no $simulation_jar"
@@ -159,7 +159,7 @@ sim() {
 chaos() {
     find_jdk
     ensure_built
-    if [ ! -f "$chaos_jar" ] || [ -n "$(cd "$root" && find core state clients/java verification/simulation verification/testkit verification/chaos -path '*/src/main/*' -newer "$chaos_jar" -print 2>/dev/null)" ]; then
+    if [ ! -f "$chaos_jar" ] || [ -n "$(cd "$root" && find api core platform features clients/java verification/simulation verification/testkit verification/chaos -path '*/src/main/*' -newer "$chaos_jar" -print 2>/dev/null)" ]; then
         say 'Building the chaos driver ...'
         package verification/chaos
         [ -f "$chaos_jar" ] || fail "the build succeeded but created no $chaos_jar"
@@ -170,7 +170,7 @@ chaos() {
 
 spring_example() {
     find_jdk
-    if [ ! -f "$spring_jar" ] || [ -n "$(cd "$root" && find protocols/api clients/java clients/spring -path '*/src/main/*' -newer "$spring_jar" -print 2>/dev/null)" ]; then
+    if [ ! -f "$spring_jar" ] || [ -n "$(cd "$root" && find api clients/java clients/spring -path '*/src/main/*' -newer "$spring_jar" -print 2>/dev/null)" ]; then
         say 'Building the example ...'
         package clients/spring/example
         [ -f "$spring_jar" ] || fail "the build succeeded but created no $spring_jar"
@@ -211,7 +211,7 @@ transfer_example() {
     find_jdk
     find_databases
     ensure_built
-    if [ ! -f "$transfer_jar" ] || [ -n "$(cd "$root" && find protocols/api clients/java verification/testkit verification/chaos examples/transfer -path '*/src/main/*' -newer "$transfer_jar" -print 2>/dev/null)" ]; then
+    if [ ! -f "$transfer_jar" ] || [ -n "$(cd "$root" && find api clients/java verification/testkit verification/chaos examples/transfer -path '*/src/main/*' -newer "$transfer_jar" -print 2>/dev/null)" ]; then
         say 'Building the example ...'
         package examples/transfer
         [ -f "$transfer_jar" ] || fail "the build succeeded but created no $transfer_jar"
@@ -233,7 +233,7 @@ example() {
     esac
     shift
     find_jdk
-    if [ ! -f "$examples_jar" ] || [ -n "$(cd "$root" && find protocols/api clients/java examples -path '*/src/main/*' -newer "$examples_jar" -print 2>/dev/null)" ]; then
+    if [ ! -f "$examples_jar" ] || [ -n "$(cd "$root" && find api clients/java examples -path '*/src/main/*' -newer "$examples_jar" -print 2>/dev/null)" ]; then
         say 'Building the examples ...'
         package examples
         [ -f "$examples_jar" ] || fail "the build succeeded but created no $examples_jar"

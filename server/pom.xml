@@ -18,7 +18,7 @@
   <dependencies>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-coordination</artifactId>
+      <artifactId>althing-feature-coordination</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
@@ -30,7 +30,7 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-protocol-datacenters</artifactId>
+      <artifactId>althing-feature-registry</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>

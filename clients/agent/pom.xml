@@ -25,7 +25,7 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-healthcheck</artifactId>
+      <artifactId>althing-feature-registry</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.code.gson</groupId>

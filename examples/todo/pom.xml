@@ -10,7 +10,7 @@
   <dependencies>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-protocol-common</artifactId>
+      <artifactId>althing-platform</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>

@@ -29,7 +29,7 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-coordination</artifactId>
+      <artifactId>althing-feature-coordination</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -13,7 +13,7 @@
   <dependencies>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-protocol-config</artifactId>
+      <artifactId>althing-feature-config</artifactId>
     </dependency>
     <dependency>
       <groupId>com.ctrip.framework.apollo</groupId>
@@ -29,7 +29,7 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-protocol-common</artifactId>
+      <artifactId>althing-platform</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

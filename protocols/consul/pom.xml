@@ -13,15 +13,15 @@
   <dependencies>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-protocol-common</artifactId>
+      <artifactId>althing-platform</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-registry</artifactId>
+      <artifactId>althing-feature-registry</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-consul</artifactId>
+      <artifactId>althing-feature-consul</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
@@ -29,7 +29,7 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-protocol-common</artifactId>
+      <artifactId>althing-platform</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

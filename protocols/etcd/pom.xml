@@ -13,7 +13,7 @@
   <dependencies>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-coordination</artifactId>
+      <artifactId>althing-feature-coordination</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
@@ -25,7 +25,7 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-protocol-common</artifactId>
+      <artifactId>althing-platform</artifactId>
     </dependency>
     <dependency>
       <groupId>io.etcd</groupId>
@@ -37,7 +37,7 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-protocol-common</artifactId>
+      <artifactId>althing-platform</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

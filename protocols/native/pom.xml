@@ -13,7 +13,7 @@
   <dependencies>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-coordination</artifactId>
+      <artifactId>althing-feature-coordination</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
@@ -21,31 +21,27 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-protocol-common</artifactId>
+      <artifactId>althing-platform</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-zookeeper</artifactId>
+      <artifactId>althing-feature-zookeeper</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-registry</artifactId>
+      <artifactId>althing-feature-registry</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-healthcheck</artifactId>
+      <artifactId>althing-feature-config</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-protocol-config</artifactId>
+      <artifactId>althing-feature-transactions</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-protocol-transactions</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.althing</groupId>
-      <artifactId>althing-protocol-messaging</artifactId>
+      <artifactId>althing-feature-messaging</artifactId>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -69,7 +65,7 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-protocol-common</artifactId>
+      <artifactId>althing-platform</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

@@ -13,7 +13,7 @@
   <dependencies>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-protocol-messaging</artifactId>
+      <artifactId>althing-feature-messaging</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
@@ -25,7 +25,7 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-protocol-common</artifactId>
+      <artifactId>althing-platform</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

@@ -13,7 +13,7 @@
   <dependencies>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-protocol-transactions</artifactId>
+      <artifactId>althing-feature-transactions</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.seata</groupId>
@@ -33,7 +33,7 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-protocol-common</artifactId>
+      <artifactId>althing-platform</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

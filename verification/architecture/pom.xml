@@ -13,7 +13,7 @@
   <properties>
     <!-- Files outside of this module that its tests read. -->
     <tests.read>althing build docs ops README.md README.zh.md ARCHITECTURE.md CHANGELOG.md CONTRIBUTING.md
-      backup clients core examples formats protocols server state verification</tests.read>
+      api backup clients core examples features formats platform protocols server verification</tests.read>
   </properties>
 
   <dependencies>

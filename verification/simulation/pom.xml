@@ -13,27 +13,27 @@
   <dependencies>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-coordination</artifactId>
+      <artifactId>althing-feature-coordination</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-zookeeper</artifactId>
+      <artifactId>althing-feature-zookeeper</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-registry</artifactId>
+      <artifactId>althing-feature-registry</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-config</artifactId>
+      <artifactId>althing-feature-config</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-transactions</artifactId>
+      <artifactId>althing-feature-transactions</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-messaging</artifactId>
+      <artifactId>althing-feature-messaging</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>

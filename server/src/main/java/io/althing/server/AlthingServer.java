@@ -14,7 +14,7 @@ import io.althing.node.maintenance.DiskSpaceMonitor;
 import io.althing.node.maintenance.MemberVolumes;
 import io.althing.node.runtime.MemberStartup;
 import io.althing.node.runtime.RunningMember;
-import io.althing.protocol.common.ProtocolOptions;
+import io.althing.platform.ProtocolOptions;
 import io.althing.server.bootstrap.AutoRepair;
 import io.althing.server.bootstrap.ClusterBootstrap;
 import io.althing.server.bootstrap.ForcedNewCluster;

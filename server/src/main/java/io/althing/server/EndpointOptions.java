@@ -1,6 +1,6 @@
 package io.althing.server;
 
-import io.althing.protocol.common.grpc.GrpcErrors;
+import io.althing.platform.grpc.GrpcErrors;
 import io.althing.server.config.UsageException;
 import io.althing.server.tls.CommandTls;
 import io.grpc.ManagedChannel;

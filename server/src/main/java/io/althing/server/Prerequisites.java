@@ -4,7 +4,7 @@ import io.althing.backup.storage.BackupStorage;
 import io.althing.node.MemberStartException;
 import io.althing.node.environment.Peer;
 import io.althing.node.transport.NettyChannels;
-import io.althing.protocol.common.settings.ListenUrl;
+import io.althing.platform.settings.ListenUrl;
 import io.althing.server.config.BackupOptions;
 import io.althing.server.config.EnabledProtocol;
 import io.althing.server.config.ServerConfig;

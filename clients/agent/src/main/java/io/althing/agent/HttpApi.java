@@ -2,7 +2,7 @@ package io.althing.agent;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
-import io.althing.healthcheck.probe.CheckRunner;
+import io.althing.feature.registry.service.healthcheck.probe.CheckRunner;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.ParameterRules;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import com.google.gson.JsonObject;
 import io.althing.gossip.message.Agent;
 import io.althing.gossip.message.AgentStatus;
 import io.althing.gossip.packet.PacketError;
-import io.althing.protocol.common.metrics.PrometheusText;
+import io.althing.platform.metrics.PrometheusText;
 import io.althing.protocol.consul.filter.Filter;
 import java.io.IOException;
 import java.net.URI;

@@ -1,7 +1,7 @@
 package io.althing.server.config;
 
-import io.althing.protocol.common.authentication.JwtOptions;
-import io.althing.protocol.common.authentication.JwtOptions.Method;
+import io.althing.platform.authentication.JwtOptions;
+import io.althing.platform.authentication.JwtOptions.Method;
 import io.althing.server.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.althing.server.config;
 
 import io.althing.backup.BackupPolicy;
 import io.althing.backup.storage.StorageLocation;
-import io.althing.protocol.common.settings.GoDuration;
+import io.althing.platform.settings.GoDuration;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;

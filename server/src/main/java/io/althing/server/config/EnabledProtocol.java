@@ -1,10 +1,10 @@
 package io.althing.server.config;
 
-import io.althing.protocol.common.ProtocolModule;
-import io.althing.protocol.common.ProtocolModules;
-import io.althing.protocol.common.settings.ListenUrl;
-import io.althing.protocol.common.settings.ProtocolSetting;
-import io.althing.protocol.common.settings.ProtocolSettings;
+import io.althing.platform.ProtocolModule;
+import io.althing.platform.ProtocolModules;
+import io.althing.platform.settings.ListenUrl;
+import io.althing.platform.settings.ProtocolSetting;
+import io.althing.platform.settings.ProtocolSettings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

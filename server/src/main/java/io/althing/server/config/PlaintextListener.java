@@ -2,7 +2,7 @@ package io.althing.server.config;
 
 import io.althing.node.environment.Peer;
 import io.althing.node.transport.NettyChannels;
-import io.althing.protocol.common.settings.ListenUrl;
+import io.althing.platform.settings.ListenUrl;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;

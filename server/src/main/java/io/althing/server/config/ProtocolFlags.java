@@ -1,8 +1,8 @@
 package io.althing.server.config;
 
-import io.althing.protocol.common.ProtocolModule;
-import io.althing.protocol.common.ProtocolModules;
-import io.althing.protocol.common.settings.ProtocolSetting;
+import io.althing.platform.ProtocolModule;
+import io.althing.platform.ProtocolModules;
+import io.althing.platform.settings.ProtocolSetting;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -2,7 +2,7 @@ package io.althing.server.config;
 
 import io.althing.node.StorageQuota;
 import io.althing.node.maintenance.CompactionPolicy;
-import io.althing.protocol.common.authentication.JwtOptions;
+import io.althing.platform.authentication.JwtOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.althing.server.config;
 
-import io.althing.protocol.common.settings.Spelling;
+import io.althing.platform.settings.Spelling;
 import io.althing.store.cluster.FeatureLevel;
 import java.util.Arrays;
 import java.util.Locale;

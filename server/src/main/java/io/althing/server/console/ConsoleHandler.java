@@ -3,7 +3,7 @@ package io.althing.server.console;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.althing.node.transport.MemberInfoRequest;
-import io.althing.protocol.common.gateway.JsonGateway;
+import io.althing.platform.gateway.JsonGateway;
 import io.althing.server.console.lab.Lab;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

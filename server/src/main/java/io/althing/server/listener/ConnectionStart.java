@@ -1,7 +1,7 @@
 package io.althing.server.listener;
 
 import io.althing.node.transport.NettyChannels;
-import io.althing.protocol.common.endpoint.ClientConnection;
+import io.althing.platform.endpoint.ClientConnection;
 import io.althing.server.tls.ClientTls;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;

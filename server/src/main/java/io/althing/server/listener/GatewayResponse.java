@@ -1,7 +1,7 @@
 package io.althing.server.listener;
 
-import io.althing.protocol.common.gateway.JsonGateway;
-import io.althing.protocol.common.gateway.WebGateway;
+import io.althing.platform.gateway.JsonGateway;
+import io.althing.platform.gateway.WebGateway;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;

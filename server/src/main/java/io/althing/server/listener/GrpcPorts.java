@@ -1,7 +1,7 @@
 package io.althing.server.listener;
 
 import io.althing.node.transport.NettyChannels;
-import io.althing.protocol.common.grpc.CoalescingBufferAllocator;
+import io.althing.platform.grpc.CoalescingBufferAllocator;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.limit.ConnectionLimits;
 import io.althing.server.limit.InboundBudget;

@@ -1,8 +1,8 @@
 package io.althing.server.listener;
 
-import io.althing.protocol.common.endpoint.ClientConnection;
-import io.althing.protocol.common.endpoint.HttpEndpoint;
-import io.althing.protocol.common.endpoint.HttpExchange;
+import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.endpoint.HttpEndpoint;
+import io.althing.platform.endpoint.HttpExchange;
 import io.althing.server.config.ClientListenerOptions;
 import io.althing.server.limit.RequestDeadline;
 import io.netty.channel.ChannelHandler;

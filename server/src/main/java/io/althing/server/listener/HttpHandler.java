@@ -1,9 +1,9 @@
 package io.althing.server.listener;
 
 import io.althing.node.transport.NettyChannels;
-import io.althing.protocol.common.endpoint.ClientConnection;
-import io.althing.protocol.common.endpoint.HttpRoute;
-import io.althing.protocol.common.gateway.JsonGateway;
+import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.endpoint.HttpRoute;
+import io.althing.platform.gateway.JsonGateway;
 import io.althing.server.config.ClientListenerOptions;
 import io.althing.server.console.ConsoleHandler;
 import io.althing.server.limit.RequestDeadline;

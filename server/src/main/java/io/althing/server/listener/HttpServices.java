@@ -1,7 +1,7 @@
 package io.althing.server.listener;
 
-import io.althing.protocol.common.endpoint.HttpRoute;
-import io.althing.protocol.common.gateway.JsonGateway;
+import io.althing.platform.endpoint.HttpRoute;
+import io.althing.platform.gateway.JsonGateway;
 import io.althing.server.console.ConsoleHandler;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -1,6 +1,6 @@
 package io.althing.server.listener;
 
-import io.althing.protocol.common.authentication.AuthenticationInterceptor;
+import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.server.limit.ConnectionLimits;
 import io.althing.server.tls.ClientTls;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;

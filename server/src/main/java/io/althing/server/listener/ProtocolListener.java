@@ -1,12 +1,12 @@
 package io.althing.server.listener;
 
 import io.althing.node.transport.NettyChannels;
-import io.althing.protocol.common.Protocol;
-import io.althing.protocol.common.endpoint.TcpEndpoint;
-import io.althing.protocol.common.endpoint.UdpEndpoint;
-import io.althing.protocol.common.metrics.MetricsSource;
-import io.althing.protocol.common.metrics.PrometheusText;
-import io.althing.protocol.common.settings.ListenUrl;
+import io.althing.platform.Protocol;
+import io.althing.platform.endpoint.TcpEndpoint;
+import io.althing.platform.endpoint.UdpEndpoint;
+import io.althing.platform.metrics.MetricsSource;
+import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.settings.ListenUrl;
 import io.althing.server.config.ClientListenerOptions;
 import io.althing.server.limit.ConnectionLimits;
 import io.althing.server.listener.RunningProtocols.RunningProtocol;

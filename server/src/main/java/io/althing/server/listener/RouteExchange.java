@@ -1,7 +1,7 @@
 package io.althing.server.listener;
 
-import io.althing.protocol.common.endpoint.ClientConnection;
-import io.althing.protocol.common.endpoint.HttpExchange;
+import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.endpoint.HttpExchange;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;

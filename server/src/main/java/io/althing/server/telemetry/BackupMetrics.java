@@ -1,8 +1,8 @@
 package io.althing.server.telemetry;
 
 import io.althing.node.metrics.ArchiveMetrics;
-import io.althing.protocol.common.metrics.MetricsSource;
-import io.althing.protocol.common.metrics.PrometheusText;
+import io.althing.platform.metrics.MetricsSource;
+import io.althing.platform.metrics.PrometheusText;
 
 /// Metrics of the backups that this member makes; none if it makes none.
 public record BackupMetrics(ArchiveMetrics backup) implements MetricsSource {

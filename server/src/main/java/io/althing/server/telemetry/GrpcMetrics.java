@@ -1,9 +1,9 @@
 package io.althing.server.telemetry;
 
 import io.althing.node.metrics.Histogram;
-import io.althing.protocol.common.grpc.CoalescingMarshaller;
-import io.althing.protocol.common.metrics.MetricsSource;
-import io.althing.protocol.common.metrics.PrometheusText;
+import io.althing.platform.grpc.CoalescingMarshaller;
+import io.althing.platform.metrics.MetricsSource;
+import io.althing.platform.metrics.PrometheusText;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;

@@ -1,7 +1,7 @@
 package io.althing.server.telemetry;
 
-import io.althing.protocol.common.metrics.MetricsSource;
-import io.althing.protocol.common.metrics.PrometheusText;
+import io.althing.platform.metrics.MetricsSource;
+import io.althing.platform.metrics.PrometheusText;
 import java.util.List;
 
 /// The page `/metrics`: the metrics of all sources, one source after the other.

@@ -3,8 +3,8 @@ package io.althing.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.althing.protocol.common.authentication.JwtOptions;
-import io.althing.protocol.common.authentication.JwtOptions.Method;
+import io.althing.platform.authentication.JwtOptions;
+import io.althing.platform.authentication.JwtOptions.Method;
 import io.althing.server.tls.TestAuthority;
 import java.io.IOException;
 import java.nio.file.Files;

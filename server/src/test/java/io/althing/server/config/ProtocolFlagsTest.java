@@ -3,8 +3,8 @@ package io.althing.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.althing.protocol.common.ProtocolModules;
-import io.althing.protocol.common.settings.ListenUrl;
+import io.althing.platform.ProtocolModules;
+import io.althing.platform.settings.ListenUrl;
 import io.althing.server.lines.LinesModule;
 import java.io.IOException;
 import java.nio.file.Files;

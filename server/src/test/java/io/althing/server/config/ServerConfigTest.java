@@ -3,7 +3,7 @@ package io.althing.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.althing.protocol.common.settings.ProtocolSettings;
+import io.althing.platform.settings.ProtocolSettings;
 import io.althing.protocol.etcd.EtcdModule;
 import java.io.IOException;
 import java.nio.file.Files;

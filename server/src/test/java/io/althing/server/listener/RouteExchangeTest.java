@@ -2,7 +2,7 @@ package io.althing.server.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.protocol.common.endpoint.ClientConnection;
+import io.althing.platform.endpoint.ClientConnection;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;

@@ -53,13 +53,13 @@ class ArchitectureRulesTest {
         "io.althing.store.keyspace..",
         "io.althing.store.module..",
         "io.althing.store.tree..",
-        "io.althing.coordination..",
-        "io.althing.zookeeper..",
-        "io.althing.registry..",
-        "io.althing.consul..",
-        "io.althing.config..",
-        "io.althing.transactions..",
-        "io.althing.messaging.."
+        "io.althing.feature.coordination.state..",
+        "io.althing.feature.zookeeper.state..",
+        "io.althing.feature.registry.state..",
+        "io.althing.feature.consul.state..",
+        "io.althing.feature.config.state..",
+        "io.althing.feature.transactions.state..",
+        "io.althing.feature.messaging.state.."
     };
 
     /// Leaves out generated classes, which are half of the code. Their small interfaces are enough to
@@ -281,7 +281,7 @@ class ArchitectureRulesTest {
                 .because("the simulator runs this code on a simulated network"));
         check(noClasses()
                 .that()
-                .resideInAPackage("io.althing.protocol.common..")
+                .resideInAPackage("io.althing.platform..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.etcd..")

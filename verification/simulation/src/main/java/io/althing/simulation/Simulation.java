@@ -1,12 +1,13 @@
 package io.althing.simulation;
 
-import io.althing.config.ConfigModule;
-import io.althing.coordination.CoordinationModule;
+import io.althing.feature.config.state.ConfigModule;
+import io.althing.feature.coordination.state.CoordinationModule;
+import io.althing.feature.registry.state.RegistryModule;
+import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import io.althing.node.Member;
 import io.althing.node.Member.MemberStatus;
 import io.althing.raft.Raft;
 import io.althing.raft.membership.MemberId;
-import io.althing.registry.RegistryModule;
 import io.althing.simulation.check.ConfigCheck;
 import io.althing.simulation.check.CoordinationCheck;
 import io.althing.simulation.check.HistoryRecorder;
@@ -50,7 +51,6 @@ import io.althing.simulation.workload.WatchWorkload;
 import io.althing.simulation.workload.ZooKeeperWorkload;
 import io.althing.store.module.StateMachineModules;
 import io.althing.store.watch.KeyEvent;
-import io.althing.zookeeper.ZooKeeperModule;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

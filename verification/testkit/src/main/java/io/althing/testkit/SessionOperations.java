@@ -1,12 +1,12 @@
 package io.althing.testkit;
 
-import io.althing.coordination.CoordinationCodec;
-import io.althing.coordination.CoordinationModule;
-import io.althing.coordination.CoordinationQueries;
-import io.althing.coordination.CoordinationRequest;
-import io.althing.coordination.CoordinationResponse;
-import io.althing.coordination.ResourceRequest;
-import io.althing.coordination.ResourceType;
+import io.althing.feature.coordination.state.CoordinationCodec;
+import io.althing.feature.coordination.state.CoordinationModule;
+import io.althing.feature.coordination.state.CoordinationQueries;
+import io.althing.feature.coordination.state.CoordinationRequest;
+import io.althing.feature.coordination.state.CoordinationResponse;
+import io.althing.feature.coordination.state.ResourceRequest;
+import io.althing.feature.coordination.state.ResourceType;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.store.StoreView;

@@ -1,12 +1,12 @@
 package io.althing.example.todo;
 
 import io.althing.node.Outcome;
-import io.althing.protocol.common.Protocol;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.endpoint.ClientConnection;
-import io.althing.protocol.common.endpoint.HttpRoute;
-import io.althing.protocol.common.endpoint.TcpEndpoint;
-import io.althing.protocol.common.metrics.PrometheusText;
+import io.althing.platform.Protocol;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.endpoint.HttpRoute;
+import io.althing.platform.endpoint.TcpEndpoint;
+import io.althing.platform.metrics.PrometheusText;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.ModuleRejection;

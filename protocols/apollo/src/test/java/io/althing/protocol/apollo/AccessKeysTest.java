@@ -3,7 +3,7 @@ package io.althing.protocol.apollo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.ctrip.framework.apollo.core.signature.Signature;
-import io.althing.config.ConfigPermission;
+import io.althing.feature.config.state.ConfigPermission;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.CommandResult;

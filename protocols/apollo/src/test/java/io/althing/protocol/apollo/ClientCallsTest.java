@@ -3,12 +3,12 @@ package io.althing.protocol.apollo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
-import io.althing.config.ConfigOperation;
-import io.althing.config.model.FileFormat;
-import io.althing.config.model.NamespaceFile;
-import io.althing.config.model.NamespaceId;
-import io.althing.config.model.ReportStatus;
-import io.althing.protocol.common.metrics.PrometheusText;
+import io.althing.feature.config.state.ConfigOperation;
+import io.althing.feature.config.state.model.FileFormat;
+import io.althing.feature.config.state.model.NamespaceFile;
+import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.feature.config.state.model.ReportStatus;
+import io.althing.platform.metrics.PrometheusText;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.MembershipChange;
 import io.althing.store.module.StateMachineModules;

@@ -3,10 +3,10 @@ package io.althing.protocol.apollo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
-import io.althing.config.ConfigOperation;
-import io.althing.config.model.FileFormat;
-import io.althing.config.model.NamespaceFile;
-import io.althing.config.model.NamespaceId;
+import io.althing.feature.config.state.ConfigOperation;
+import io.althing.feature.config.state.model.FileFormat;
+import io.althing.feature.config.state.model.NamespaceFile;
+import io.althing.feature.config.state.model.NamespaceId;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;

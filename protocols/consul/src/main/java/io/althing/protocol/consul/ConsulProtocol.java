@@ -1,9 +1,9 @@
 package io.althing.protocol.consul;
 
-import io.althing.protocol.common.Protocol;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.endpoint.HttpEndpoint;
-import io.althing.protocol.common.metrics.PrometheusText;
+import io.althing.platform.Protocol;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.endpoint.HttpEndpoint;
+import io.althing.platform.metrics.PrometheusText;
 import io.althing.protocol.consul.acl.AclRoutes;
 import io.althing.protocol.consul.agent.AgentRoutes;
 import io.althing.protocol.consul.catalog.CatalogRoutes;

@@ -1,10 +1,10 @@
 package io.althing.protocol.dns;
 
-import io.althing.protocol.common.Protocol;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.endpoint.TcpEndpoint;
-import io.althing.protocol.common.endpoint.UdpEndpoint;
-import io.althing.protocol.common.metrics.PrometheusText;
+import io.althing.platform.Protocol;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.endpoint.TcpEndpoint;
+import io.althing.platform.endpoint.UdpEndpoint;
+import io.althing.platform.metrics.PrometheusText;
 import io.althing.protocol.dns.answer.DnsResponder;
 import io.althing.protocol.dns.answer.SourceLimits;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;

@@ -1,16 +1,16 @@
 package io.althing.protocol.dns;
 
-import io.althing.protocol.common.Datacenters;
-import io.althing.protocol.common.Protocol;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.ProtocolModule;
-import io.althing.protocol.common.settings.ListenUrl;
-import io.althing.protocol.common.settings.ProtocolSetting;
-import io.althing.protocol.common.settings.ProtocolSettings;
+import io.althing.feature.registry.state.datacenter.RegistryLocation;
+import io.althing.platform.Datacenters;
+import io.althing.platform.Protocol;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.ProtocolModule;
+import io.althing.platform.settings.ListenUrl;
+import io.althing.platform.settings.ProtocolSetting;
+import io.althing.platform.settings.ProtocolSettings;
 import io.althing.protocol.dns.answer.DnsOptions;
 import io.althing.protocol.dns.answer.DnsResponder;
 import io.althing.protocol.dns.answer.SourceLimits;
-import io.althing.registry.datacenter.RegistryLocation;
 import io.althing.store.auth.Caller;
 import java.time.Duration;
 import java.util.List;

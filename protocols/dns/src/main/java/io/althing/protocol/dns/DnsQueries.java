@@ -1,7 +1,7 @@
 package io.althing.protocol.dns;
 
-import io.althing.protocol.common.metrics.MetricsSource;
-import io.althing.protocol.common.metrics.PrometheusText;
+import io.althing.platform.metrics.MetricsSource;
+import io.althing.platform.metrics.PrometheusText;
 import io.althing.protocol.dns.answer.DnsResponder;
 import io.althing.protocol.dns.answer.SourceLimits;
 import io.netty.buffer.ByteBuf;

@@ -1,16 +1,16 @@
 package io.althing.protocol.dns;
 
-import io.althing.consul.PreparedQuery;
+import io.althing.feature.consul.state.PreparedQuery;
+import io.althing.feature.registry.state.Registered;
+import io.althing.feature.registry.state.RegistryView;
+import io.althing.feature.registry.state.datacenter.RegistryLocation;
+import io.althing.feature.registry.state.model.Node;
+import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.node.Member;
-import io.althing.protocol.common.settings.GoDuration;
+import io.althing.platform.settings.GoDuration;
 import io.althing.protocol.consul.query.PreparedSearch;
 import io.althing.protocol.dns.answer.DnsDirectory;
 import io.althing.protocol.dns.answer.DnsResponder;
-import io.althing.registry.Registered;
-import io.althing.registry.RegistryView;
-import io.althing.registry.datacenter.RegistryLocation;
-import io.althing.registry.model.Node;
-import io.althing.registry.model.ServiceInstance;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Bytes;

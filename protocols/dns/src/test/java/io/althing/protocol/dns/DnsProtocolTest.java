@@ -2,9 +2,9 @@ package io.althing.protocol.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.protocol.common.metrics.PrometheusText;
+import io.althing.feature.registry.state.model.Health;
+import io.althing.platform.metrics.PrometheusText;
 import io.althing.protocol.dns.answer.TestDirectory;
-import io.althing.registry.model.Health;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

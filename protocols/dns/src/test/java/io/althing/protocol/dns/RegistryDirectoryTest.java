@@ -2,16 +2,16 @@ package io.althing.protocol.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.consul.ConsulRequest;
-import io.althing.consul.PreparedQuery;
+import io.althing.feature.consul.state.ConsulRequest;
+import io.althing.feature.consul.state.PreparedQuery;
+import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.RegistryRequest;
+import io.althing.feature.registry.state.RegistryView;
+import io.althing.feature.registry.state.model.Instance;
+import io.althing.feature.registry.state.model.InstanceId;
+import io.althing.feature.registry.state.model.InstanceState;
+import io.althing.feature.registry.state.model.Node;
 import io.althing.node.Outcome;
-import io.althing.registry.RegistryOperation;
-import io.althing.registry.RegistryRequest;
-import io.althing.registry.RegistryView;
-import io.althing.registry.model.Instance;
-import io.althing.registry.model.InstanceId;
-import io.althing.registry.model.InstanceState;
-import io.althing.registry.model.Node;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;

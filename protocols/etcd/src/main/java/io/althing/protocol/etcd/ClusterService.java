@@ -2,10 +2,10 @@ package io.althing.protocol.etcd;
 
 import io.althing.node.Member;
 import io.althing.node.MemberIds;
-import io.althing.protocol.common.authentication.AuthenticationInterceptor;
-import io.althing.protocol.common.grpc.GrpcErrors;
-import io.althing.protocol.common.grpc.PeerUrls;
-import io.althing.protocol.common.grpc.UnaryResponses;
+import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.grpc.PeerUrls;
+import io.althing.platform.grpc.UnaryResponses;
 import io.althing.protocol.etcd.message.EtcdResponses;
 import io.althing.protocol.etcd.message.NewerFields;
 import io.althing.store.StoreView;

@@ -1,7 +1,7 @@
 package io.althing.protocol.etcd;
 
 import com.google.protobuf.ByteString;
-import io.althing.protocol.common.grpc.GrpcMethodPolicy;
+import io.althing.platform.grpc.GrpcMethodPolicy;
 import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.DeleteRangeRequest;

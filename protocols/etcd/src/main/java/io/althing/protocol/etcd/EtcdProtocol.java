@@ -1,10 +1,10 @@
 package io.althing.protocol.etcd;
 
 import io.althing.node.Member;
-import io.althing.protocol.common.Protocol;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.grpc.JsonRoute;
-import io.althing.protocol.common.waiting.CallbackExecutor;
+import io.althing.platform.Protocol;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.grpc.JsonRoute;
+import io.althing.platform.waiting.CallbackExecutor;
 import io.althing.protocol.etcd.gateway.EtcdRoutes;
 import io.althing.protocol.etcd.lock.EtcdElectionService;
 import io.althing.protocol.etcd.lock.EtcdLockQueues;

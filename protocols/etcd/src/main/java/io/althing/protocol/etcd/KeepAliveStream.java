@@ -1,10 +1,10 @@
 package io.althing.protocol.etcd;
 
-import io.althing.coordination.CoordinationModule;
-import io.althing.coordination.CoordinationQueries;
+import io.althing.feature.coordination.state.CoordinationModule;
+import io.althing.feature.coordination.state.CoordinationQueries;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
-import io.althing.protocol.common.grpc.GrpcErrors;
+import io.althing.platform.grpc.GrpcErrors;
 import io.althing.protocol.etcd.message.EtcdResponses;
 import io.althing.protocol.etcd.message.NewerFields;
 import io.althing.store.auth.Caller;

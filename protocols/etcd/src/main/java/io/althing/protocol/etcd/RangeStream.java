@@ -1,8 +1,8 @@
 package io.althing.protocol.etcd;
 
 import io.althing.node.Member;
-import io.althing.protocol.common.grpc.ResponseBudget;
-import io.althing.protocol.common.grpc.UnaryResponses;
+import io.althing.platform.grpc.ResponseBudget;
+import io.althing.platform.grpc.UnaryResponses;
 import io.althing.protocol.etcd.message.EtcdResponses;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.CommandResult;

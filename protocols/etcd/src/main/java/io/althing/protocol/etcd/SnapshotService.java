@@ -3,7 +3,7 @@ package io.althing.protocol.etcd;
 import io.althing.format.snapshot.SnapshotWriter;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
-import io.althing.protocol.common.grpc.GrpcErrors;
+import io.althing.platform.grpc.GrpcErrors;
 import io.althing.protocol.etcd.message.EtcdErrors;
 import io.althing.store.StoreSnapshot;
 import io.althing.store.engine.EngineClosedException;

@@ -1,8 +1,8 @@
 package io.althing.protocol.etcd;
 
 import io.althing.node.Member;
-import io.althing.protocol.common.authentication.AuthenticationInterceptor;
-import io.althing.protocol.common.grpc.GrpcErrors;
+import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.grpc.GrpcErrors;
 import io.althing.protocol.etcd.message.EtcdErrors;
 import io.althing.protocol.etcd.message.NewerFields;
 import io.althing.store.auth.Caller;

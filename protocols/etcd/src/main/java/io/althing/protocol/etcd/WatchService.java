@@ -1,8 +1,8 @@
 package io.althing.protocol.etcd;
 
 import io.althing.node.Member;
-import io.althing.protocol.common.grpc.CoalescingBufferAllocator;
-import io.althing.protocol.common.grpc.CoalescingMarshaller;
+import io.althing.platform.grpc.CoalescingBufferAllocator;
+import io.althing.platform.grpc.CoalescingMarshaller;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;

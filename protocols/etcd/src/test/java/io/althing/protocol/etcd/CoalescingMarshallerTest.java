@@ -2,7 +2,7 @@ package io.althing.protocol.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.protocol.common.grpc.CoalescingMarshaller;
+import io.althing.platform.grpc.CoalescingMarshaller;
 import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.Drainable;
 import java.io.ByteArrayOutputStream;

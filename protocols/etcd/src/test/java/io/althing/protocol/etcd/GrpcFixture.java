@@ -1,10 +1,10 @@
 package io.althing.protocol.etcd;
 
 import com.google.protobuf.ByteString;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.ProtocolOptions;
-import io.althing.protocol.common.SoloMember;
-import io.althing.protocol.common.grpc.CoalescingBufferAllocator;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.ProtocolOptions;
+import io.althing.platform.SoloMember;
+import io.althing.platform.grpc.CoalescingBufferAllocator;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.LeaseGrpc;

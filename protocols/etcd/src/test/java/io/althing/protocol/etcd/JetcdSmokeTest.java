@@ -3,7 +3,7 @@ package io.althing.protocol.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.althing.protocol.common.SoloMember;
+import io.althing.platform.SoloMember;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.Command;
 import io.etcd.jetcd.Auth;

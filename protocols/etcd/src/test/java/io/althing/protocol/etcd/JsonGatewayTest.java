@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonParser;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.SoloMember;
-import io.althing.protocol.common.TestOptions;
-import io.althing.protocol.common.gateway.JsonGateway;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.SoloMember;
+import io.althing.platform.TestOptions;
+import io.althing.platform.gateway.JsonGateway;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import static io.althing.protocol.etcd.GrpcFixture.rangeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.althing.protocol.common.SoloMember;
+import io.althing.platform.SoloMember;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.althing.node.metrics.NodeMetrics;
-import io.althing.protocol.common.TestOptions;
-import io.althing.protocol.common.grpc.ResponseBudget;
+import io.althing.platform.TestOptions;
+import io.althing.platform.grpc.ResponseBudget;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.command.MemoryBudget;
 import io.etcd.jetcd.api.DeleteRangeRequest;

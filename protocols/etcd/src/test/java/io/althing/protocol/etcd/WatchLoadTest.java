@@ -6,7 +6,7 @@ import static io.althing.protocol.etcd.WatchClient.onPrefix;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.althing.protocol.common.TestOptions;
+import io.althing.platform.TestOptions;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.WatchResponse;

@@ -11,7 +11,7 @@ import static io.althing.protocol.etcd.WatchClient.withId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.althing.protocol.common.SoloMember;
+import io.althing.platform.SoloMember;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.Event;

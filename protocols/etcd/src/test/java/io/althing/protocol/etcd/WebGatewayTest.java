@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.SoloMember;
-import io.althing.protocol.common.TestOptions;
-import io.althing.protocol.common.gateway.JsonGateway;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.SoloMember;
+import io.althing.platform.TestOptions;
+import io.althing.platform.gateway.JsonGateway;
 import io.etcd.jetcd.api.AuthUserAddRequest;
 import io.etcd.jetcd.api.AuthUserGrantRoleRequest;
 import io.etcd.jetcd.api.PutRequest;

@@ -1,12 +1,12 @@
 package io.althing.protocol.nacos;
 
-import io.althing.protocol.common.Protocol;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.endpoint.GrpcEndpoint;
-import io.althing.protocol.common.endpoint.HttpEndpoint;
-import io.althing.protocol.common.metrics.PrometheusText;
-import io.althing.protocol.config.ConfigAccess;
-import io.althing.protocol.config.SentReleases;
+import io.althing.feature.config.service.ConfigAccess;
+import io.althing.feature.config.service.SentReleases;
+import io.althing.platform.Protocol;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.endpoint.GrpcEndpoint;
+import io.althing.platform.endpoint.HttpEndpoint;
+import io.althing.platform.metrics.PrometheusText;
 import io.althing.protocol.nacos.config.ConfigRequests;
 import io.althing.protocol.nacos.config.Configs;
 import io.althing.protocol.nacos.connection.Connections;

@@ -2,12 +2,12 @@ package io.althing.protocol.nacos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.protocol.common.HttpPort;
-import io.althing.protocol.common.Protocol;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.SoloMember;
-import io.althing.protocol.common.TestOptions;
-import io.althing.protocol.common.settings.ProtocolSettings;
+import io.althing.platform.HttpPort;
+import io.althing.platform.Protocol;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.SoloMember;
+import io.althing.platform.TestOptions;
+import io.althing.platform.settings.ProtocolSettings;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;

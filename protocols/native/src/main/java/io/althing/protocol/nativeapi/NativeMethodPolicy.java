@@ -4,7 +4,7 @@ import io.althing.api.v1.ActivityGrpc;
 import io.althing.api.v1.AuditGrpc;
 import io.althing.api.v1.ConfigsGrpc;
 import io.althing.api.v1.MembersGrpc;
-import io.althing.protocol.common.grpc.GrpcMethodPolicy;
+import io.althing.platform.grpc.GrpcMethodPolicy;
 import java.util.Set;
 
 /// Which checks apply to the methods of the native services.

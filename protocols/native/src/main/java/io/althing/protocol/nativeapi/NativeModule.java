@@ -1,14 +1,14 @@
 package io.althing.protocol.nativeapi;
 
-import io.althing.protocol.common.Protocol;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.ProtocolModule;
-import io.althing.protocol.common.TargetNetworks;
-import io.althing.protocol.common.settings.ProtocolSetting;
-import io.althing.protocol.common.settings.ProtocolSettings;
-import io.althing.protocol.config.secret.Secrets;
-import io.althing.protocol.nativeapi.znode.DueZnodes;
-import io.althing.protocol.transactions.TransactionCoordinator;
+import io.althing.feature.config.service.secret.Secrets;
+import io.althing.feature.transactions.service.TransactionCoordinator;
+import io.althing.feature.zookeeper.service.DueZnodes;
+import io.althing.platform.Protocol;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.ProtocolModule;
+import io.althing.platform.TargetNetworks;
+import io.althing.platform.settings.ProtocolSetting;
+import io.althing.platform.settings.ProtocolSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.althing.protocol.nativeapi;
 
-import io.althing.protocol.common.TargetNetworks;
-import io.althing.protocol.nativeapi.znode.DueZnodes;
-import io.althing.protocol.transactions.TransactionCoordinator;
+import io.althing.feature.transactions.service.TransactionCoordinator;
+import io.althing.feature.zookeeper.service.DueZnodes;
+import io.althing.platform.TargetNetworks;
 import java.time.Duration;
 
 /// Settings of the native API.

@@ -42,7 +42,7 @@ import io.althing.api.v1.ResourceState;
 import io.althing.api.v1.SetInstanceStateRequest;
 import io.althing.api.v1.SetInstanceStateResponse;
 import io.althing.api.v1.Znode;
-import io.althing.protocol.common.grpc.JsonRoute;
+import io.althing.platform.grpc.JsonRoute;
 import io.grpc.MethodDescriptor.MethodType;
 import java.util.List;
 import java.util.Locale;

@@ -1,4 +1,4 @@
-/// The gRPC services of `protocols/api`: locks, sessions, counters, worker numbers, rate limits,
+/// The gRPC services of `api`: locks, sessions, counters, worker numbers, rate limits,
 /// activity, audit log.
 @NullMarked
 package io.althing.protocol.nativeapi;

@@ -8,7 +8,7 @@ import io.althing.api.v1.HotKey;
 import io.althing.api.v1.LookActivityRequest;
 import io.althing.api.v1.LookActivityResponse;
 import io.althing.api.v1.SlowRequest;
-import io.althing.protocol.common.TestOptions;
+import io.althing.platform.TestOptions;
 import io.althing.protocol.etcd.EtcdOptions;
 import io.etcd.jetcd.api.RangeRequest;
 import java.time.Duration;

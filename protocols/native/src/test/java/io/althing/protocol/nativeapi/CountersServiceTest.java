@@ -25,7 +25,7 @@ import io.althing.api.v1.ResourceKind;
 import io.althing.api.v1.TakePermitsRequest;
 import io.althing.api.v1.TakeWorkerRequest;
 import io.althing.api.v1.WorkerNumbersGrpc;
-import io.althing.coordination.CoordinationModule;
+import io.althing.feature.coordination.state.CoordinationModule;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.List;

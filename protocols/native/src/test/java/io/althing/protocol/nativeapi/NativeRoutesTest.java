@@ -2,9 +2,9 @@ package io.althing.protocol.nativeapi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.SoloMember;
-import io.althing.protocol.common.TestOptions;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.SoloMember;
+import io.althing.platform.TestOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import java.util.Map;

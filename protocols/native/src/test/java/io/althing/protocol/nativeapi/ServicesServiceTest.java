@@ -18,7 +18,7 @@ import io.althing.api.v1.ReportHealthRequest;
 import io.althing.api.v1.ServicesGrpc;
 import io.althing.api.v1.SubscribeRequest;
 import io.althing.api.v1.SubscribeResponse;
-import io.althing.protocol.common.SoloMember;
+import io.althing.platform.SoloMember;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;

@@ -14,7 +14,7 @@ import io.althing.api.v1.Resource;
 import io.althing.api.v1.ReviewClaimsRequest;
 import io.althing.api.v1.SessionClaim;
 import io.althing.api.v1.SessionsGrpc;
-import io.althing.protocol.common.TestOptions;
+import io.althing.platform.TestOptions;
 import io.althing.protocol.etcd.EtcdOptions;
 import io.etcd.jetcd.api.AuthEnableRequest;
 import io.etcd.jetcd.api.AuthGrpc;

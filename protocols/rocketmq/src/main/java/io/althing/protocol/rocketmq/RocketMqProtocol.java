@@ -1,13 +1,13 @@
 package io.althing.protocol.rocketmq;
 
-import io.althing.protocol.common.Protocol;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.endpoint.GrpcEndpoint;
-import io.althing.protocol.common.endpoint.HttpRoute;
-import io.althing.protocol.common.grpc.CatchUpInterceptor;
-import io.althing.protocol.common.grpc.GrpcMethodPolicy;
-import io.althing.protocol.common.metrics.PrometheusText;
-import io.althing.protocol.messaging.MessagingAccess;
+import io.althing.feature.messaging.service.MessagingAccess;
+import io.althing.platform.Protocol;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.endpoint.GrpcEndpoint;
+import io.althing.platform.endpoint.HttpRoute;
+import io.althing.platform.grpc.CatchUpInterceptor;
+import io.althing.platform.grpc.GrpcMethodPolicy;
+import io.althing.platform.metrics.PrometheusText;
 import io.althing.protocol.rocketmq.client.AccessKeyPage;
 import io.althing.protocol.rocketmq.client.ClientSessions;
 import io.althing.protocol.rocketmq.client.ClientSettings;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.QueryRouteRequest;
-import io.althing.protocol.common.HttpPort;
-import io.althing.protocol.common.endpoint.HttpEndpoint;
+import io.althing.platform.HttpPort;
+import io.althing.platform.endpoint.HttpEndpoint;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.command.AuthChange;
 import io.althing.store.data.Bytes;

@@ -1,17 +1,17 @@
 package io.althing.protocol.seata;
 
-import io.althing.protocol.common.Protocol;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.endpoint.ClientConnection;
-import io.althing.protocol.common.endpoint.TcpEndpoint;
-import io.althing.protocol.common.metrics.PrometheusText;
+import io.althing.feature.transactions.service.TransactionCoordinator;
+import io.althing.platform.Protocol;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.endpoint.TcpEndpoint;
+import io.althing.platform.metrics.PrometheusText;
 import io.althing.protocol.seata.connection.CallsForLeader;
 import io.althing.protocol.seata.connection.ClientConnectionHandler;
 import io.althing.protocol.seata.connection.SeataEnvironment;
 import io.althing.protocol.seata.connection.UndoLogDeletion;
 import io.althing.protocol.seata.wire.FrameDecoder;
 import io.althing.protocol.seata.wire.PartialFrames;
-import io.althing.protocol.transactions.TransactionCoordinator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;

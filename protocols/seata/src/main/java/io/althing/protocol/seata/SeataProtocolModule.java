@@ -1,11 +1,11 @@
 package io.althing.protocol.seata;
 
-import io.althing.protocol.common.Protocol;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.ProtocolModule;
-import io.althing.protocol.common.settings.ListenUrl;
-import io.althing.protocol.common.settings.ProtocolSetting;
-import io.althing.protocol.common.settings.ProtocolSettings;
+import io.althing.platform.Protocol;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.ProtocolModule;
+import io.althing.platform.settings.ListenUrl;
+import io.althing.platform.settings.ProtocolSetting;
+import io.althing.platform.settings.ProtocolSettings;
 import java.util.List;
 
 /// The name and the settings of the protocol.

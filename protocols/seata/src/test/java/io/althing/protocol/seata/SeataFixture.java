@@ -1,12 +1,12 @@
 package io.althing.protocol.seata;
 
-import io.althing.protocol.common.Protocol;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.SoloMember;
-import io.althing.protocol.common.TestOptions;
-import io.althing.protocol.common.endpoint.ClientConnection;
-import io.althing.protocol.common.settings.ProtocolSetting;
-import io.althing.protocol.common.settings.ProtocolSettings;
+import io.althing.platform.Protocol;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.SoloMember;
+import io.althing.platform.TestOptions;
+import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.settings.ProtocolSetting;
+import io.althing.platform.settings.ProtocolSettings;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;

@@ -1,19 +1,19 @@
 package io.althing.protocol.zookeeper;
 
+import io.althing.feature.zookeeper.state.ZnodeTree;
+import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import io.althing.node.Member;
-import io.althing.protocol.common.Protocol;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.endpoint.ClientConnection;
-import io.althing.protocol.common.endpoint.HttpRoute;
-import io.althing.protocol.common.endpoint.TcpEndpoint;
-import io.althing.protocol.common.metrics.PrometheusText;
+import io.althing.platform.Protocol;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.endpoint.HttpRoute;
+import io.althing.platform.endpoint.TcpEndpoint;
+import io.althing.platform.metrics.PrometheusText;
 import io.althing.protocol.zookeeper.admin.AdminCommands;
 import io.althing.protocol.zookeeper.admin.TextCommands;
 import io.althing.protocol.zookeeper.connection.ConnectionEnvironment;
 import io.althing.protocol.zookeeper.connection.ConnectionOptions;
 import io.althing.protocol.zookeeper.wire.FrameDecoder;
-import io.althing.zookeeper.ZnodeTree;
-import io.althing.zookeeper.ZooKeeperModule;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;

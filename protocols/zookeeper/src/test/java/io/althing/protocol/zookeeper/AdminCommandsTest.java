@@ -3,7 +3,7 @@ package io.althing.protocol.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
-import io.althing.protocol.common.SoloMember;
+import io.althing.platform.SoloMember;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

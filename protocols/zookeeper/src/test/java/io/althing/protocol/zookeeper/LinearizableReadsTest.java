@@ -2,9 +2,9 @@ package io.althing.protocol.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.zookeeper.SessionAttachment;
-import io.althing.zookeeper.TreeOperation;
-import io.althing.zookeeper.ZooKeeperRequest;
+import io.althing.feature.zookeeper.state.SessionAttachment;
+import io.althing.feature.zookeeper.state.TreeOperation;
+import io.althing.feature.zookeeper.state.ZooKeeperRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

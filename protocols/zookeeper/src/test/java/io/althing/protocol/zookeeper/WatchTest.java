@@ -3,9 +3,9 @@ package io.althing.protocol.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.althing.zookeeper.SessionAttachment;
-import io.althing.zookeeper.TreeOperation;
-import io.althing.zookeeper.ZooKeeperRequest;
+import io.althing.feature.zookeeper.state.SessionAttachment;
+import io.althing.feature.zookeeper.state.TreeOperation;
+import io.althing.feature.zookeeper.state.ZooKeeperRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -11,7 +11,7 @@ import com.ctrip.framework.apollo.openapi.dto.OpenAppNamespaceDTO;
 import com.ctrip.framework.apollo.openapi.dto.OpenItemDTO;
 import com.ctrip.framework.apollo.openapi.dto.OpenReleaseDTO;
 import com.google.gson.JsonParser;
-import io.althing.protocol.common.authentication.PasswordHasher;
+import io.althing.platform.authentication.PasswordHasher;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.CommandResult;

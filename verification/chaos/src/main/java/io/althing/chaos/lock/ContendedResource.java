@@ -1,7 +1,7 @@
 package io.althing.chaos.lock;
 
-import io.althing.coordination.ResourceRequest;
-import io.althing.coordination.ResourceType;
+import io.althing.feature.coordination.state.ResourceRequest;
+import io.althing.feature.coordination.state.ResourceType;
 import io.althing.store.data.Bytes;
 import java.util.Locale;
 

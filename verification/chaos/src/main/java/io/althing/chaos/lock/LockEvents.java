@@ -1,6 +1,6 @@
 package io.althing.chaos.lock;
 
-import io.althing.coordination.CoordinationModule;
+import io.althing.feature.coordination.state.CoordinationModule;
 import io.althing.store.Store;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;

@@ -1,11 +1,11 @@
 package io.althing.chaos.lock;
 
-import io.althing.coordination.CoordinationKeys;
-import io.althing.coordination.CoordinationQueries;
-import io.althing.coordination.CoordinationQueries.Holder;
-import io.althing.coordination.CoordinationQueries.QueuedOwner;
-import io.althing.coordination.OwnerId;
-import io.althing.coordination.ResourceRequest;
+import io.althing.feature.coordination.state.CoordinationKeys;
+import io.althing.feature.coordination.state.CoordinationQueries;
+import io.althing.feature.coordination.state.CoordinationQueries.Holder;
+import io.althing.feature.coordination.state.CoordinationQueries.QueuedOwner;
+import io.althing.feature.coordination.state.OwnerId;
+import io.althing.feature.coordination.state.ResourceRequest;
 import io.althing.simulation.check.Checks;
 import io.althing.simulation.check.KeyspaceReplay;
 import io.althing.store.data.Bytes;

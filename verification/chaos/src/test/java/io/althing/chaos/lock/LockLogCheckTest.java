@@ -3,7 +3,7 @@ package io.althing.chaos.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.althing.coordination.CoordinationRequest;
+import io.althing.feature.coordination.state.CoordinationRequest;
 import io.althing.store.watch.KeyEvent;
 import java.util.List;
 import java.util.SortedMap;

@@ -1,11 +1,11 @@
 package io.althing.chaos.lock;
 
-import io.althing.coordination.CoordinationCodec;
-import io.althing.coordination.CoordinationModule;
-import io.althing.coordination.CoordinationQueries;
-import io.althing.coordination.CoordinationRequest;
-import io.althing.coordination.OwnerId;
-import io.althing.coordination.ResourceRequest;
+import io.althing.feature.coordination.state.CoordinationCodec;
+import io.althing.feature.coordination.state.CoordinationModule;
+import io.althing.feature.coordination.state.CoordinationQueries;
+import io.althing.feature.coordination.state.CoordinationRequest;
+import io.althing.feature.coordination.state.OwnerId;
+import io.althing.feature.coordination.state.ResourceRequest;
 import io.althing.store.Store;
 import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;

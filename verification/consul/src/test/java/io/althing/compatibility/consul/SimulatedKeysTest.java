@@ -2,12 +2,12 @@ package io.althing.compatibility.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.consul.ConsulModule;
-import io.althing.consul.ConsulRequest;
-import io.althing.consul.ConsulSession;
-import io.althing.consul.ConsulView;
-import io.althing.consul.KvOperation;
-import io.althing.consul.KvOperation.Verb;
+import io.althing.feature.consul.state.ConsulModule;
+import io.althing.feature.consul.state.ConsulRequest;
+import io.althing.feature.consul.state.ConsulSession;
+import io.althing.feature.consul.state.ConsulView;
+import io.althing.feature.consul.state.KvOperation;
+import io.althing.feature.consul.state.KvOperation.Verb;
 import io.althing.simulation.Simulation;
 import io.althing.simulation.run.TraceListener;
 import io.althing.simulation.script.SimulationScript;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.client.Althing;
 import io.althing.node.Member;
-import io.althing.protocol.common.authentication.PasswordHasher;
+import io.althing.platform.authentication.PasswordHasher;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.command.AuthChange;
 import io.althing.store.data.Bytes;

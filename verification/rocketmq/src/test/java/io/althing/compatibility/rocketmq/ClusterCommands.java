@@ -1,10 +1,10 @@
 package io.althing.compatibility.rocketmq;
 
-import io.althing.messaging.MessagingOperation;
-import io.althing.messaging.MessagingRequest;
-import io.althing.messaging.model.ConsumerGroup;
-import io.althing.messaging.model.Topic;
-import io.althing.messaging.model.TopicType;
+import io.althing.feature.messaging.state.MessagingOperation;
+import io.althing.feature.messaging.state.MessagingRequest;
+import io.althing.feature.messaging.state.model.ConsumerGroup;
+import io.althing.feature.messaging.state.model.Topic;
+import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import io.althing.store.command.Command;

@@ -1,10 +1,10 @@
 package io.althing.simulation.check;
 
-import io.althing.coordination.CoordinationQueries;
-import io.althing.coordination.CoordinationQueries.Holder;
-import io.althing.coordination.CoordinationQueries.QueuedOwner;
-import io.althing.coordination.OwnerId;
-import io.althing.coordination.ResourceRequest;
+import io.althing.feature.coordination.state.CoordinationQueries;
+import io.althing.feature.coordination.state.CoordinationQueries.Holder;
+import io.althing.feature.coordination.state.CoordinationQueries.QueuedOwner;
+import io.althing.feature.coordination.state.OwnerId;
+import io.althing.feature.coordination.state.ResourceRequest;
 import io.althing.simulation.workload.CoordinationWorkload;
 import io.althing.simulation.workload.ReportedOutcomes.CancelledRequest;
 import io.althing.simulation.workload.ReportedOutcomes.CounterRange;

@@ -1,16 +1,16 @@
 package io.althing.simulation.check;
 
-import io.althing.registry.InstanceChange;
-import io.althing.registry.Registered;
-import io.althing.registry.RegistryModule;
-import io.althing.registry.RegistryOperation;
-import io.althing.registry.RegistryRequest;
-import io.althing.registry.RegistryResponse;
-import io.althing.registry.RegistryView;
-import io.althing.registry.model.Check;
-import io.althing.registry.model.Health;
-import io.althing.registry.model.InstanceId;
-import io.althing.registry.model.ServiceInstance;
+import io.althing.feature.registry.state.InstanceChange;
+import io.althing.feature.registry.state.Registered;
+import io.althing.feature.registry.state.RegistryModule;
+import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.RegistryRequest;
+import io.althing.feature.registry.state.RegistryResponse;
+import io.althing.feature.registry.state.RegistryView;
+import io.althing.feature.registry.state.model.Check;
+import io.althing.feature.registry.state.model.Health;
+import io.althing.feature.registry.state.model.InstanceId;
+import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.simulation.workload.RecordedCall;
 import io.althing.simulation.workload.RecordedRenewals;
 import io.althing.simulation.workload.RegistryObservations;

@@ -1,15 +1,15 @@
 package io.althing.simulation.check;
 
+import io.althing.feature.zookeeper.state.AclEntry;
+import io.althing.feature.zookeeper.state.Identity;
+import io.althing.feature.zookeeper.state.NodeKind;
+import io.althing.feature.zookeeper.state.NodeStat;
+import io.althing.feature.zookeeper.state.TreeEvent;
+import io.althing.feature.zookeeper.state.TreeOperation;
+import io.althing.feature.zookeeper.state.Znode;
+import io.althing.feature.zookeeper.state.ZooKeeperError;
+import io.althing.feature.zookeeper.state.ZooKeeperResponse;
 import io.althing.store.data.Bytes;
-import io.althing.zookeeper.AclEntry;
-import io.althing.zookeeper.Identity;
-import io.althing.zookeeper.NodeKind;
-import io.althing.zookeeper.NodeStat;
-import io.althing.zookeeper.TreeEvent;
-import io.althing.zookeeper.TreeOperation;
-import io.althing.zookeeper.Znode;
-import io.althing.zookeeper.ZooKeeperError;
-import io.althing.zookeeper.ZooKeeperResponse;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,5 +1,13 @@
 package io.althing.simulation.check;
 
+import io.althing.feature.zookeeper.state.NodeStat;
+import io.althing.feature.zookeeper.state.TreeEvents;
+import io.althing.feature.zookeeper.state.TreeOperation;
+import io.althing.feature.zookeeper.state.Znode;
+import io.althing.feature.zookeeper.state.ZnodeTree;
+import io.althing.feature.zookeeper.state.ZooKeeperRequest;
+import io.althing.feature.zookeeper.state.ZooKeeperResponse;
+import io.althing.feature.zookeeper.state.ZooKeeperSession;
 import io.althing.simulation.workload.RecordedCall;
 import io.althing.simulation.workload.ZooKeeperObservations;
 import io.althing.simulation.workload.ZooKeeperObservations.ObservedNode;
@@ -7,14 +15,6 @@ import io.althing.simulation.workload.ZooKeeperObservations.RecordedSession;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.KeyValue;
 import io.althing.store.watch.KeyEvent;
-import io.althing.zookeeper.NodeStat;
-import io.althing.zookeeper.TreeEvents;
-import io.althing.zookeeper.TreeOperation;
-import io.althing.zookeeper.Znode;
-import io.althing.zookeeper.ZnodeTree;
-import io.althing.zookeeper.ZooKeeperRequest;
-import io.althing.zookeeper.ZooKeeperResponse;
-import io.althing.zookeeper.ZooKeeperSession;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.althing.simulation.check;
 
+import io.althing.feature.zookeeper.state.SessionAttachment;
+import io.althing.feature.zookeeper.state.TreeEvents;
+import io.althing.feature.zookeeper.state.Znode;
+import io.althing.feature.zookeeper.state.ZooKeeperError;
+import io.althing.feature.zookeeper.state.ZooKeeperRequest;
+import io.althing.feature.zookeeper.state.ZooKeeperResponse;
+import io.althing.feature.zookeeper.state.ZooKeeperSession;
 import io.althing.store.data.Bytes;
-import io.althing.zookeeper.SessionAttachment;
-import io.althing.zookeeper.TreeEvents;
-import io.althing.zookeeper.Znode;
-import io.althing.zookeeper.ZooKeeperError;
-import io.althing.zookeeper.ZooKeeperRequest;
-import io.althing.zookeeper.ZooKeeperResponse;
-import io.althing.zookeeper.ZooKeeperSession;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

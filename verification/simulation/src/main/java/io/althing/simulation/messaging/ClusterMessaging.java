@@ -1,10 +1,10 @@
 package io.althing.simulation.messaging;
 
-import io.althing.messaging.MessagingModule;
-import io.althing.messaging.MessagingOperation;
-import io.althing.messaging.MessagingReader;
-import io.althing.messaging.MessagingRequest;
-import io.althing.messaging.MessagingResponse;
+import io.althing.feature.messaging.state.MessagingModule;
+import io.althing.feature.messaging.state.MessagingOperation;
+import io.althing.feature.messaging.state.MessagingReader;
+import io.althing.feature.messaging.state.MessagingRequest;
+import io.althing.feature.messaging.state.MessagingResponse;
 import io.althing.node.membership.FeatureGate;
 import io.althing.simulation.cluster.SimCluster;
 import io.althing.simulation.cluster.SimMember;

@@ -1,15 +1,15 @@
 package io.althing.simulation.messaging;
 
-import io.althing.messaging.MessagingModule;
-import io.althing.messaging.MessagingOperation;
-import io.althing.messaging.MessagingReader;
-import io.althing.messaging.MessagingResponse;
-import io.althing.messaging.MessagingResponse.Acknowledged;
-import io.althing.messaging.MessagingResponse.Done;
-import io.althing.messaging.MessagingResponse.Extended;
-import io.althing.messaging.MessagingResponse.Taken;
-import io.althing.messaging.model.Delivery;
-import io.althing.messaging.model.Handle;
+import io.althing.feature.messaging.state.MessagingModule;
+import io.althing.feature.messaging.state.MessagingOperation;
+import io.althing.feature.messaging.state.MessagingReader;
+import io.althing.feature.messaging.state.MessagingResponse;
+import io.althing.feature.messaging.state.MessagingResponse.Acknowledged;
+import io.althing.feature.messaging.state.MessagingResponse.Done;
+import io.althing.feature.messaging.state.MessagingResponse.Extended;
+import io.althing.feature.messaging.state.MessagingResponse.Taken;
+import io.althing.feature.messaging.state.model.Delivery;
+import io.althing.feature.messaging.state.model.Handle;
 import io.althing.simulation.cluster.SimScheduler;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.althing.simulation.messaging;
 
-import io.althing.messaging.MessagingReader;
-import io.althing.messaging.model.ConsumerGroup;
-import io.althing.messaging.model.StoredMessage;
+import io.althing.feature.messaging.state.MessagingReader;
+import io.althing.feature.messaging.state.model.ConsumerGroup;
+import io.althing.feature.messaging.state.model.StoredMessage;
 import io.althing.simulation.check.Checks;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,10 +1,10 @@
 package io.althing.simulation.messaging;
 
-import io.althing.messaging.MessagingModule;
-import io.althing.messaging.MessagingOperation;
-import io.althing.messaging.MessagingReader;
-import io.althing.messaging.MessagingResponse.Done;
-import io.althing.messaging.model.PreparedMessage;
+import io.althing.feature.messaging.state.MessagingModule;
+import io.althing.feature.messaging.state.MessagingOperation;
+import io.althing.feature.messaging.state.MessagingReader;
+import io.althing.feature.messaging.state.MessagingResponse.Done;
+import io.althing.feature.messaging.state.model.PreparedMessage;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.store.StoreView;
 import java.util.SortedMap;

@@ -1,7 +1,7 @@
 package io.althing.simulation.messaging;
 
-import io.althing.messaging.MessagingOperation;
-import io.althing.messaging.MessagingResponse;
+import io.althing.feature.messaging.state.MessagingOperation;
+import io.althing.feature.messaging.state.MessagingResponse;
 import io.althing.store.StoreView;
 import java.util.SortedMap;
 import java.util.function.Consumer;

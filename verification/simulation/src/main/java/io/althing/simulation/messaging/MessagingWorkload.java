@@ -1,13 +1,13 @@
 package io.althing.simulation.messaging;
 
-import io.althing.messaging.MessagingOperation;
-import io.althing.messaging.MessagingReader;
-import io.althing.messaging.MessagingResponse.Done;
-import io.althing.messaging.model.ConsumerGroup;
-import io.althing.messaging.model.Position;
-import io.althing.messaging.model.StoredMessage;
-import io.althing.messaging.model.Topic;
-import io.althing.messaging.model.TopicType;
+import io.althing.feature.messaging.state.MessagingOperation;
+import io.althing.feature.messaging.state.MessagingReader;
+import io.althing.feature.messaging.state.MessagingResponse.Done;
+import io.althing.feature.messaging.state.model.ConsumerGroup;
+import io.althing.feature.messaging.state.model.Position;
+import io.althing.feature.messaging.state.model.StoredMessage;
+import io.althing.feature.messaging.state.model.Topic;
+import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.simulation.check.Checks;
 import io.althing.simulation.cluster.SimScheduler;
 import java.util.ArrayList;

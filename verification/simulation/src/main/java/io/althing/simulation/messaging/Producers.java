@@ -1,9 +1,9 @@
 package io.althing.simulation.messaging;
 
-import io.althing.messaging.MessagingOperation;
-import io.althing.messaging.MessagingResponse;
-import io.althing.messaging.MessagingResponse.Done;
-import io.althing.messaging.MessagingResponse.Published;
+import io.althing.feature.messaging.state.MessagingOperation;
+import io.althing.feature.messaging.state.MessagingResponse;
+import io.althing.feature.messaging.state.MessagingResponse.Done;
+import io.althing.feature.messaging.state.MessagingResponse.Published;
 import io.althing.simulation.check.Checks;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.simulation.messaging.SentMessage.Fate;

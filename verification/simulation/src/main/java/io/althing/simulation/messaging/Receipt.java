@@ -1,6 +1,6 @@
 package io.althing.simulation.messaging;
 
-import io.althing.messaging.model.Handle;
+import io.althing.feature.messaging.state.model.Handle;
 
 /// One delivery of a message, as the consumer that got it knows it.
 final class Receipt {

@@ -1,7 +1,7 @@
 package io.althing.simulation.messaging;
 
-import io.althing.messaging.model.Message;
-import io.althing.messaging.model.Position;
+import io.althing.feature.messaging.state.model.Message;
+import io.althing.feature.messaging.state.model.Position;
 import io.althing.simulation.check.Checks;
 import io.althing.store.data.Bytes;
 import java.util.Collections;

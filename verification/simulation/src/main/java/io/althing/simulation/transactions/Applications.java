@@ -1,17 +1,17 @@
 package io.althing.simulation.transactions;
 
+import io.althing.feature.transactions.state.TransactionOperation;
+import io.althing.feature.transactions.state.TransactionOperation.AddBranch;
+import io.althing.feature.transactions.state.TransactionOperation.Begin;
+import io.althing.feature.transactions.state.TransactionOperation.Decide;
+import io.althing.feature.transactions.state.TransactionOperation.ReportTry;
+import io.althing.feature.transactions.state.TransactionResponse;
+import io.althing.feature.transactions.state.model.BranchCall;
+import io.althing.feature.transactions.state.model.BranchSpec;
+import io.althing.feature.transactions.state.model.RetryPolicy;
+import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.store.data.Bytes;
-import io.althing.transactions.TransactionOperation;
-import io.althing.transactions.TransactionOperation.AddBranch;
-import io.althing.transactions.TransactionOperation.Begin;
-import io.althing.transactions.TransactionOperation.Decide;
-import io.althing.transactions.TransactionOperation.ReportTry;
-import io.althing.transactions.TransactionResponse;
-import io.althing.transactions.model.BranchCall;
-import io.althing.transactions.model.BranchSpec;
-import io.althing.transactions.model.RetryPolicy;
-import io.althing.transactions.model.TransactionKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

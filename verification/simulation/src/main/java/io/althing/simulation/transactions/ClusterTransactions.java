@@ -1,5 +1,10 @@
 package io.althing.simulation.transactions;
 
+import io.althing.feature.transactions.state.TransactionOperation;
+import io.althing.feature.transactions.state.TransactionReader;
+import io.althing.feature.transactions.state.TransactionRequest;
+import io.althing.feature.transactions.state.TransactionResponse;
+import io.althing.feature.transactions.state.TransactionsModule;
 import io.althing.node.membership.FeatureGate;
 import io.althing.simulation.cluster.SimCluster;
 import io.althing.simulation.cluster.SimMember;
@@ -8,11 +13,6 @@ import io.althing.simulation.workload.RequestRecorder;
 import io.althing.store.StoreView;
 import io.althing.store.command.CommandResult;
 import io.althing.store.module.StateMachineModules;
-import io.althing.transactions.TransactionOperation;
-import io.althing.transactions.TransactionReader;
-import io.althing.transactions.TransactionRequest;
-import io.althing.transactions.TransactionResponse;
-import io.althing.transactions.TransactionsModule;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,15 +1,15 @@
 package io.althing.simulation.transactions;
 
+import io.althing.feature.transactions.state.TransactionOperation;
+import io.althing.feature.transactions.state.TransactionReader;
+import io.althing.feature.transactions.state.TransactionReader.CallKey;
+import io.althing.feature.transactions.state.TransactionsModule;
+import io.althing.feature.transactions.state.model.CallOutcome;
+import io.althing.feature.transactions.state.model.DueCall;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.simulation.run.TraceListener.TraceKind;
 import io.althing.store.StoreView;
 import io.althing.store.data.Bytes;
-import io.althing.transactions.TransactionOperation;
-import io.althing.transactions.TransactionReader;
-import io.althing.transactions.TransactionReader.CallKey;
-import io.althing.transactions.TransactionsModule;
-import io.althing.transactions.model.CallOutcome;
-import io.althing.transactions.model.DueCall;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.althing.simulation.transactions;
 
+import io.althing.feature.transactions.state.model.CallOutcome;
+import io.althing.feature.transactions.state.model.DueCall;
+import io.althing.feature.transactions.state.model.TryState;
 import io.althing.simulation.check.Checks;
-import io.althing.transactions.model.CallOutcome;
-import io.althing.transactions.model.DueCall;
-import io.althing.transactions.model.TryState;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;

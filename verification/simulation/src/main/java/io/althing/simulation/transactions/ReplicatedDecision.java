@@ -1,5 +1,13 @@
 package io.althing.simulation.transactions;
 
+import io.althing.feature.transactions.state.TransactionOperation;
+import io.althing.feature.transactions.state.TransactionResponse;
+import io.althing.feature.transactions.state.model.BranchCall;
+import io.althing.feature.transactions.state.model.BranchSpec;
+import io.althing.feature.transactions.state.model.RetryPolicy;
+import io.althing.feature.transactions.state.model.Transaction;
+import io.althing.feature.transactions.state.model.TransactionKind;
+import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.simulation.check.ReplicaCheck;
 import io.althing.simulation.cluster.CrashPolicy;
 import io.althing.simulation.cluster.NetworkPartitions;
@@ -13,14 +21,6 @@ import io.althing.simulation.script.Randomness;
 import io.althing.simulation.script.SimConditions;
 import io.althing.simulation.workload.RequestRecorder;
 import io.althing.store.data.Bytes;
-import io.althing.transactions.TransactionOperation;
-import io.althing.transactions.TransactionResponse;
-import io.althing.transactions.model.BranchCall;
-import io.althing.transactions.model.BranchSpec;
-import io.althing.transactions.model.RetryPolicy;
-import io.althing.transactions.model.Transaction;
-import io.althing.transactions.model.TransactionKind;
-import io.althing.transactions.model.TransactionState;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 

@@ -1,6 +1,6 @@
 package io.althing.simulation.transactions;
 
-import io.althing.transactions.model.TransactionKind;
+import io.althing.feature.transactions.state.model.TransactionKind;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

@@ -1,8 +1,8 @@
 package io.althing.simulation.transactions;
 
+import io.althing.feature.transactions.state.TransactionOperation;
+import io.althing.feature.transactions.state.TransactionResponse;
 import io.althing.store.StoreView;
-import io.althing.transactions.TransactionOperation;
-import io.althing.transactions.TransactionResponse;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;

@@ -1,11 +1,11 @@
 package io.althing.simulation.transactions;
 
+import io.althing.feature.transactions.state.TransactionReader;
+import io.althing.feature.transactions.state.model.Branch;
+import io.althing.feature.transactions.state.model.BranchState;
+import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.simulation.check.Checks;
 import io.althing.simulation.cluster.SimScheduler;
-import io.althing.transactions.TransactionReader;
-import io.althing.transactions.model.Branch;
-import io.althing.transactions.model.BranchState;
-import io.althing.transactions.model.TransactionState;
 import java.util.Map;
 import java.util.stream.Collectors;
 

@@ -1,13 +1,13 @@
 package io.althing.simulation.workload;
 
-import io.althing.coordination.CoordinationCodec;
-import io.althing.coordination.CoordinationModule;
-import io.althing.coordination.CoordinationQueries;
-import io.althing.coordination.CoordinationRequest;
-import io.althing.coordination.CoordinationResponse;
-import io.althing.coordination.OwnerId;
-import io.althing.coordination.ResourceRequest;
-import io.althing.coordination.ResourceType;
+import io.althing.feature.coordination.state.CoordinationCodec;
+import io.althing.feature.coordination.state.CoordinationModule;
+import io.althing.feature.coordination.state.CoordinationQueries;
+import io.althing.feature.coordination.state.CoordinationRequest;
+import io.althing.feature.coordination.state.CoordinationResponse;
+import io.althing.feature.coordination.state.OwnerId;
+import io.althing.feature.coordination.state.ResourceRequest;
+import io.althing.feature.coordination.state.ResourceType;
 import io.althing.node.Outcome;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;

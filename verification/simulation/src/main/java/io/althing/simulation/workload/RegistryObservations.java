@@ -1,6 +1,6 @@
 package io.althing.simulation.workload;
 
-import io.althing.registry.RegistryRequest;
+import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.store.command.Command;
 import java.util.IdentityHashMap;
 import java.util.Map;

@@ -1,16 +1,16 @@
 package io.althing.simulation.workload;
 
-import io.althing.registry.RegistryOperation;
-import io.althing.registry.RegistryRequest;
-import io.althing.registry.model.Check;
-import io.althing.registry.model.CheckDefinition;
-import io.althing.registry.model.CheckId;
-import io.althing.registry.model.CheckKind;
-import io.althing.registry.model.Health;
-import io.althing.registry.model.Instance;
-import io.althing.registry.model.InstanceId;
-import io.althing.registry.model.InstanceState;
-import io.althing.registry.model.Node;
+import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.RegistryRequest;
+import io.althing.feature.registry.state.model.Check;
+import io.althing.feature.registry.state.model.CheckDefinition;
+import io.althing.feature.registry.state.model.CheckId;
+import io.althing.feature.registry.state.model.CheckKind;
+import io.althing.feature.registry.state.model.Health;
+import io.althing.feature.registry.state.model.Instance;
+import io.althing.feature.registry.state.model.InstanceId;
+import io.althing.feature.registry.state.model.InstanceState;
+import io.althing.feature.registry.state.model.Node;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

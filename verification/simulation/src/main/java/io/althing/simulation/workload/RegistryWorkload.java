@@ -1,14 +1,14 @@
 package io.althing.simulation.workload;
 
+import io.althing.feature.registry.state.RegistryModule;
+import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.RegistryRequest;
+import io.althing.feature.registry.state.RegistryResponse;
+import io.althing.feature.registry.state.RegistryView;
+import io.althing.feature.registry.state.model.Health;
+import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.node.Outcome;
 import io.althing.node.membership.FeatureGate;
-import io.althing.registry.RegistryModule;
-import io.althing.registry.RegistryOperation;
-import io.althing.registry.RegistryRequest;
-import io.althing.registry.RegistryResponse;
-import io.althing.registry.RegistryView;
-import io.althing.registry.model.Health;
-import io.althing.registry.model.InstanceState;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.simulation.script.SimConditions;

@@ -1,7 +1,7 @@
 package io.althing.simulation.workload;
 
-import io.althing.coordination.OwnerId;
-import io.althing.coordination.ResourceRequest;
+import io.althing.feature.coordination.state.OwnerId;
+import io.althing.feature.coordination.state.ResourceRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.althing.simulation.workload;
 
+import io.althing.feature.zookeeper.state.Znode;
+import io.althing.feature.zookeeper.state.ZooKeeperRequest;
 import io.althing.simulation.workload.WatchWorkload.RecordedWatch;
 import io.althing.store.command.Command;
-import io.althing.zookeeper.Znode;
-import io.althing.zookeeper.ZooKeeperRequest;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -77,7 +77,7 @@ public final class ZooKeeperObservations {
         return nodes;
     }
 
-    /// What each session received of [io.althing.zookeeper.TreeEvents].
+    /// What each session received of [io.althing.feature.zookeeper.state.TreeEvents].
     public List<RecordedWatch> watches() {
         return watches;
     }

@@ -1,14 +1,14 @@
 package io.althing.simulation.workload;
 
+import io.althing.feature.zookeeper.state.AclEntry;
+import io.althing.feature.zookeeper.state.Identity;
+import io.althing.feature.zookeeper.state.NodeKind;
+import io.althing.feature.zookeeper.state.SessionAttachment;
+import io.althing.feature.zookeeper.state.TreeOperation;
+import io.althing.feature.zookeeper.state.Znode;
+import io.althing.feature.zookeeper.state.ZnodeTree;
+import io.althing.feature.zookeeper.state.ZooKeeperRequest;
 import io.althing.store.data.Bytes;
-import io.althing.zookeeper.AclEntry;
-import io.althing.zookeeper.Identity;
-import io.althing.zookeeper.NodeKind;
-import io.althing.zookeeper.SessionAttachment;
-import io.althing.zookeeper.TreeOperation;
-import io.althing.zookeeper.Znode;
-import io.althing.zookeeper.ZnodeTree;
-import io.althing.zookeeper.ZooKeeperRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;

@@ -1,5 +1,12 @@
 package io.althing.simulation.workload;
 
+import io.althing.feature.zookeeper.state.SessionAttachment;
+import io.althing.feature.zookeeper.state.TreeEvents;
+import io.althing.feature.zookeeper.state.ZnodeTree;
+import io.althing.feature.zookeeper.state.ZooKeeperError;
+import io.althing.feature.zookeeper.state.ZooKeeperModule;
+import io.althing.feature.zookeeper.state.ZooKeeperRequest;
+import io.althing.feature.zookeeper.state.ZooKeeperResponse;
 import io.althing.node.Outcome;
 import io.althing.node.membership.FeatureGate;
 import io.althing.simulation.cluster.SimMember;
@@ -15,13 +22,6 @@ import io.althing.store.data.KeyRange;
 import io.althing.store.module.StateMachineModules;
 import io.althing.store.watch.KeyEvent;
 import io.althing.store.watch.StoreWatcher;
-import io.althing.zookeeper.SessionAttachment;
-import io.althing.zookeeper.TreeEvents;
-import io.althing.zookeeper.ZnodeTree;
-import io.althing.zookeeper.ZooKeeperError;
-import io.althing.zookeeper.ZooKeeperModule;
-import io.althing.zookeeper.ZooKeeperRequest;
-import io.althing.zookeeper.ZooKeeperResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

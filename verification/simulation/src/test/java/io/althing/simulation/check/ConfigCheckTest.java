@@ -2,7 +2,7 @@ package io.althing.simulation.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.config.ConfigModule;
+import io.althing.feature.config.state.ConfigModule;
 import io.althing.simulation.workload.ConfigRequests;
 import io.althing.simulation.workload.RecordedCall;
 import io.althing.store.Store;

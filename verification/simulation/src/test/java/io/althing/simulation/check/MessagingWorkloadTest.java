@@ -2,11 +2,11 @@ package io.althing.simulation.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.messaging.MessagingModule;
-import io.althing.messaging.MessagingOperation;
-import io.althing.messaging.MessagingReader;
-import io.althing.messaging.MessagingRequest;
-import io.althing.messaging.MessagingResponse;
+import io.althing.feature.messaging.state.MessagingModule;
+import io.althing.feature.messaging.state.MessagingOperation;
+import io.althing.feature.messaging.state.MessagingReader;
+import io.althing.feature.messaging.state.MessagingRequest;
+import io.althing.feature.messaging.state.MessagingResponse;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.simulation.messaging.MessagingMembers;
 import io.althing.simulation.messaging.MessagingWorkload;

@@ -2,6 +2,11 @@ package io.althing.simulation.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.feature.transactions.state.TransactionOperation;
+import io.althing.feature.transactions.state.TransactionReader;
+import io.althing.feature.transactions.state.TransactionRequest;
+import io.althing.feature.transactions.state.TransactionResponse;
+import io.althing.feature.transactions.state.TransactionsModule;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.simulation.run.TraceListener;
 import io.althing.simulation.script.Randomness;
@@ -12,11 +17,6 @@ import io.althing.store.StoreView;
 import io.althing.store.command.CommandResult;
 import io.althing.store.engine.MemoryDirectory;
 import io.althing.store.module.StateMachineModules;
-import io.althing.transactions.TransactionOperation;
-import io.althing.transactions.TransactionReader;
-import io.althing.transactions.TransactionRequest;
-import io.althing.transactions.TransactionResponse;
-import io.althing.transactions.TransactionsModule;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

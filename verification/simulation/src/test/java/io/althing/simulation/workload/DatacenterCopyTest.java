@@ -2,13 +2,13 @@ package io.althing.simulation.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.registry.RegistryOperation;
-import io.althing.registry.datacenter.CopyComparison;
-import io.althing.registry.datacenter.Datacenter;
-import io.althing.registry.datacenter.DatacenterRequest;
-import io.althing.registry.datacenter.DatacentersView;
-import io.althing.registry.datacenter.RegistryExport;
-import io.althing.registry.datacenter.RegistryLocation;
+import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.datacenter.CopyComparison;
+import io.althing.feature.registry.state.datacenter.Datacenter;
+import io.althing.feature.registry.state.datacenter.DatacenterRequest;
+import io.althing.feature.registry.state.datacenter.DatacentersView;
+import io.althing.feature.registry.state.datacenter.RegistryExport;
+import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.simulation.Simulation;
 import io.althing.simulation.run.TraceListener;
 import io.althing.simulation.script.SimulationScript;

@@ -1,7 +1,7 @@
 package io.althing.protocol.apollo.http;
 
 import com.google.gson.JsonParseException;
-import io.althing.protocol.common.endpoint.ClientConnection;
+import io.althing.platform.endpoint.ClientConnection;
 import io.althing.store.data.Bytes;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;

@@ -1,10 +1,10 @@
 package io.althing.protocol.apollo.http;
 
-import io.althing.protocol.common.endpoint.HttpExchange;
-import io.althing.protocol.common.endpoint.ResponseBodies;
-import io.althing.protocol.common.endpoint.UrlEncoding;
-import io.althing.protocol.common.grpc.HttpStatus;
-import io.althing.protocol.common.grpc.ResponseBudget;
+import io.althing.platform.endpoint.HttpExchange;
+import io.althing.platform.endpoint.ResponseBodies;
+import io.althing.platform.endpoint.UrlEncoding;
+import io.althing.platform.grpc.HttpStatus;
+import io.althing.platform.grpc.ResponseBudget;
 import io.althing.store.command.MemoryBudget;
 import io.althing.store.data.Bytes;
 import io.grpc.Status;

@@ -1,13 +1,13 @@
 package io.althing.protocol.apollo.http;
 
 import com.ctrip.framework.apollo.core.enums.ConfigFileFormat;
-import io.althing.config.ConfigReader;
-import io.althing.config.EffectiveConfig;
-import io.althing.config.PropertiesText;
-import io.althing.config.model.FileFormat;
-import io.althing.config.model.NamespaceFile;
-import io.althing.config.model.NamespaceId;
-import io.althing.config.model.Release;
+import io.althing.feature.config.state.ConfigReader;
+import io.althing.feature.config.state.EffectiveConfig;
+import io.althing.feature.config.state.PropertiesText;
+import io.althing.feature.config.state.model.FileFormat;
+import io.althing.feature.config.state.model.NamespaceFile;
+import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.feature.config.state.model.Release;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package io.althing.protocol.apollo.openapi;
 
 import com.ctrip.framework.apollo.core.ConfigConsts;
-import io.althing.config.ConfigPermission;
-import io.althing.config.model.NamespaceId;
+import io.althing.feature.config.state.ConfigPermission;
+import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.platform.grpc.GrpcErrors;
 import io.althing.protocol.apollo.client.AccessKeys;
 import io.althing.protocol.apollo.http.ApiRequest;
 import io.althing.protocol.apollo.http.ApiResponse;
 import io.althing.protocol.apollo.http.ApiRoute;
 import io.althing.protocol.apollo.http.Namespaces;
-import io.althing.protocol.common.grpc.GrpcErrors;
 import io.althing.store.auth.Caller;
 import io.grpc.Status;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.althing.protocol.apollo.openapi;
 
-import io.althing.config.ConfigOperation;
-import io.althing.config.ConfigPermission;
-import io.althing.config.ConfigReader;
-import io.althing.config.model.Canary;
-import io.althing.config.model.CanaryRule;
-import io.althing.config.model.NamespaceFile;
-import io.althing.config.model.NamespaceId;
-import io.althing.config.model.NamespaceSettings;
+import io.althing.feature.config.state.ConfigOperation;
+import io.althing.feature.config.state.ConfigPermission;
+import io.althing.feature.config.state.ConfigReader;
+import io.althing.feature.config.state.model.Canary;
+import io.althing.feature.config.state.model.CanaryRule;
+import io.althing.feature.config.state.model.NamespaceFile;
+import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.feature.config.state.model.NamespaceSettings;
 import io.althing.protocol.apollo.http.ApiRequest;
 import io.althing.protocol.apollo.http.ApiResponse;
 import io.althing.protocol.apollo.http.ApiRoute;

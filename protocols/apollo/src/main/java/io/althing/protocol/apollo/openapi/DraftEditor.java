@@ -1,16 +1,16 @@
 package io.althing.protocol.apollo.openapi;
 
-import io.althing.config.ConfigOperation;
-import io.althing.config.ConfigPermission;
-import io.althing.config.ConfigReader;
-import io.althing.config.ConfigResponse.Reason;
-import io.althing.config.PropertiesText;
-import io.althing.config.model.FileFormat;
-import io.althing.config.model.NamespaceFile;
-import io.althing.config.model.NamespaceId;
+import io.althing.feature.config.service.ConfigAccess;
+import io.althing.feature.config.service.ConfigRefusals;
+import io.althing.feature.config.state.ConfigOperation;
+import io.althing.feature.config.state.ConfigPermission;
+import io.althing.feature.config.state.ConfigReader;
+import io.althing.feature.config.state.ConfigResponse.Reason;
+import io.althing.feature.config.state.PropertiesText;
+import io.althing.feature.config.state.model.FileFormat;
+import io.althing.feature.config.state.model.NamespaceFile;
+import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.protocol.apollo.http.Namespaces;
-import io.althing.protocol.config.ConfigAccess;
-import io.althing.protocol.config.ConfigRefusals;
 import io.althing.store.auth.Caller;
 import io.grpc.StatusRuntimeException;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.althing.protocol.apollo.openapi;
 
-import io.althing.config.model.NamespaceFile;
+import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.protocol.apollo.http.ApiRequest;
 import io.althing.protocol.apollo.http.ApiResponse;
 import io.althing.protocol.apollo.http.ApiRoute;

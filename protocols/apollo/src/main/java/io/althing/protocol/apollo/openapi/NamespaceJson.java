@@ -1,10 +1,10 @@
 package io.althing.protocol.apollo.openapi;
 
 import com.ctrip.framework.apollo.core.enums.ConfigFileFormat;
-import io.althing.config.model.FileFormat;
-import io.althing.config.model.NamespaceFile;
-import io.althing.config.model.NamespaceId;
-import io.althing.config.model.NamespaceSettings;
+import io.althing.feature.config.state.model.FileFormat;
+import io.althing.feature.config.state.model.NamespaceFile;
+import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.feature.config.state.model.NamespaceSettings;
 import java.util.List;
 
 /// A namespace as scripts receive it, with the items of its draft.

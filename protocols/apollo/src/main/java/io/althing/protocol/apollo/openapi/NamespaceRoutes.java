@@ -2,12 +2,12 @@ package io.althing.protocol.apollo.openapi;
 
 import com.ctrip.framework.apollo.core.ConfigConsts;
 import com.ctrip.framework.apollo.core.enums.ConfigFileFormat;
-import io.althing.config.ConfigOperation;
-import io.althing.config.ConfigPermission;
-import io.althing.config.model.FileFormat;
-import io.althing.config.model.NamespaceFile;
-import io.althing.config.model.NamespaceId;
-import io.althing.config.model.NamespaceSettings;
+import io.althing.feature.config.state.ConfigOperation;
+import io.althing.feature.config.state.ConfigPermission;
+import io.althing.feature.config.state.model.FileFormat;
+import io.althing.feature.config.state.model.NamespaceFile;
+import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.feature.config.state.model.NamespaceSettings;
 import io.althing.protocol.apollo.http.ApiRequest;
 import io.althing.protocol.apollo.http.ApiResponse;
 import io.althing.protocol.apollo.http.ApiRoute;

@@ -1,13 +1,13 @@
 package io.althing.protocol.apollo.openapi;
 
-import io.althing.config.model.NamespaceId;
+import io.althing.feature.config.service.ConfigAccess;
+import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.node.Member;
+import io.althing.platform.authentication.TokenCallers;
 import io.althing.protocol.apollo.http.ApiRequest;
 import io.althing.protocol.apollo.http.ApiResponse;
 import io.althing.protocol.apollo.http.ApiRoute;
 import io.althing.protocol.apollo.http.Namespaces;
-import io.althing.protocol.common.authentication.TokenCallers;
-import io.althing.protocol.config.ConfigAccess;
 import io.althing.store.auth.Caller;
 import io.grpc.Status;
 import java.util.List;

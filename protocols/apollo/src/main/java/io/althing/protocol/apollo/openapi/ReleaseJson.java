@@ -1,6 +1,6 @@
 package io.althing.protocol.apollo.openapi;
 
-import io.althing.config.model.Release;
+import io.althing.feature.config.state.model.Release;
 import io.althing.protocol.apollo.http.ApiRequest;
 import io.althing.protocol.apollo.http.Namespaces;
 import java.time.Instant;

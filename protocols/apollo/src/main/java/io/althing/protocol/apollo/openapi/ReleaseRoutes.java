@@ -1,11 +1,11 @@
 package io.althing.protocol.apollo.openapi;
 
-import io.althing.config.ConfigOperation;
-import io.althing.config.ConfigPermission;
-import io.althing.config.ConfigReader;
-import io.althing.config.model.NamespaceId;
-import io.althing.config.model.Release;
-import io.althing.config.model.ReleaseKind;
+import io.althing.feature.config.state.ConfigOperation;
+import io.althing.feature.config.state.ConfigPermission;
+import io.althing.feature.config.state.ConfigReader;
+import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.feature.config.state.model.Release;
+import io.althing.feature.config.state.model.ReleaseKind;
 import io.althing.protocol.apollo.http.ApiRequest;
 import io.althing.protocol.apollo.http.ApiResponse;
 import io.althing.protocol.apollo.http.ApiRoute;

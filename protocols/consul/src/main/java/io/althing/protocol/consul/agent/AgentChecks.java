@@ -2,6 +2,14 @@ package io.althing.protocol.consul.agent;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.RegistryRequest;
+import io.althing.feature.registry.state.model.Check;
+import io.althing.feature.registry.state.model.CheckDefinition;
+import io.althing.feature.registry.state.model.CheckId;
+import io.althing.feature.registry.state.model.CheckKind;
+import io.althing.feature.registry.state.model.Health;
+import io.althing.feature.registry.state.model.MemberCheck;
 import io.althing.node.Outcome;
 import io.althing.protocol.consul.filter.Filter;
 import io.althing.protocol.consul.http.ApiCall;
@@ -15,14 +23,6 @@ import io.althing.protocol.consul.registry.RegistryChanges;
 import io.althing.protocol.consul.registry.RegistryProposer;
 import io.althing.protocol.consul.registry.RegistryReader;
 import io.althing.protocol.consul.registry.Scope;
-import io.althing.registry.RegistryOperation;
-import io.althing.registry.RegistryRequest;
-import io.althing.registry.model.Check;
-import io.althing.registry.model.CheckDefinition;
-import io.althing.registry.model.CheckId;
-import io.althing.registry.model.CheckKind;
-import io.althing.registry.model.Health;
-import io.althing.registry.model.MemberCheck;
 import java.util.List;
 
 /// The health checks on the node of this member.

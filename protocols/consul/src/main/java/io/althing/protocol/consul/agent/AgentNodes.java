@@ -1,12 +1,12 @@
 package io.althing.protocol.consul.agent;
 
+import io.althing.feature.registry.state.RegistryModule;
+import io.althing.feature.registry.state.RegistryView;
+import io.althing.feature.registry.state.model.CheckId;
+import io.althing.feature.registry.state.model.MemberCheck;
 import io.althing.node.Member;
 import io.althing.node.Member.MemberView;
 import io.althing.protocol.consul.http.ApiCall;
-import io.althing.registry.RegistryModule;
-import io.althing.registry.RegistryView;
-import io.althing.registry.model.CheckId;
-import io.althing.registry.model.MemberCheck;
 import java.util.List;
 import java.util.function.BiConsumer;
 

@@ -1,14 +1,14 @@
 package io.althing.protocol.consul.agent;
 
+import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.RegistryResponse.Reason;
+import io.althing.feature.registry.state.model.Check;
+import io.althing.feature.registry.state.model.CheckDefinition;
+import io.althing.feature.registry.state.model.CheckId;
+import io.althing.feature.registry.state.model.Health;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.registry.RegistryProposer;
-import io.althing.registry.RegistryOperation;
-import io.althing.registry.RegistryResponse.Reason;
-import io.althing.registry.model.Check;
-import io.althing.registry.model.CheckDefinition;
-import io.althing.registry.model.CheckId;
-import io.althing.registry.model.Health;
 import java.util.List;
 
 /// Takes a node or an instance out of service: it gets a critical check until the client turns the

@@ -1,6 +1,11 @@
 package io.althing.protocol.consul.catalog;
 
 import com.google.gson.JsonPrimitive;
+import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.RegistryView;
+import io.althing.feature.registry.state.model.CheckId;
+import io.althing.feature.registry.state.model.InstanceId;
+import io.althing.feature.registry.state.model.Node;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.JsonFields;
@@ -11,11 +16,6 @@ import io.althing.protocol.consul.json.ServiceJson;
 import io.althing.protocol.consul.registry.KnownSpellings;
 import io.althing.protocol.consul.registry.RegistryChanges;
 import io.althing.protocol.consul.registry.RegistryProposer;
-import io.althing.registry.RegistryOperation;
-import io.althing.registry.RegistryView;
-import io.althing.registry.model.CheckId;
-import io.althing.registry.model.InstanceId;
-import io.althing.registry.model.Node;
 import java.util.List;
 
 /// Registers nodes, services and checks that no agent looks after, such as external ones.

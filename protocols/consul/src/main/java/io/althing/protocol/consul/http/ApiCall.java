@@ -1,8 +1,8 @@
 package io.althing.protocol.consul.http;
 
 import com.google.gson.JsonElement;
-import io.althing.protocol.common.endpoint.HttpExchange;
-import io.althing.registry.datacenter.RegistryLocation;
+import io.althing.feature.registry.state.datacenter.RegistryLocation;
+import io.althing.platform.endpoint.HttpExchange;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.Command;

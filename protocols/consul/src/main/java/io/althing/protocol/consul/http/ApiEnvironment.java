@@ -1,8 +1,8 @@
 package io.althing.protocol.consul.http;
 
 import io.althing.node.Member;
-import io.althing.protocol.common.Datacenters;
-import io.althing.protocol.common.ProtocolContext;
+import io.althing.platform.Datacenters;
+import io.althing.platform.ProtocolContext;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 

@@ -1,6 +1,6 @@
 package io.althing.protocol.consul.http;
 
-import io.althing.protocol.common.metrics.PrometheusText;
+import io.althing.platform.metrics.PrometheusText;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;

@@ -1,6 +1,6 @@
 package io.althing.protocol.consul.http;
 
-import io.althing.protocol.common.endpoint.UrlEncoding;
+import io.althing.platform.endpoint.UrlEncoding;
 import io.althing.store.data.Bytes;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.http.FullHttpRequest;

@@ -1,8 +1,8 @@
 package io.althing.protocol.consul.http;
 
-import io.althing.protocol.common.endpoint.HttpExchange;
-import io.althing.protocol.common.endpoint.UrlEncoding;
-import io.althing.registry.datacenter.RegistryLocation;
+import io.althing.feature.registry.state.datacenter.RegistryLocation;
+import io.althing.platform.endpoint.HttpExchange;
+import io.althing.platform.endpoint.UrlEncoding;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.QueryStringDecoder;

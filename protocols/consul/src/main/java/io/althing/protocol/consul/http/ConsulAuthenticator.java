@@ -1,8 +1,8 @@
 package io.althing.protocol.consul.http;
 
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.authentication.TokenCallers;
-import io.althing.protocol.common.endpoint.ClientConnection;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.authentication.TokenCallers;
+import io.althing.platform.endpoint.ClientConnection;
 import io.althing.store.auth.Caller;
 import io.grpc.Status;
 import java.util.function.Consumer;

@@ -1,6 +1,6 @@
 package io.althing.protocol.consul.http;
 
-import io.althing.protocol.common.grpc.ResponseBudget;
+import io.althing.platform.grpc.ResponseBudget;
 import io.althing.store.command.MemoryBudget;
 import java.net.http.HttpResponse.BodySubscriber;
 import java.net.http.HttpResponse.BodySubscribers;

@@ -9,7 +9,7 @@ import com.google.gson.JsonPrimitive;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
-import io.althing.protocol.common.settings.GoDuration;
+import io.althing.platform.settings.GoDuration;
 import io.althing.store.data.Bytes;
 import java.io.IOException;
 import java.io.StringReader;

@@ -1,8 +1,8 @@
 package io.althing.protocol.consul.http;
 
-import io.althing.protocol.common.Datacenters;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.registry.datacenter.RegistryLocation;
+import io.althing.feature.registry.state.datacenter.RegistryLocation;
+import io.althing.platform.Datacenters;
+import io.althing.platform.ProtocolContext;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;

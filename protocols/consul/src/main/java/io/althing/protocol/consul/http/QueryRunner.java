@@ -2,8 +2,8 @@ package io.althing.protocol.consul.http;
 
 import io.althing.node.Outcome;
 import io.althing.node.metrics.WaitingCallMetrics;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.waiting.WaitingCall;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.waiting.WaitingCall;
 import io.althing.protocol.consul.http.SharedResponses.Shared;
 import io.althing.store.StoreView;
 import io.althing.store.data.KeyRange;

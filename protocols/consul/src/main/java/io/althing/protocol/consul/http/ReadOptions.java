@@ -1,6 +1,6 @@
 package io.althing.protocol.consul.http;
 
-import io.althing.protocol.common.settings.GoDuration;
+import io.althing.platform.settings.GoDuration;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 

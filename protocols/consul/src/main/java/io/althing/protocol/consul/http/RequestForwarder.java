@@ -1,7 +1,7 @@
 package io.althing.protocol.consul.http;
 
-import io.althing.protocol.common.Datacenters;
-import io.althing.protocol.common.endpoint.HttpExchange;
+import io.althing.platform.Datacenters;
+import io.althing.platform.endpoint.HttpExchange;
 import io.althing.store.command.MemoryBudget;
 import io.althing.store.data.Bytes;
 import io.netty.handler.codec.http.FullHttpRequest;

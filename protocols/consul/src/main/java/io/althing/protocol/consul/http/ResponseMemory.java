@@ -1,7 +1,7 @@
 package io.althing.protocol.consul.http;
 
-import io.althing.protocol.common.endpoint.ResponseBodies;
-import io.althing.protocol.common.grpc.ResponseBudget;
+import io.althing.platform.endpoint.ResponseBodies;
+import io.althing.platform.grpc.ResponseBudget;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.command.MemoryBudget;
 import io.netty.buffer.ByteBuf;

@@ -2,11 +2,11 @@ package io.althing.protocol.consul.json;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.althing.protocol.common.settings.GoDuration;
+import io.althing.feature.registry.state.model.CheckDefinition;
+import io.althing.feature.registry.state.model.CheckKind;
+import io.althing.platform.settings.GoDuration;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.JsonFields;
-import io.althing.registry.model.CheckDefinition;
-import io.althing.registry.model.CheckKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

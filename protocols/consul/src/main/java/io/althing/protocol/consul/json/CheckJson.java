@@ -1,15 +1,15 @@
 package io.althing.protocol.consul.json;
 
 import com.google.gson.JsonObject;
-import io.althing.protocol.common.settings.GoDuration;
+import io.althing.feature.registry.state.Registered;
+import io.althing.feature.registry.state.model.Check;
+import io.althing.feature.registry.state.model.CheckDefinition;
+import io.althing.feature.registry.state.model.CheckId;
+import io.althing.feature.registry.state.model.Instance;
+import io.althing.feature.registry.state.model.MemberCheck;
+import io.althing.platform.settings.GoDuration;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.JsonFields;
-import io.althing.registry.Registered;
-import io.althing.registry.model.Check;
-import io.althing.registry.model.CheckDefinition;
-import io.althing.registry.model.CheckId;
-import io.althing.registry.model.Instance;
-import io.althing.registry.model.MemberCheck;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

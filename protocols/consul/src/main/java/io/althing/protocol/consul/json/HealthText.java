@@ -1,7 +1,7 @@
 package io.althing.protocol.consul.json;
 
+import io.althing.feature.registry.state.model.Health;
 import io.althing.protocol.consul.http.ApiException;
-import io.althing.registry.model.Health;
 import java.util.Locale;
 
 /// Consul's words for the health.

@@ -1,10 +1,10 @@
 package io.althing.protocol.consul.json;
 
 import com.google.gson.JsonObject;
+import io.althing.feature.registry.state.Registered;
+import io.althing.feature.registry.state.model.Node;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.JsonFields;
-import io.althing.registry.Registered;
-import io.althing.registry.model.Node;
 import java.util.List;
 import java.util.TreeMap;
 

@@ -1,7 +1,7 @@
 package io.althing.protocol.consul.kv;
 
-import io.althing.consul.ConsulRequest;
-import io.althing.consul.ConsulResponse;
+import io.althing.feature.consul.state.ConsulRequest;
+import io.althing.feature.consul.state.ConsulResponse;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.store.command.Command;

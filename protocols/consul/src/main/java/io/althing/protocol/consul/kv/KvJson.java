@@ -3,7 +3,7 @@ package io.althing.protocol.consul.kv;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
-import io.althing.consul.KvEntry;
+import io.althing.feature.consul.state.KvEntry;
 import java.util.Base64;
 
 /// Entries as clients receive them.

@@ -2,9 +2,9 @@ package io.althing.protocol.consul.kv;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonPrimitive;
-import io.althing.consul.ConsulModule;
-import io.althing.consul.ConsulView;
-import io.althing.consul.KvEntry;
+import io.althing.feature.consul.state.ConsulModule;
+import io.althing.feature.consul.state.ConsulView;
+import io.althing.feature.consul.state.KvEntry;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.ApiResponse;

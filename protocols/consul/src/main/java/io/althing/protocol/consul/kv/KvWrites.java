@@ -1,10 +1,10 @@
 package io.althing.protocol.consul.kv;
 
 import com.google.gson.JsonPrimitive;
-import io.althing.consul.ConsulRequest;
-import io.althing.consul.ConsulResponse;
-import io.althing.consul.KvOperation;
-import io.althing.consul.KvOperation.Verb;
+import io.althing.feature.consul.state.ConsulRequest;
+import io.althing.feature.consul.state.ConsulResponse;
+import io.althing.feature.consul.state.KvOperation;
+import io.althing.feature.consul.state.KvOperation.Verb;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.store.data.Bytes;

@@ -1,9 +1,9 @@
 package io.althing.protocol.consul.kv;
 
 import com.google.gson.JsonObject;
-import io.althing.consul.KvOperation;
-import io.althing.registry.RegistryOperation;
-import io.althing.registry.RegistryView;
+import io.althing.feature.consul.state.KvOperation;
+import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.RegistryView;
 import io.althing.store.data.Bytes;
 import org.jspecify.annotations.Nullable;
 

@@ -1,15 +1,15 @@
 package io.althing.protocol.consul.query;
 
-import io.althing.consul.PreparedQuery;
-import io.althing.registry.Registered;
-import io.althing.registry.RegistryView;
-import io.althing.registry.model.Check;
-import io.althing.registry.model.Health;
-import io.althing.registry.model.InstanceId;
-import io.althing.registry.model.InstanceState;
-import io.althing.registry.model.MemberCheck;
-import io.althing.registry.model.Node;
-import io.althing.registry.model.ServiceInstance;
+import io.althing.feature.consul.state.PreparedQuery;
+import io.althing.feature.registry.state.Registered;
+import io.althing.feature.registry.state.RegistryView;
+import io.althing.feature.registry.state.model.Check;
+import io.althing.feature.registry.state.model.Health;
+import io.althing.feature.registry.state.model.InstanceId;
+import io.althing.feature.registry.state.model.InstanceState;
+import io.althing.feature.registry.state.model.MemberCheck;
+import io.althing.feature.registry.state.model.Node;
+import io.althing.feature.registry.state.model.ServiceInstance;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,14 +1,14 @@
 package io.althing.protocol.consul.query;
 
-import io.althing.consul.ConsulModule;
-import io.althing.consul.ConsulView;
-import io.althing.consul.PreparedQuery;
+import io.althing.feature.consul.state.ConsulModule;
+import io.althing.feature.consul.state.ConsulView;
+import io.althing.feature.consul.state.PreparedQuery;
+import io.althing.feature.registry.state.Registered;
+import io.althing.feature.registry.state.datacenter.Datacenter;
+import io.althing.feature.registry.state.datacenter.DatacentersView;
+import io.althing.feature.registry.state.datacenter.RegistryLocation;
+import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.protocol.consul.kv.ConsulCommands;
-import io.althing.registry.Registered;
-import io.althing.registry.datacenter.Datacenter;
-import io.althing.registry.datacenter.DatacentersView;
-import io.althing.registry.datacenter.RegistryLocation;
-import io.althing.registry.model.ServiceInstance;
 import io.althing.store.StoreView;
 import java.util.LinkedHashSet;
 import java.util.List;

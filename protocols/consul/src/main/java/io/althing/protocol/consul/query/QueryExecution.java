@@ -2,11 +2,11 @@ package io.althing.protocol.consul.query;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.althing.consul.PreparedQuery;
+import io.althing.feature.consul.state.PreparedQuery;
+import io.althing.feature.registry.state.RegistryView;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.registry.RegistryReader;
-import io.althing.registry.RegistryView;
 import io.althing.store.StoreView;
 import java.util.List;
 import java.util.function.Predicate;

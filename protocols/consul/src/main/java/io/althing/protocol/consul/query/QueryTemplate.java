@@ -1,6 +1,6 @@
 package io.althing.protocol.consul.query;
 
-import io.althing.consul.PreparedQuery;
+import io.althing.feature.consul.state.PreparedQuery;
 import io.althing.protocol.consul.filter.CountedText;
 import java.util.ArrayList;
 import java.util.List;

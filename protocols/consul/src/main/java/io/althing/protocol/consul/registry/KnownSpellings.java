@@ -1,11 +1,11 @@
 package io.althing.protocol.consul.registry;
 
-import io.althing.registry.RegistryOperation;
-import io.althing.registry.RegistryView;
-import io.althing.registry.model.Check;
-import io.althing.registry.model.Instance;
-import io.althing.registry.model.InstanceId;
-import io.althing.registry.model.Node;
+import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.RegistryView;
+import io.althing.feature.registry.state.model.Check;
+import io.althing.feature.registry.state.model.Instance;
+import io.althing.feature.registry.state.model.InstanceId;
+import io.althing.feature.registry.state.model.Node;
 
 /// Gives nodes, instances and checks the spelling under which they are registered already. Consul's
 /// catalog ignores the case of their names, and the registry does not.

@@ -2,10 +2,10 @@ package io.althing.protocol.consul.registry;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.althing.feature.registry.state.Registered;
+import io.althing.feature.registry.state.model.Instance;
+import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.protocol.consul.json.ServiceJson;
-import io.althing.registry.Registered;
-import io.althing.registry.model.Instance;
-import io.althing.registry.model.ServiceInstance;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,16 +1,16 @@
 package io.althing.protocol.consul.registry;
 
+import io.althing.feature.registry.state.RegistryModule;
+import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.RegistryRequest;
+import io.althing.feature.registry.state.RegistryView;
+import io.althing.feature.registry.state.model.Check;
+import io.althing.feature.registry.state.model.CheckId;
+import io.althing.feature.registry.state.model.Instance;
+import io.althing.feature.registry.state.model.InstanceState;
+import io.althing.feature.registry.state.model.Node;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
-import io.althing.registry.RegistryModule;
-import io.althing.registry.RegistryOperation;
-import io.althing.registry.RegistryRequest;
-import io.althing.registry.RegistryView;
-import io.althing.registry.model.Check;
-import io.althing.registry.model.CheckId;
-import io.althing.registry.model.Instance;
-import io.althing.registry.model.InstanceState;
-import io.althing.registry.model.Node;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,11 +1,11 @@
 package io.althing.protocol.consul.registry;
 
+import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.RegistryRequest;
+import io.althing.feature.registry.state.RegistryResponse;
+import io.althing.feature.registry.state.RegistryResponse.Refused;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
-import io.althing.registry.RegistryOperation;
-import io.althing.registry.RegistryRequest;
-import io.althing.registry.RegistryResponse;
-import io.althing.registry.RegistryResponse.Refused;
 import io.althing.store.command.CommandResult;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package io.althing.protocol.consul.registry;
 
-import io.althing.registry.InstanceChange;
-import io.althing.registry.RegistryView;
+import io.althing.feature.registry.state.InstanceChange;
+import io.althing.feature.registry.state.RegistryView;
 import io.althing.store.data.KeyRange;
 import java.util.List;
 import java.util.function.Function;

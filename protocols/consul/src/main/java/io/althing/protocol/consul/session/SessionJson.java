@@ -3,8 +3,8 @@ package io.althing.protocol.consul.session;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
-import io.althing.consul.ConsulSession;
-import io.althing.consul.Versioned;
+import io.althing.feature.consul.state.ConsulSession;
+import io.althing.feature.consul.state.Versioned;
 import java.time.Duration;
 
 /// Sessions as clients receive them.

@@ -2,11 +2,11 @@ package io.althing.protocol.consul.session;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonPrimitive;
-import io.althing.consul.ConsulModule;
-import io.althing.consul.ConsulRequest;
-import io.althing.consul.ConsulSession;
-import io.althing.consul.ConsulView;
-import io.althing.consul.Versioned;
+import io.althing.feature.consul.state.ConsulModule;
+import io.althing.feature.consul.state.ConsulRequest;
+import io.althing.feature.consul.state.ConsulSession;
+import io.althing.feature.consul.state.ConsulView;
+import io.althing.feature.consul.state.Versioned;
 import io.althing.node.Outcome;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;

@@ -5,7 +5,7 @@ import com.google.gson.JsonObject;
 import io.althing.node.ClusterHealth;
 import io.althing.node.ClusterHealth.MemberHealth;
 import io.althing.node.Member.MemberView;
-import io.althing.protocol.common.settings.GoDuration;
+import io.althing.platform.settings.GoDuration;
 import io.althing.protocol.consul.http.ApiCall;
 import java.time.Duration;
 import java.util.function.BiConsumer;

@@ -2,13 +2,13 @@ package io.althing.protocol.consul.status;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.althing.feature.registry.state.datacenter.Datacenter;
+import io.althing.feature.registry.state.datacenter.DatacentersView;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.ApiRoute;
 import io.althing.protocol.consul.registry.RegistryReader;
 import io.althing.protocol.consul.registry.Scope;
-import io.althing.registry.datacenter.Datacenter;
-import io.althing.registry.datacenter.DatacentersView;
 import java.util.List;
 
 /// `/v1/coordinate`: all nodes of a data centre are at the same place, and the others are as far away

@@ -2,12 +2,12 @@ package io.althing.protocol.consul.status;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonPrimitive;
+import io.althing.feature.registry.state.RegistryModule;
+import io.althing.feature.registry.state.RegistryView;
 import io.althing.node.Member;
 import io.althing.node.Member.MemberView;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiRoute;
-import io.althing.registry.RegistryModule;
-import io.althing.registry.RegistryView;
 import java.net.URI;
 import java.util.List;
 

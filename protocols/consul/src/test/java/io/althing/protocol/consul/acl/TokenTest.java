@@ -2,8 +2,8 @@ package io.althing.protocol.consul.acl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.consul.ConsulView;
-import io.althing.protocol.common.authentication.HmacTokenProvider;
+import io.althing.feature.consul.state.ConsulView;
+import io.althing.platform.authentication.HmacTokenProvider;
 import io.althing.protocol.consul.ConsulFixture;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;

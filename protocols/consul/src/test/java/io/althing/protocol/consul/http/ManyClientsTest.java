@@ -2,8 +2,8 @@ package io.althing.protocol.consul.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.protocol.common.endpoint.ClientConnection;
-import io.althing.protocol.common.endpoint.HttpExchange;
+import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.endpoint.HttpExchange;
 import io.althing.protocol.consul.ConsulFixture;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.FullHttpRequest;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import io.althing.node.metrics.NodeMetrics;
-import io.althing.protocol.common.grpc.ResponseBudget;
+import io.althing.platform.grpc.ResponseBudget;
 import io.althing.store.command.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import java.net.InetSocketAddress;

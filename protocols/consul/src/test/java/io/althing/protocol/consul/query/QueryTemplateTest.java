@@ -3,7 +3,7 @@ package io.althing.protocol.consul.query;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.althing.consul.PreparedQuery;
+import io.althing.feature.consul.state.PreparedQuery;
 import io.althing.protocol.consul.http.ApiException;
 import java.util.Collections;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.althing.protocol.dns.answer;
 
+import io.althing.feature.registry.state.model.Node;
+import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.protocol.dns.answer.Answer.Entry;
-import io.althing.registry.model.Node;
-import io.althing.registry.model.ServiceInstance;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.althing.protocol.dns.answer;
 
-import io.althing.registry.model.Node;
-import io.althing.registry.model.ServiceInstance;
+import io.althing.feature.registry.state.model.Node;
+import io.althing.feature.registry.state.model.ServiceInstance;
 import java.net.InetAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

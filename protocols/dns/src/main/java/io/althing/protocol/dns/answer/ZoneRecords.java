@@ -1,9 +1,9 @@
 package io.althing.protocol.dns.answer;
 
+import io.althing.feature.registry.state.model.Health;
+import io.althing.feature.registry.state.model.Node;
+import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.protocol.dns.answer.Answer.Entry;
-import io.althing.registry.model.Health;
-import io.althing.registry.model.Node;
-import io.althing.registry.model.ServiceInstance;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

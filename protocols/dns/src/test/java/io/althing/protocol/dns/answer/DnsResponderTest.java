@@ -2,7 +2,7 @@ package io.althing.protocol.dns.answer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.registry.model.Health;
+import io.althing.feature.registry.state.model.Health;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashSet;

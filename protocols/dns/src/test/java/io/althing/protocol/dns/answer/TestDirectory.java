@@ -1,11 +1,11 @@
 package io.althing.protocol.dns.answer;
 
-import io.althing.registry.model.Health;
-import io.althing.registry.model.Instance;
-import io.althing.registry.model.InstanceId;
-import io.althing.registry.model.InstanceState;
-import io.althing.registry.model.Node;
-import io.althing.registry.model.ServiceInstance;
+import io.althing.feature.registry.state.model.Health;
+import io.althing.feature.registry.state.model.Instance;
+import io.althing.feature.registry.state.model.InstanceId;
+import io.althing.feature.registry.state.model.InstanceState;
+import io.althing.feature.registry.state.model.Node;
+import io.althing.feature.registry.state.model.ServiceInstance;
 import java.net.InetAddress;
 import java.util.Collections;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.althing.protocol.etcd.gateway;
 
 import com.google.protobuf.Descriptors.FileDescriptor;
-import io.althing.protocol.common.grpc.JsonRoute;
+import io.althing.platform.grpc.JsonRoute;
 import io.etcd.jetcd.api.ElectionOuterClass;
 import io.etcd.jetcd.api.JetcdProto;
 import io.grpc.MethodDescriptor.MethodType;

@@ -1,9 +1,9 @@
 package io.althing.protocol.etcd.lock;
 
 import io.althing.node.Member;
-import io.althing.protocol.common.grpc.UnaryResponses;
-import io.althing.protocol.common.waiting.CallbackExecutor;
-import io.althing.protocol.common.waiting.WatchSubscription;
+import io.althing.platform.grpc.UnaryResponses;
+import io.althing.platform.waiting.CallbackExecutor;
+import io.althing.platform.waiting.WatchSubscription;
 import io.althing.protocol.etcd.message.EtcdResponses;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.CommandResult;

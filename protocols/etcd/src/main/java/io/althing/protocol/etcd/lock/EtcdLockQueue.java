@@ -1,8 +1,8 @@
 package io.althing.protocol.etcd.lock;
 
 import io.althing.node.Member;
-import io.althing.protocol.common.waiting.CallbackExecutor;
-import io.althing.protocol.common.waiting.WatchSubscription;
+import io.althing.platform.waiting.CallbackExecutor;
+import io.althing.platform.waiting.WatchSubscription;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;

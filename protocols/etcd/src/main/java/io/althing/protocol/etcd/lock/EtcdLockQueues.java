@@ -2,8 +2,8 @@ package io.althing.protocol.etcd.lock;
 
 import com.google.protobuf.ByteString;
 import io.althing.node.Member;
-import io.althing.protocol.common.grpc.ByteStrings;
-import io.althing.protocol.common.waiting.WaitingCalls;
+import io.althing.platform.grpc.ByteStrings;
+import io.althing.platform.waiting.WaitingCalls;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;

@@ -1,9 +1,9 @@
 package io.althing.protocol.etcd.lock;
 
 import io.althing.node.Member;
-import io.althing.protocol.common.authentication.AuthenticationInterceptor;
-import io.althing.protocol.common.grpc.ByteStrings;
-import io.althing.protocol.common.grpc.UnaryResponses;
+import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.grpc.ByteStrings;
+import io.althing.platform.grpc.UnaryResponses;
 import io.althing.protocol.etcd.message.EtcdErrors;
 import io.althing.protocol.etcd.message.EtcdResponses;
 import io.althing.store.command.Command;

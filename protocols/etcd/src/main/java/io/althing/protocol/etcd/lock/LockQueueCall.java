@@ -2,11 +2,11 @@ package io.althing.protocol.etcd.lock;
 
 import com.google.protobuf.ByteString;
 import io.althing.node.Member;
-import io.althing.protocol.common.grpc.ByteStrings;
-import io.althing.protocol.common.grpc.GrpcErrors;
-import io.althing.protocol.common.grpc.UnaryResponses;
-import io.althing.protocol.common.waiting.WaitingCall;
-import io.althing.protocol.common.waiting.WaitingCalls;
+import io.althing.platform.grpc.ByteStrings;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.grpc.UnaryResponses;
+import io.althing.platform.waiting.WaitingCall;
+import io.althing.platform.waiting.WaitingCalls;
 import io.althing.protocol.etcd.message.EtcdErrors;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.Command;

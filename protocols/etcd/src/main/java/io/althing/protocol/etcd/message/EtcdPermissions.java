@@ -1,7 +1,7 @@
 package io.althing.protocol.etcd.message;
 
-import io.althing.protocol.common.grpc.ByteStrings;
-import io.althing.protocol.common.grpc.GrpcErrors;
+import io.althing.platform.grpc.ByteStrings;
+import io.althing.platform.grpc.GrpcErrors;
 import io.althing.store.auth.RangePermission.Access;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;

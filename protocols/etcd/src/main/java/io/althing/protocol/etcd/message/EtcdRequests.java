@@ -1,8 +1,8 @@
 package io.althing.protocol.etcd.message;
 
 import com.google.protobuf.ByteString;
-import io.althing.protocol.common.grpc.ByteStrings;
-import io.althing.protocol.common.grpc.GrpcErrors;
+import io.althing.platform.grpc.ByteStrings;
+import io.althing.platform.grpc.GrpcErrors;
 import io.althing.store.command.Command;
 import io.althing.store.command.KeyCondition;
 import io.althing.store.command.KeyOperation;

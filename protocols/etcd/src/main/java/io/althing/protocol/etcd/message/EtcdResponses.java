@@ -1,7 +1,7 @@
 package io.althing.protocol.etcd.message;
 
 import io.althing.node.Member;
-import io.althing.protocol.common.grpc.ByteStrings;
+import io.althing.platform.grpc.ByteStrings;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.KeyValue;
 import io.etcd.jetcd.api.DeleteRangeResponse;

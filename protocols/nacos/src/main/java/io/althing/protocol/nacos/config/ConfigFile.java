@@ -1,8 +1,8 @@
 package io.althing.protocol.nacos.config;
 
-import io.althing.config.EffectiveConfig;
-import io.althing.config.model.NamespaceFile;
-import io.althing.config.model.ReleaseKind;
+import io.althing.feature.config.state.EffectiveConfig;
+import io.althing.feature.config.state.model.NamespaceFile;
+import io.althing.feature.config.state.model.ReleaseKind;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

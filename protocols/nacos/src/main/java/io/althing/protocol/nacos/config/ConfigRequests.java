@@ -9,7 +9,7 @@ import com.alibaba.nacos.api.config.remote.response.ConfigPublishResponse;
 import com.alibaba.nacos.api.config.remote.response.ConfigQueryResponse;
 import com.alibaba.nacos.api.config.remote.response.ConfigRemoveResponse;
 import com.alibaba.nacos.api.remote.request.Request;
-import io.althing.config.model.ConfigClient;
+import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.protocol.nacos.connection.Connection;
 import io.althing.protocol.nacos.connection.RequestHandler;
 import io.althing.protocol.nacos.connection.RequestHandler.Call;

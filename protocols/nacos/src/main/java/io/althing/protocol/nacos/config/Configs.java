@@ -1,16 +1,16 @@
 package io.althing.protocol.nacos.config;
 
-import io.althing.config.ConfigOperation;
-import io.althing.config.ConfigPermission;
-import io.althing.config.model.Canary;
-import io.althing.config.model.CanaryRule;
-import io.althing.config.model.ConfigClient;
-import io.althing.config.model.NamespaceId;
-import io.althing.config.model.Release;
-import io.althing.config.model.ReleaseKind;
-import io.althing.protocol.config.ConfigAccess;
-import io.althing.protocol.config.ConfigSubscription;
-import io.althing.protocol.config.SentReleases;
+import io.althing.feature.config.service.ConfigAccess;
+import io.althing.feature.config.service.ConfigSubscription;
+import io.althing.feature.config.service.SentReleases;
+import io.althing.feature.config.state.ConfigOperation;
+import io.althing.feature.config.state.ConfigPermission;
+import io.althing.feature.config.state.model.Canary;
+import io.althing.feature.config.state.model.CanaryRule;
+import io.althing.feature.config.state.model.ConfigClient;
+import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.feature.config.state.model.Release;
+import io.althing.feature.config.state.model.ReleaseKind;
 import io.althing.store.auth.Caller;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;

@@ -1,8 +1,8 @@
 package io.althing.protocol.nacos.config;
 
-import io.althing.config.PropertiesText;
-import io.althing.config.model.FileFormat;
-import io.althing.config.model.NamespaceFile;
+import io.althing.feature.config.state.PropertiesText;
+import io.althing.feature.config.state.model.FileFormat;
+import io.althing.feature.config.state.model.NamespaceFile;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;

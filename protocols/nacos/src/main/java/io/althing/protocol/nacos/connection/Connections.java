@@ -1,7 +1,7 @@
 package io.althing.protocol.nacos.connection;
 
 import com.alibaba.nacos.api.remote.request.ConnectResetRequest;
-import io.althing.protocol.common.authentication.AuthenticationInterceptor;
+import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Contexts;

@@ -1,8 +1,8 @@
 package io.althing.protocol.nacos.connection;
 
 import io.althing.node.Member;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.authentication.ClientAuthentication;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.authentication.ClientAuthentication;
 import io.althing.store.auth.Caller;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;

@@ -2,8 +2,8 @@ package io.althing.protocol.nacos.http;
 
 import com.alibaba.nacos.api.model.v2.ErrorCode;
 import com.alibaba.nacos.api.model.v2.Result;
-import io.althing.protocol.common.endpoint.ResponseBodies;
-import io.althing.protocol.common.grpc.ResponseBudget;
+import io.althing.platform.endpoint.ResponseBodies;
+import io.althing.platform.grpc.ResponseBudget;
 import io.althing.protocol.nacos.wire.Messages;
 import io.althing.store.command.MemoryBudget;
 import io.althing.store.data.Bytes;

@@ -2,12 +2,12 @@ package io.althing.protocol.nacos.http;
 
 import com.alibaba.nacos.api.naming.pojo.ServiceInfo;
 import com.alibaba.nacos.api.naming.utils.NamingUtils;
-import io.althing.config.model.ConfigClient;
-import io.althing.config.model.NamespaceId;
+import io.althing.feature.config.state.model.ConfigClient;
+import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.node.Member;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.endpoint.HttpExchange;
-import io.althing.protocol.common.endpoint.ResponseBodies;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.endpoint.HttpExchange;
+import io.althing.platform.endpoint.ResponseBodies;
 import io.althing.protocol.nacos.config.ConfigFile;
 import io.althing.protocol.nacos.config.ConfigRequests;
 import io.althing.protocol.nacos.config.Configs;

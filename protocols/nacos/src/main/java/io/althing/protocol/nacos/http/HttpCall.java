@@ -1,7 +1,7 @@
 package io.althing.protocol.nacos.http;
 
-import io.althing.protocol.common.endpoint.ClientConnection;
-import io.althing.protocol.common.endpoint.UrlEncoding;
+import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.endpoint.UrlEncoding;
 import io.althing.protocol.nacos.connection.NacosAuthenticator;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;

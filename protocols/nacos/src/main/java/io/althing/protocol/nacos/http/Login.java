@@ -1,9 +1,9 @@
 package io.althing.protocol.nacos.http;
 
 import io.althing.node.Outcome;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.authentication.PasswordHasher.PasswordCheck;
-import io.althing.protocol.common.grpc.GrpcErrors;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.authentication.PasswordHasher.PasswordCheck;
+import io.althing.platform.grpc.GrpcErrors;
 import io.althing.protocol.nacos.connection.NacosAuthenticator;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.User;

@@ -2,10 +2,10 @@ package io.althing.protocol.nacos.naming;
 
 import com.alibaba.nacos.api.common.Constants;
 import com.alibaba.nacos.api.naming.pojo.Instance;
-import io.althing.registry.model.Health;
-import io.althing.registry.model.InstanceId;
-import io.althing.registry.model.InstanceState;
-import io.althing.registry.model.ServiceInstance;
+import io.althing.feature.registry.state.model.Health;
+import io.althing.feature.registry.state.model.InstanceId;
+import io.althing.feature.registry.state.model.InstanceState;
+import io.althing.feature.registry.state.model.ServiceInstance;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -71,7 +71,7 @@ final class Instances {
         return cluster;
     }
 
-    static io.althing.registry.model.Instance registered(ServiceId service, Instance instance) {
+    static io.althing.feature.registry.state.model.Instance registered(ServiceId service, Instance instance) {
         SortedMap<String, String> labels = new TreeMap<>();
         Objects.requireNonNullElse(instance.getMetadata(), Map.<String, String>of())
                 .forEach((name, value) -> labels.put(label(name), Objects.requireNonNullElse(value, "")));
@@ -85,7 +85,7 @@ final class Instances {
         if (weight != instance.getWeight()) {
             labels.put(WEIGHT_LABEL, Double.toString(instance.getWeight()));
         }
-        return new io.althing.registry.model.Instance(
+        return new io.althing.feature.registry.state.model.Instance(
                 id(service, instance),
                 service.registryName(),
                 instance.getIp(),

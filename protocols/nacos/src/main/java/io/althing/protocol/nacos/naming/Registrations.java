@@ -1,15 +1,15 @@
 package io.althing.protocol.nacos.naming;
 
 import com.alibaba.nacos.api.naming.pojo.Instance;
+import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.RegistryRequest;
+import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.grpc.GrpcErrors;
-import io.althing.protocol.common.grpc.LeaseRules;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.grpc.LeaseRules;
 import io.althing.protocol.nacos.connection.Connection;
-import io.althing.registry.RegistryOperation;
-import io.althing.registry.RegistryRequest;
-import io.althing.registry.model.InstanceId;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;

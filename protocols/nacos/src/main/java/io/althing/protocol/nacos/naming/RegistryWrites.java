@@ -1,12 +1,12 @@
 package io.althing.protocol.nacos.naming;
 
+import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.RegistryRequest;
+import io.althing.feature.registry.state.RegistryResponse;
+import io.althing.feature.registry.state.model.Node;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
-import io.althing.protocol.common.grpc.GrpcErrors;
-import io.althing.registry.RegistryOperation;
-import io.althing.registry.RegistryRequest;
-import io.althing.registry.RegistryResponse;
-import io.althing.registry.model.Node;
+import io.althing.platform.grpc.GrpcErrors;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import io.althing.store.command.CommandResult;

@@ -2,10 +2,10 @@ package io.althing.protocol.nacos.naming;
 
 import com.alibaba.nacos.api.naming.pojo.Instance;
 import com.alibaba.nacos.api.naming.pojo.ServiceInfo;
+import io.althing.feature.registry.state.RegistryModule;
+import io.althing.feature.registry.state.RegistryView;
 import io.althing.node.Member;
-import io.althing.protocol.common.grpc.GrpcErrors;
-import io.althing.registry.RegistryModule;
-import io.althing.registry.RegistryView;
+import io.althing.platform.grpc.GrpcErrors;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.VersionCompactedException;

@@ -2,12 +2,12 @@ package io.althing.protocol.nacos.naming;
 
 import com.alibaba.nacos.api.naming.remote.request.NotifySubscriberRequest;
 import com.alibaba.nacos.api.remote.request.ServerRequest;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.waiting.WatchSubscription;
+import io.althing.feature.registry.state.InstanceChange;
+import io.althing.feature.registry.state.RegistryModule;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.waiting.WatchSubscription;
 import io.althing.protocol.nacos.connection.ChangeNotifier;
 import io.althing.protocol.nacos.connection.Connection;
-import io.althing.registry.InstanceChange;
-import io.althing.registry.RegistryModule;
 import io.althing.store.watch.StoreWatcher.PollResult;
 import org.jspecify.annotations.Nullable;
 

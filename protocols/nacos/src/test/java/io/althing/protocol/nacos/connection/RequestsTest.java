@@ -14,22 +14,22 @@ import com.alibaba.nacos.api.naming.remote.request.ServiceListRequest;
 import com.alibaba.nacos.api.naming.remote.response.ServiceListResponse;
 import com.alibaba.nacos.api.remote.request.Request;
 import com.alibaba.nacos.api.remote.response.Response;
-import io.althing.config.ConfigPermission;
+import io.althing.feature.config.service.ConfigAccess;
+import io.althing.feature.config.service.SentReleases;
+import io.althing.feature.config.state.ConfigPermission;
+import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.RegistryRequest;
+import io.althing.feature.registry.state.model.InstanceId;
+import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.node.Outcome;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.SoloMember;
-import io.althing.protocol.common.TestOptions;
-import io.althing.protocol.config.ConfigAccess;
-import io.althing.protocol.config.SentReleases;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.SoloMember;
+import io.althing.platform.TestOptions;
 import io.althing.protocol.nacos.config.ConfigRequests;
 import io.althing.protocol.nacos.config.Configs;
 import io.althing.protocol.nacos.config.Publication;
 import io.althing.protocol.nacos.naming.NamingRequests;
 import io.althing.protocol.nacos.wire.NacosError;
-import io.althing.registry.RegistryOperation;
-import io.althing.registry.RegistryRequest;
-import io.althing.registry.model.InstanceId;
-import io.althing.registry.model.InstanceState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.command.AuthChange;
@@ -115,7 +115,7 @@ class RequestsTest {
     void aLabelThatIsNoWeightDoesNotHideAService() throws Exception {
         sendInstance(NamingRemoteConstants.REGISTER_INSTANCE, instance());
         // As a client of another protocol can label it.
-        var labelled = new io.althing.registry.model.Instance(
+        var labelled = new io.althing.feature.registry.state.model.Instance(
                 new InstanceId("nacos-web", "10.0.0.1:80"),
                 "web",
                 "10.0.0.1",

@@ -1,12 +1,12 @@
 package io.althing.protocol.rocketmq.client;
 
 import io.althing.node.Member;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.authentication.TokenCallers;
-import io.althing.protocol.common.endpoint.HttpExchange;
-import io.althing.protocol.common.endpoint.HttpRoute;
-import io.althing.protocol.common.grpc.GrpcErrors;
-import io.althing.protocol.common.grpc.HttpStatus;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.authentication.TokenCallers;
+import io.althing.platform.endpoint.HttpExchange;
+import io.althing.platform.endpoint.HttpRoute;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.grpc.HttpStatus;
 import io.althing.store.auth.Caller;
 import io.grpc.Status;
 import io.netty.handler.codec.http.HttpHeaderNames;

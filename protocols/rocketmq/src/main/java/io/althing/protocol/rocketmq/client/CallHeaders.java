@@ -1,6 +1,6 @@
 package io.althing.protocol.rocketmq.client;
 
-import io.althing.protocol.common.authentication.AuthenticationInterceptor;
+import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.protocol.rocketmq.wire.ResourceNames;
 import io.grpc.Context;
 import io.grpc.Contexts;

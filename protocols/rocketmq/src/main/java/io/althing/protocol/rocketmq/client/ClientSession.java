@@ -4,7 +4,7 @@ import apache.rocketmq.v2.ClientType;
 import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.Settings;
 import apache.rocketmq.v2.TelemetryCommand;
-import io.althing.protocol.messaging.ConsumerLease;
+import io.althing.feature.messaging.service.ConsumerLease;
 import io.althing.protocol.rocketmq.wire.ResourceNames;
 import io.grpc.stub.StreamObserver;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.althing.protocol.rocketmq.client;
 
 import apache.rocketmq.v2.Settings;
 import apache.rocketmq.v2.TelemetryCommand;
-import io.althing.protocol.messaging.MessagingAccess;
+import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.protocol.rocketmq.wire.Statuses;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;

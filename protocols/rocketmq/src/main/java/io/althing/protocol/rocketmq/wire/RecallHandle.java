@@ -4,7 +4,8 @@ import apache.rocketmq.v2.Code;
 
 /// Names a message that is delivered later, to recall it.
 ///
-/// @param dueMillis and `scheduled`: see [io.althing.messaging.MessagingOperation.CancelScheduled]
+/// @param dueMillis and `scheduled`: see
+///     [io.althing.feature.messaging.state.MessagingOperation.CancelScheduled]
 /// @param messageId as the sender chose it
 public record RecallHandle(long dueMillis, long scheduled, String messageId) {
     private static final int PARTS = 3;

@@ -3,8 +3,8 @@ package io.althing.protocol.rocketmq.wire;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Resource;
 import com.google.protobuf.Message;
-import io.althing.messaging.model.ConsumerGroup;
-import io.althing.messaging.model.MessagingNames;
+import io.althing.feature.messaging.state.model.ConsumerGroup;
+import io.althing.feature.messaging.state.model.MessagingNames;
 import java.util.List;
 
 /// The names of topics and groups here. Those in a namespace begin with it and a percent sign.

@@ -2,8 +2,8 @@ package io.althing.protocol.rocketmq.wire;
 
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Status;
-import io.althing.messaging.MessagingResponse.Reason;
-import io.althing.protocol.common.grpc.GrpcErrors;
+import io.althing.feature.messaging.state.MessagingResponse.Reason;
+import io.althing.platform.grpc.GrpcErrors;
 import io.grpc.StatusRuntimeException;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;

@@ -1,17 +1,17 @@
 package io.althing.protocol.seata.connection;
 
+import io.althing.feature.transactions.service.CallOutcomes;
+import io.althing.feature.transactions.service.TransactionAccess;
+import io.althing.feature.transactions.state.TransactionOperation;
+import io.althing.feature.transactions.state.TransactionReader;
+import io.althing.feature.transactions.state.TransactionReader.CallKey;
+import io.althing.feature.transactions.state.model.CallOutcome;
+import io.althing.feature.transactions.state.model.DueCall;
 import io.althing.node.Member;
-import io.althing.protocol.common.ProtocolContext;
+import io.althing.platform.ProtocolContext;
 import io.althing.protocol.seata.transaction.BranchTarget;
-import io.althing.protocol.transactions.CallOutcomes;
-import io.althing.protocol.transactions.TransactionAccess;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
-import io.althing.transactions.TransactionOperation;
-import io.althing.transactions.TransactionReader;
-import io.althing.transactions.TransactionReader.CallKey;
-import io.althing.transactions.model.CallOutcome;
-import io.althing.transactions.model.DueCall;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;

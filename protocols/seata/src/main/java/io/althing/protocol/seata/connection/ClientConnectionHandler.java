@@ -1,10 +1,10 @@
 package io.althing.protocol.seata.connection;
 
-import io.althing.protocol.common.endpoint.ClientConnection;
+import io.althing.feature.transactions.state.model.BranchCall;
+import io.althing.platform.endpoint.ClientConnection;
 import io.althing.protocol.seata.transaction.Client;
 import io.althing.protocol.seata.wire.Frame;
 import io.althing.store.auth.Caller;
-import io.althing.transactions.model.BranchCall;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;

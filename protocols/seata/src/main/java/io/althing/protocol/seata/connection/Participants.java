@@ -1,16 +1,16 @@
 package io.althing.protocol.seata.connection;
 
+import io.althing.feature.transactions.service.CallOutcomes;
+import io.althing.feature.transactions.service.ParticipantCaller;
+import io.althing.feature.transactions.service.TransactionAccess;
+import io.althing.feature.transactions.state.model.CallOutcome;
+import io.althing.feature.transactions.state.model.DueCall;
+import io.althing.feature.transactions.state.model.TransactionKind;
+import io.althing.feature.transactions.state.model.TryState;
 import io.althing.protocol.seata.transaction.BranchTarget;
 import io.althing.protocol.seata.transaction.Sagas;
-import io.althing.protocol.transactions.CallOutcomes;
-import io.althing.protocol.transactions.ParticipantCaller;
-import io.althing.protocol.transactions.TransactionAccess;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
-import io.althing.transactions.model.CallOutcome;
-import io.althing.transactions.model.DueCall;
-import io.althing.transactions.model.TransactionKind;
-import io.althing.transactions.model.TryState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

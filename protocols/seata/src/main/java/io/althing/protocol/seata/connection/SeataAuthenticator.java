@@ -1,7 +1,7 @@
 package io.althing.protocol.seata.connection;
 
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.endpoint.ClientConnection;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.endpoint.ClientConnection;
 import io.althing.store.auth.Caller;
 
 /// On whose behalf clients act while authentication is on. Half of their connections, those for

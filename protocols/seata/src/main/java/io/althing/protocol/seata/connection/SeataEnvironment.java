@@ -1,8 +1,8 @@
 package io.althing.protocol.seata.connection;
 
-import io.althing.protocol.common.ProtocolContext;
+import io.althing.feature.transactions.service.TransactionAccess;
+import io.althing.platform.ProtocolContext;
 import io.althing.protocol.seata.transaction.Requests;
-import io.althing.protocol.transactions.TransactionAccess;
 import java.util.concurrent.atomic.LongAdder;
 
 /// What all connections of a member share. Any thread.

@@ -1,11 +1,11 @@
 package io.althing.protocol.seata.transaction;
 
+import io.althing.feature.transactions.state.TransactionOperation;
+import io.althing.feature.transactions.state.model.BranchCall;
+import io.althing.feature.transactions.state.model.BranchSpec;
+import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.node.Member;
 import io.althing.store.data.Bytes;
-import io.althing.transactions.TransactionOperation;
-import io.althing.transactions.model.BranchCall;
-import io.althing.transactions.model.BranchSpec;
-import io.althing.transactions.model.TransactionKind;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;

@@ -1,6 +1,6 @@
 package io.althing.protocol.seata.transaction;
 
-import io.althing.transactions.model.BranchCall;
+import io.althing.feature.transactions.state.model.BranchCall;
 import org.apache.seata.core.model.BranchType;
 
 /// The participant of a branch. In the transaction log, the target is `seata:RESOURCE`, and the

@@ -1,8 +1,8 @@
 package io.althing.protocol.seata.transaction;
 
-import io.althing.protocol.transactions.TransactionAccess;
-import io.althing.transactions.TransactionOperation;
-import io.althing.transactions.TransactionReader;
+import io.althing.feature.transactions.service.TransactionAccess;
+import io.althing.feature.transactions.state.TransactionOperation;
+import io.althing.feature.transactions.state.TransactionReader;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;

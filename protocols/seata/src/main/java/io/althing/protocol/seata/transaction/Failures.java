@@ -1,7 +1,7 @@
 package io.althing.protocol.seata.transaction;
 
-import io.althing.protocol.common.grpc.GrpcErrors;
-import io.althing.transactions.TransactionResponse.Reason;
+import io.althing.feature.transactions.state.TransactionResponse.Reason;
+import io.althing.platform.grpc.GrpcErrors;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.concurrent.CompletionException;

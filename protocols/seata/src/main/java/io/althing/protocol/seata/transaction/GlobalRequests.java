@@ -1,11 +1,11 @@
 package io.althing.protocol.seata.transaction;
 
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.transactions.TransactionOperation;
-import io.althing.transactions.TransactionResponse.Reason;
-import io.althing.transactions.model.RetryPolicy;
-import io.althing.transactions.model.Transaction;
-import io.althing.transactions.model.TransactionKind;
+import io.althing.feature.transactions.state.TransactionOperation;
+import io.althing.feature.transactions.state.TransactionResponse.Reason;
+import io.althing.feature.transactions.state.model.RetryPolicy;
+import io.althing.feature.transactions.state.model.Transaction;
+import io.althing.feature.transactions.state.model.TransactionKind;
+import io.althing.platform.ProtocolContext;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -1,7 +1,7 @@
 package io.althing.protocol.seata.transaction;
 
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.transactions.TransactionAccess;
+import io.althing.feature.transactions.service.TransactionAccess;
+import io.althing.platform.ProtocolContext;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import org.apache.seata.core.protocol.AbstractMessage;

@@ -1,14 +1,14 @@
 package io.althing.protocol.seata.transaction;
 
+import io.althing.feature.transactions.state.TransactionOperation;
+import io.althing.feature.transactions.state.model.BranchSpec;
+import io.althing.feature.transactions.state.model.DueCall;
+import io.althing.feature.transactions.state.model.Names;
+import io.althing.feature.transactions.state.model.RetryPolicy;
+import io.althing.feature.transactions.state.model.TransactionKind;
+import io.althing.feature.transactions.state.model.TransactionState;
+import io.althing.feature.transactions.state.model.TryState;
 import io.althing.store.data.Bytes;
-import io.althing.transactions.TransactionOperation;
-import io.althing.transactions.model.BranchSpec;
-import io.althing.transactions.model.DueCall;
-import io.althing.transactions.model.Names;
-import io.althing.transactions.model.RetryPolicy;
-import io.althing.transactions.model.TransactionKind;
-import io.althing.transactions.model.TransactionState;
-import io.althing.transactions.model.TryState;
 import java.util.List;
 import org.apache.seata.core.model.BranchStatus;
 import org.apache.seata.core.model.BranchType;

@@ -1,13 +1,13 @@
 package io.althing.protocol.seata.transaction;
 
+import io.althing.feature.transactions.service.TransactionAccess;
+import io.althing.feature.transactions.state.TransactionReader;
+import io.althing.feature.transactions.state.TransactionsModule;
+import io.althing.feature.transactions.state.model.Branch;
+import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.node.metrics.WaitingCallMetrics;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.waiting.WaitingCall;
-import io.althing.protocol.transactions.TransactionAccess;
-import io.althing.transactions.TransactionReader;
-import io.althing.transactions.TransactionsModule;
-import io.althing.transactions.model.Branch;
-import io.althing.transactions.model.TransactionState;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.waiting.WaitingCall;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.List;

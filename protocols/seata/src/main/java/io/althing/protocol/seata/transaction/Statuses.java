@@ -1,7 +1,7 @@
 package io.althing.protocol.seata.transaction;
 
-import io.althing.transactions.model.Branch;
-import io.althing.transactions.model.Transaction;
+import io.althing.feature.transactions.state.model.Branch;
+import io.althing.feature.transactions.state.model.Transaction;
 import java.util.List;
 import org.apache.seata.core.model.GlobalStatus;
 

@@ -2,10 +2,10 @@ package io.althing.protocol.seata.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.SoloMember;
-import io.althing.protocol.common.TestOptions;
-import io.althing.protocol.common.endpoint.ClientConnection;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.SoloMember;
+import io.althing.platform.TestOptions;
+import io.althing.platform.endpoint.ClientConnection;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.charset.StandardCharsets;

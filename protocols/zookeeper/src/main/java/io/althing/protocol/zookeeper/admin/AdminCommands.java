@@ -1,7 +1,7 @@
 package io.althing.protocol.zookeeper.admin;
 
 import com.google.gson.GsonBuilder;
-import io.althing.protocol.common.endpoint.HttpExchange;
+import io.althing.platform.endpoint.HttpExchange;
 import io.althing.protocol.zookeeper.connection.ConnectionEnvironment;
 import io.althing.protocol.zookeeper.connection.ConnectionState;
 import io.althing.raft.RaftRole;

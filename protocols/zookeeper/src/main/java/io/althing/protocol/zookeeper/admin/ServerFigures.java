@@ -1,11 +1,11 @@
 package io.althing.protocol.zookeeper.admin;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.althing.feature.zookeeper.state.ZooKeeperSession;
 import io.althing.node.Member;
 import io.althing.protocol.zookeeper.connection.ConnectionEnvironment;
 import io.althing.protocol.zookeeper.connection.ConnectionState;
 import io.althing.raft.RaftRole;
-import io.althing.zookeeper.ZooKeeperSession;
 import java.lang.management.ManagementFactory;
 import java.util.LinkedHashMap;
 import java.util.Map;

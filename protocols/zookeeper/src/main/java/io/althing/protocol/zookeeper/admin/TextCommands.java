@@ -1,7 +1,7 @@
 package io.althing.protocol.zookeeper.admin;
 
 import io.althing.node.Member;
-import io.althing.protocol.common.settings.ListenUrl;
+import io.althing.platform.settings.ListenUrl;
 import io.althing.protocol.zookeeper.connection.ConnectionEnvironment;
 import io.althing.protocol.zookeeper.connection.ConnectionState;
 import io.althing.protocol.zookeeper.connection.RequestCounts;

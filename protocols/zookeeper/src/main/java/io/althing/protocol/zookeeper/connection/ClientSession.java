@@ -1,6 +1,12 @@
 package io.althing.protocol.zookeeper.connection;
 
-import io.althing.protocol.common.grpc.LeaseRules;
+import io.althing.feature.zookeeper.state.SessionAttachment;
+import io.althing.feature.zookeeper.state.ZnodeTree;
+import io.althing.feature.zookeeper.state.ZooKeeperError;
+import io.althing.feature.zookeeper.state.ZooKeeperModule;
+import io.althing.feature.zookeeper.state.ZooKeeperRequest;
+import io.althing.feature.zookeeper.state.ZooKeeperResponse;
+import io.althing.platform.grpc.LeaseRules;
 import io.althing.protocol.zookeeper.wire.ConnectRequest;
 import io.althing.protocol.zookeeper.wire.Request;
 import io.althing.protocol.zookeeper.wire.Response;
@@ -10,12 +16,6 @@ import io.althing.store.auth.User;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
-import io.althing.zookeeper.SessionAttachment;
-import io.althing.zookeeper.ZnodeTree;
-import io.althing.zookeeper.ZooKeeperError;
-import io.althing.zookeeper.ZooKeeperModule;
-import io.althing.zookeeper.ZooKeeperRequest;
-import io.althing.zookeeper.ZooKeeperResponse;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.security.SecureRandom;

@@ -1,9 +1,9 @@
 package io.althing.protocol.zookeeper.connection;
 
 import io.althing.node.Member;
-import io.althing.protocol.common.ProtocolContext;
-import io.althing.protocol.common.authentication.ClientAuthentication;
-import io.althing.protocol.common.endpoint.ClientConnection;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.authentication.ClientAuthentication;
+import io.althing.platform.endpoint.ClientConnection;
 import io.althing.protocol.zookeeper.watch.TreeFollower;
 import io.althing.protocol.zookeeper.watch.WatchTable;
 import io.althing.protocol.zookeeper.wire.ResponseEncoder;

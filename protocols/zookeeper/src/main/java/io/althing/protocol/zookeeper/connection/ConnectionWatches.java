@@ -1,14 +1,14 @@
 package io.althing.protocol.zookeeper.connection;
 
+import io.althing.feature.zookeeper.state.Znode;
+import io.althing.feature.zookeeper.state.ZnodeTree;
+import io.althing.feature.zookeeper.state.ZooKeeperError;
 import io.althing.protocol.zookeeper.watch.WatchEvent;
 import io.althing.protocol.zookeeper.watch.WatchMode;
 import io.althing.protocol.zookeeper.watch.WatchSet;
 import io.althing.protocol.zookeeper.wire.ErrorCode;
 import io.althing.protocol.zookeeper.wire.Records;
 import io.althing.protocol.zookeeper.wire.Response;
-import io.althing.zookeeper.Znode;
-import io.althing.zookeeper.ZnodeTree;
-import io.althing.zookeeper.ZooKeeperError;
 import java.util.List;
 import org.apache.zookeeper.proto.AddWatchRequest;
 import org.apache.zookeeper.proto.CheckWatchesRequest;

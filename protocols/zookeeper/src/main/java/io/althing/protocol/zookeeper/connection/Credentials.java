@@ -1,11 +1,11 @@
 package io.althing.protocol.zookeeper.connection;
 
+import io.althing.feature.zookeeper.state.AclCheck;
+import io.althing.feature.zookeeper.state.AclEntry;
+import io.althing.feature.zookeeper.state.Identity;
 import io.althing.node.Member;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.Command;
-import io.althing.zookeeper.AclCheck;
-import io.althing.zookeeper.AclEntry;
-import io.althing.zookeeper.Identity;
 import io.netty.handler.ssl.SslHandler;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -1,14 +1,14 @@
 package io.althing.protocol.zookeeper.connection;
 
+import io.althing.feature.zookeeper.state.Identity;
 import io.althing.node.Outcome;
-import io.althing.protocol.common.authentication.PasswordHasher.PasswordCheck;
-import io.althing.protocol.common.endpoint.ClientConnection;
+import io.althing.platform.authentication.PasswordHasher.PasswordCheck;
+import io.althing.platform.endpoint.ClientConnection;
 import io.althing.protocol.zookeeper.wire.ErrorCode;
 import io.althing.protocol.zookeeper.wire.Records;
 import io.althing.protocol.zookeeper.wire.Request;
 import io.althing.protocol.zookeeper.wire.Response;
 import io.althing.store.auth.User;
-import io.althing.zookeeper.Identity;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -1,5 +1,9 @@
 package io.althing.protocol.zookeeper.connection;
 
+import io.althing.feature.zookeeper.state.AclEntry;
+import io.althing.feature.zookeeper.state.Identity;
+import io.althing.feature.zookeeper.state.Znode;
+import io.althing.feature.zookeeper.state.ZooKeeperError;
 import io.althing.protocol.zookeeper.watch.TreeSnapshot;
 import io.althing.protocol.zookeeper.watch.WatchMode;
 import io.althing.protocol.zookeeper.wire.ErrorCode;
@@ -9,10 +13,6 @@ import io.althing.protocol.zookeeper.wire.Request;
 import io.althing.protocol.zookeeper.wire.Request.Operation;
 import io.althing.protocol.zookeeper.wire.Response;
 import io.althing.protocol.zookeeper.wire.Response.Part;
-import io.althing.zookeeper.AclEntry;
-import io.althing.zookeeper.Identity;
-import io.althing.zookeeper.Znode;
-import io.althing.zookeeper.ZooKeeperError;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.jute.Record;

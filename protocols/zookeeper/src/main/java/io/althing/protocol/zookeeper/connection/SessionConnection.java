@@ -1,14 +1,14 @@
 package io.althing.protocol.zookeeper.connection;
 
+import io.althing.feature.zookeeper.state.ZooKeeperError;
 import io.althing.node.Outcome;
-import io.althing.protocol.common.endpoint.ClientConnection;
+import io.althing.platform.endpoint.ClientConnection;
 import io.althing.protocol.zookeeper.wire.ErrorCode;
 import io.althing.protocol.zookeeper.wire.OpCode;
 import io.althing.protocol.zookeeper.wire.Request;
 import io.althing.protocol.zookeeper.wire.Response;
 import io.althing.store.StoreView;
 import io.althing.store.command.CommandResult;
-import io.althing.zookeeper.ZooKeeperError;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

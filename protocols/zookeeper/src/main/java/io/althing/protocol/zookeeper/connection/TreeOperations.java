@@ -1,16 +1,16 @@
 package io.althing.protocol.zookeeper.connection;
 
+import io.althing.feature.zookeeper.state.NodeKind;
+import io.althing.feature.zookeeper.state.NodeStat;
+import io.althing.feature.zookeeper.state.TreeOperation;
+import io.althing.feature.zookeeper.state.ZooKeeperError;
+import io.althing.feature.zookeeper.state.ZooKeeperResponse.OperationResult;
 import io.althing.protocol.zookeeper.wire.OpCode;
 import io.althing.protocol.zookeeper.wire.Records;
 import io.althing.protocol.zookeeper.wire.Request;
 import io.althing.protocol.zookeeper.wire.Request.Operation;
 import io.althing.protocol.zookeeper.wire.Response;
 import io.althing.protocol.zookeeper.wire.Response.Part;
-import io.althing.zookeeper.NodeKind;
-import io.althing.zookeeper.NodeStat;
-import io.althing.zookeeper.TreeOperation;
-import io.althing.zookeeper.ZooKeeperError;
-import io.althing.zookeeper.ZooKeeperResponse.OperationResult;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.jute.Record;

@@ -1,15 +1,15 @@
 package io.althing.protocol.zookeeper.connection;
 
+import io.althing.feature.zookeeper.state.SessionAttachment;
+import io.althing.feature.zookeeper.state.TreeOperation;
+import io.althing.feature.zookeeper.state.ZooKeeperError;
+import io.althing.feature.zookeeper.state.ZooKeeperRequest;
+import io.althing.feature.zookeeper.state.ZooKeeperResponse;
 import io.althing.protocol.zookeeper.wire.OpCode;
 import io.althing.protocol.zookeeper.wire.Request;
 import io.althing.protocol.zookeeper.wire.Response;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
-import io.althing.zookeeper.SessionAttachment;
-import io.althing.zookeeper.TreeOperation;
-import io.althing.zookeeper.ZooKeeperError;
-import io.althing.zookeeper.ZooKeeperRequest;
-import io.althing.zookeeper.ZooKeeperResponse;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.althing.protocol.zookeeper.watch;
 
+import io.althing.feature.zookeeper.state.TreeEvents;
+import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import io.althing.node.Member;
 import io.althing.store.StoreView;
 import io.althing.store.data.KeyRange;
 import io.althing.store.watch.KeyEvent;
 import io.althing.store.watch.StoreWatcher;
 import io.althing.store.watch.StoreWatcher.PollResult;
-import io.althing.zookeeper.TreeEvents;
-import io.althing.zookeeper.ZooKeeperModule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;

@@ -1,8 +1,8 @@
 package io.althing.protocol.zookeeper.watch;
 
+import io.althing.feature.zookeeper.state.ZnodeTree;
+import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import io.althing.store.StoreView;
-import io.althing.zookeeper.ZnodeTree;
-import io.althing.zookeeper.ZooKeeperModule;
 
 /// The tree at one published state. For one thread.
 public final class TreeSnapshot {

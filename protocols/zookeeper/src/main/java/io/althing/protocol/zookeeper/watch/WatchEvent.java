@@ -1,9 +1,9 @@
 package io.althing.protocol.zookeeper.watch;
 
+import io.althing.feature.zookeeper.state.AclEntry;
+import io.althing.feature.zookeeper.state.Znode;
+import io.althing.feature.zookeeper.state.ZnodeTree;
 import io.althing.protocol.zookeeper.wire.ResponseEncoder;
-import io.althing.zookeeper.AclEntry;
-import io.althing.zookeeper.Znode;
-import io.althing.zookeeper.ZnodeTree;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

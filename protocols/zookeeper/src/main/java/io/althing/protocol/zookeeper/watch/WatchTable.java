@@ -1,10 +1,10 @@
 package io.althing.protocol.zookeeper.watch;
 
+import io.althing.feature.zookeeper.state.TreeEvent;
+import io.althing.feature.zookeeper.state.TreeEvents;
+import io.althing.feature.zookeeper.state.ZnodeTree;
 import io.althing.node.metrics.LogThrottle;
 import io.althing.protocol.zookeeper.wire.ResponseEncoder;
-import io.althing.zookeeper.TreeEvent;
-import io.althing.zookeeper.TreeEvents;
-import io.althing.zookeeper.ZnodeTree;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package io.althing.protocol.zookeeper.wire;
 
+import io.althing.feature.zookeeper.state.AclEntry;
+import io.althing.feature.zookeeper.state.NodeStat;
 import io.althing.store.data.Bytes;
-import io.althing.zookeeper.AclEntry;
-import io.althing.zookeeper.NodeStat;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.zookeeper.data.ACL;

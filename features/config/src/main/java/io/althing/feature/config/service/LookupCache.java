@@ -1,0 +1,47 @@
+package io.althing.feature.config.service;
+
+import io.althing.feature.config.state.ConfigLookup;
+import io.althing.feature.config.state.ConfigReader;
+import io.althing.feature.config.state.model.ConfigClient;
+import io.althing.feature.config.state.model.NamespaceId;
+import java.util.HashMap;
+import java.util.Map;
+
+/// The lookups at the latest revision of the store: after a release, all clients of a namespace
+/// need the same one. It has no files, and nothing that depends on permissions or canaries.
+///
+/// Its lock guards the fields, and is not held while the store is read.
+final class LookupCache {
+    /// Further lookups at the same revision are not kept.
+    static final int LOOKUPS_MAX = 256;
+
+    private record Key(NamespaceId namespace, String zone) {}
+
+    private final Map<Key, ConfigLookup> lookups = new HashMap<>();
+    private long storeRevision;
+
+    /// Returns what [ConfigReader#lookup] of this reader returns.
+    ConfigLookup get(ConfigReader reader, NamespaceId namespace, ConfigClient client) {
+        // Other zones have no effect, and can have any length.
+        var key = new Key(namespace, NamespaceId.isName(client.zone()) ? client.zone() : "");
+        synchronized (this) {
+            var kept = reader.storeRevision() == storeRevision ? lookups.get(key) : null;
+            if (kept != null) {
+                return kept;
+            }
+        }
+        var lookup = reader.lookup(namespace, key.zone);
+        keep(reader.storeRevision(), key, lookup);
+        return lookup;
+    }
+
+    private synchronized void keep(long revision, Key key, ConfigLookup lookup) {
+        if (revision > storeRevision) {
+            lookups.clear();
+            storeRevision = revision;
+        }
+        if (revision == storeRevision && lookups.size() < LOOKUPS_MAX) {
+            lookups.put(key, lookup);
+        }
+    }
+}

@@ -1,0 +1,181 @@
+package io.althing.feature.config.service;
+
+import io.althing.feature.config.service.secret.Secrets;
+import io.althing.feature.config.state.ConfigOperation;
+import io.althing.feature.config.state.ConfigReader;
+import io.althing.feature.config.state.PropertiesText;
+import io.althing.feature.config.state.model.FileFormat;
+import io.althing.feature.config.state.model.NamespaceFile;
+import io.althing.feature.config.state.model.NamespaceId;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Prepares operations for the log: encrypts their secrets, and checks files with the JSON Schema
+/// of their namespace.
+final class OperationPreparer {
+    private final Secrets secrets;
+
+    OperationPreparer(Secrets secrets) {
+        this.secrets = secrets;
+    }
+
+    /// Whether an operation has something to prepare.
+    static boolean concerns(ConfigOperation operation) {
+        return operation instanceof ConfigOperation.ReleaseDraft
+                || operation instanceof ConfigOperation.PutSettings
+                || file(operation) != null;
+    }
+
+    static @Nullable NamespaceFile file(ConfigOperation operation) {
+        return switch (operation) {
+            case ConfigOperation.Publish publish -> publish.file();
+            case ConfigOperation.SaveDraft save -> save.file();
+            case ConfigOperation.StartCanary start -> start.file();
+            default -> null;
+        };
+    }
+
+    /// The same operation with another file.
+    static ConfigOperation withFile(ConfigOperation operation, NamespaceFile other) {
+        return switch (operation) {
+            case ConfigOperation.Publish(var id, var _, var ifRelease, var checked) ->
+                new ConfigOperation.Publish(id, other, ifRelease, checked);
+            case ConfigOperation.SaveDraft(var id, var _, var base, var ifDraft) ->
+                new ConfigOperation.SaveDraft(id, other, base, ifDraft);
+            case ConfigOperation.StartCanary(
+                    var id,
+                    var name,
+                    var _,
+                    var rule,
+                    var failures,
+                    var promoteAtMillis,
+                    var checked) ->
+                new ConfigOperation.StartCanary(id, name, other, rule, failures, promoteAtMillis, checked);
+            default -> operation;
+        };
+    }
+
+    /// The namespaces that get a secret and have no key for it.
+    static List<NamespaceId> withoutKey(ConfigReader reader, List<ConfigOperation> operations) {
+        return operations.stream()
+                .filter(operation -> {
+                    var file = file(operation);
+                    return file != null && Secrets.hasClear(file.text());
+                })
+                // Clusters share the keys.
+                .map(operation -> namespace(operation).inCluster(NamespaceId.DEFAULT))
+                .distinct()
+                .filter(id -> reader.dataKeys(id).isEmpty())
+                .toList();
+    }
+
+    static NamespaceId namespace(ConfigOperation operation) {
+        return switch (operation) {
+            case ConfigOperation.Publish publish -> publish.namespace();
+            case ConfigOperation.SaveDraft save -> save.namespace();
+            case ConfigOperation.StartCanary start -> start.namespace();
+            default -> throw new IllegalArgumentException("has no file: " + operation.getClass());
+        };
+    }
+
+    /// @throws StatusRuntimeException if a file is refused
+    List<ConfigOperation> prepare(ConfigReader reader, List<ConfigOperation> operations) {
+        var prepared = new ArrayList<ConfigOperation>(operations.size());
+        for (ConfigOperation operation : operations) {
+            prepared.add(
+                    switch (operation) {
+                        case ConfigOperation.Publish(var id, var file, var ifRelease, var _) -> {
+                            var encrypted = encrypt(reader, id, file);
+                            yield new ConfigOperation.Publish(id, encrypted, ifRelease, check(reader, id, encrypted));
+                        }
+                        case ConfigOperation.SaveDraft(var id, var file, var base, var ifDraft) ->
+                            new ConfigOperation.SaveDraft(id, encrypt(reader, id, file), base, ifDraft);
+                        case ConfigOperation.StartCanary(
+                                var id,
+                                var name,
+                                var file,
+                                var rule,
+                                var failures,
+                                var promoteAtMillis,
+                                var _) -> {
+                            var encrypted = encrypt(reader, id, file);
+                            long checked = check(reader, id, encrypted);
+                            yield new ConfigOperation.StartCanary(
+                                    id, name, encrypted, rule, failures, promoteAtMillis, checked);
+                        }
+                        case ConfigOperation.ReleaseDraft(var id, var revision, var atMillis, var _) -> {
+                            var draft = reader.draft(id);
+                            // The state machine refuses another revision.
+                            long checked =
+                                    draft == null || draft.revision() != revision ? 0 : check(reader, id, draft.file());
+                            yield new ConfigOperation.ReleaseDraft(id, revision, atMillis, checked);
+                        }
+                        case ConfigOperation.PutSettings put -> {
+                            checkSchema(put);
+                            yield put;
+                        }
+                        default -> operation;
+                    });
+        }
+        return prepared;
+    }
+
+    private NamespaceFile encrypt(ConfigReader reader, NamespaceId id, NamespaceFile file) {
+        if (!StandardCharsets.UTF_8.newEncoder().canEncode(file.text())) {
+            throw ConfigRefusals.notValid(id, "has half of a surrogate pair, which UTF-8 cannot encode");
+        }
+        boolean hasClear = Secrets.hasClear(file.text());
+        if (!hasClear && !Secrets.hasEncrypted(file.text())) {
+            return file;
+        }
+        var keys = reader.dataKeys(id);
+        try {
+            if (hasClear && file.format() == FileFormat.PROPERTIES) {
+                // The state machine cannot check what is encrypted.
+                PropertiesText.parse(file.text());
+            }
+            // Refused now, as programs could not read it.
+            if (secrets.hasForeign(id, keys, file.text())) {
+                throw ConfigRefusals.notValid(
+                        id, "has an encrypted secret of another namespace: write it again as " + Secrets.clear("TEXT"));
+            }
+            return hasClear ? secrets.encrypt(id, keys.getLast(), file) : file;
+        } catch (IllegalArgumentException e) {
+            throw ConfigRefusals.notValid(id, e.getMessage());
+        } catch (IOException e) {
+            throw ConfigRefusals.noMasterKey(id, e);
+        }
+    }
+
+    /// @return the revision of the settings with whose schema the file was checked
+    private static long check(ConfigReader reader, NamespaceId id, NamespaceFile file) {
+        if (TextMerge.hasConflicts(file.text())) {
+            throw ConfigRefusals.notValid(id, "has conflict markers: choose one of both texts in each place");
+        }
+        String schema = reader.settings(id).schema();
+        if (schema.isEmpty()) {
+            return 0;
+        }
+        try {
+            SchemaCheck.check(schema, file);
+        } catch (IllegalArgumentException e) {
+            throw ConfigRefusals.notValid(id, e.getMessage());
+        }
+        return reader.settingsRevision(id);
+    }
+
+    private static void checkSchema(ConfigOperation.PutSettings put) {
+        String schema = put.settings().schema();
+        if (!schema.isEmpty()) {
+            try {
+                SchemaCheck.checkSchema(schema);
+            } catch (IllegalArgumentException e) {
+                throw ConfigRefusals.notValid(put.namespace(), "cannot have this schema, which " + e.getMessage());
+            }
+        }
+    }
+}

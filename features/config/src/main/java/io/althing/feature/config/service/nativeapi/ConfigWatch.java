@@ -1,0 +1,236 @@
+package io.althing.feature.config.service.nativeapi;
+
+import io.althing.api.v1.ClientConfig;
+import io.althing.api.v1.WatchConfigRequest;
+import io.althing.api.v1.WatchConfigResponse;
+import io.althing.api.v1.WatchedConfig;
+import io.althing.feature.config.service.ConfigAccess;
+import io.althing.feature.config.service.ConfigRefusals;
+import io.althing.feature.config.service.ConfigSubscription;
+import io.althing.feature.config.state.ConfigResponse;
+import io.althing.feature.config.state.EffectiveConfig;
+import io.althing.feature.config.state.model.ConfigClient;
+import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.store.auth.Caller;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// One call of `Configs.Watch`: sends each configuration that the client does not have. It reads
+/// one at a time, and only when the client can take it, so a slow client holds no memory and gets
+/// the newest state when it reads again.
+final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
+    private static final int NAMESPACES_MAX = 100;
+
+    private final ConfigAccess access;
+    private final Caller caller;
+    private final ServerCallStreamObserver<WatchConfigResponse> out;
+    private final Consumer<ConfigWatch> onEnd;
+
+    // Guarded by this, as all fields below.
+    private final Map<NamespaceId, Watched> all = new LinkedHashMap<>();
+    private ConfigClient client = ConfigClient.NONE;
+    private boolean isDescribed;
+    private boolean isReading;
+    private boolean isIdle;
+    private boolean isOver;
+
+    /// A namespace with what the client has of it.
+    private static final class Watched {
+        final NamespaceId id;
+        String version;
+        long revision;
+
+        /// Whether the client has had a response about it, if only that there is no file.
+        boolean isKnown;
+
+        boolean isDue = true;
+
+        @Nullable
+        ConfigSubscription subscription;
+
+        Watched(NamespaceId id, WatchedConfig client) {
+            this.id = id;
+            this.version = client.getKnownVersion();
+            this.revision = client.getKnownRevision();
+            this.isKnown = revision > 0;
+        }
+
+        void close() {
+            if (subscription != null) {
+                subscription.close();
+            }
+        }
+    }
+
+    ConfigWatch(
+            ConfigAccess access,
+            Caller caller,
+            ServerCallStreamObserver<WatchConfigResponse> out,
+            Consumer<ConfigWatch> onEnd) {
+        this.access = access;
+        this.caller = caller;
+        this.out = out;
+        this.onEnd = onEnd;
+        out.setOnCancelHandler(this::end);
+        // An interceptor can end the call, too: when this member has lost its leader.
+        out.setOnCloseHandler(this::end);
+        out.setOnReadyHandler(this::readNext);
+    }
+
+    @Override
+    public void onNext(WatchConfigRequest request) {
+        try {
+            accept(request);
+        } catch (IllegalArgumentException e) {
+            fail(GrpcErrors.of(e));
+        }
+        readNext();
+    }
+
+    private synchronized void accept(WatchConfigRequest request) {
+        if (isOver) {
+            return;
+        }
+        if (!isDescribed) {
+            client = ConfigMessages.client(request.getClient(), caller);
+            isDescribed = true;
+        }
+        request.getRemoveList().forEach(each -> remove(ConfigMessages.namespace(each)));
+        for (WatchedConfig each : request.getAddList()) {
+            var id = ConfigMessages.namespace(each.getNamespace());
+            remove(id);
+            if (all.size() >= NAMESPACES_MAX) {
+                throw new IllegalArgumentException(
+                        "a call can watch " + NAMESPACES_MAX + " namespaces: watch the others with another call");
+            }
+            all.put(id, new Watched(id, each));
+        }
+    }
+
+    private void remove(NamespaceId id) {
+        var removed = all.remove(id);
+        if (removed != null) {
+            removed.close();
+        }
+    }
+
+    private void changed(Watched watched, long revision) {
+        synchronized (this) {
+            if (revision <= watched.revision) {
+                return;
+            }
+            watched.revision = revision;
+            watched.isDue = true;
+        }
+        readNext();
+    }
+
+    private synchronized void readNext() {
+        if (isOver || isReading || !out.isReady()) {
+            return;
+        }
+        var next = all.values().stream().filter(each -> each.isDue).findFirst().orElse(null);
+        if (next != null) {
+            isReading = true;
+            next.isDue = false;
+            var read = next.subscription == null
+                    ? access.read(caller, next.id, client, next.revision)
+                    : access.readChanged(caller, next.id, client);
+            read.whenComplete((config, failure) -> received(next, config, failure));
+        }
+    }
+
+    private void received(Watched watched, @Nullable EffectiveConfig config, @Nullable Throwable failure) {
+        var error = failure == null ? null : GrpcErrors.of(failure);
+        if (error != null && !isMissing(error)) {
+            fail(error);
+            return;
+        }
+        try {
+            synchronized (this) {
+                isReading = false;
+                // The client may have removed it meanwhile.
+                if (!isOver && watched.equals(all.get(watched.id))) {
+                    send(watched, config);
+                }
+            }
+        } catch (IllegalArgumentException e) {
+            // With the inherited items, the file is too long.
+            fail(GrpcErrors.of(e));
+        }
+        readNext();
+    }
+
+    private static boolean isMissing(StatusRuntimeException error) {
+        return ConfigRefusals.reason(error).equals(ConfigResponse.Reason.NO_SUCH_RELEASE.name());
+    }
+
+    /// @param config null if there is no file
+    private void send(Watched watched, @Nullable EffectiveConfig config) {
+        String version = config == null ? "" : config.version();
+        if (watched.subscription == null) {
+            // Not that of the client: a cluster that was restored from a backup may not have reached it again.
+            watched.revision = config == null ? 0 : config.revision();
+            watched.subscription =
+                    access.subscribe(watched.id, client, watched.revision, revision -> changed(watched, revision));
+        }
+        if (watched.isKnown && version.equals(watched.version)) {
+            return;
+        }
+        watched.isKnown = true;
+        watched.version = version;
+        isIdle = false;
+        var message = config == null
+                ? ClientConfig.newBuilder()
+                        .setNamespace(ConfigMessages.message(watched.id))
+                        .setRevision(watched.revision)
+                        .build()
+                : ConfigMessages.message(watched.id, config);
+        out.onNext(WatchConfigResponse.newBuilder().addConfigs(message).build());
+    }
+
+    /// Sends an empty response if nothing was sent since the last call.
+    synchronized void sendProgress() {
+        if (isIdle && !isOver && out.isReady()) {
+            out.onNext(WatchConfigResponse.getDefaultInstance());
+        }
+        isIdle = true;
+    }
+
+    @Override
+    public void onError(Throwable cause) {
+        end();
+    }
+
+    @Override
+    public void onCompleted() {
+        if (end()) {
+            out.onCompleted();
+        }
+    }
+
+    void fail(Throwable cause) {
+        if (end()) {
+            out.onError(cause);
+        }
+    }
+
+    private boolean end() {
+        synchronized (this) {
+            if (isOver) {
+                return false;
+            }
+            isOver = true;
+            all.values().forEach(Watched::close);
+            all.clear();
+        }
+        onEnd.accept(this);
+        return true;
+    }
+}

@@ -1,0 +1,341 @@
+package io.althing.feature.config.service.nativeapi;
+
+import io.althing.api.v1.ChangeCanaryRequest;
+import io.althing.api.v1.ClientConfig;
+import io.althing.api.v1.ConfigChangeResponse;
+import io.althing.api.v1.ConfigHistoryRequest;
+import io.althing.api.v1.ConfigHistoryResponse;
+import io.althing.api.v1.ConfigsGrpc;
+import io.althing.api.v1.DeleteDraftRequest;
+import io.althing.api.v1.DescribeNamespaceRequest;
+import io.althing.api.v1.EndCanaryRequest;
+import io.althing.api.v1.GetConfigRequest;
+import io.althing.api.v1.ListNamespacesRequest;
+import io.althing.api.v1.ListNamespacesResponse;
+import io.althing.api.v1.NamespaceDescription;
+import io.althing.api.v1.PublishConfigRequest;
+import io.althing.api.v1.PutNamespaceSettingsRequest;
+import io.althing.api.v1.ReleaseDraftRequest;
+import io.althing.api.v1.RemoveConfigRequest;
+import io.althing.api.v1.ReportConfigRequest;
+import io.althing.api.v1.ReviewDraftRequest;
+import io.althing.api.v1.RollbackConfigRequest;
+import io.althing.api.v1.SaveDraftRequest;
+import io.althing.api.v1.SaveDraftResponse;
+import io.althing.api.v1.StartCanaryRequest;
+import io.althing.api.v1.WatchConfigRequest;
+import io.althing.api.v1.WatchConfigResponse;
+import io.althing.feature.config.service.ConfigAccess;
+import io.althing.feature.config.state.ConfigOperation;
+import io.althing.feature.config.state.ConfigPermission;
+import io.althing.feature.config.state.model.ClientReport;
+import io.althing.feature.config.state.model.ConfigClient;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.grpc.UnaryResponses;
+import io.althing.store.auth.Caller;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/// althing.v1.Configs.
+public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements AutoCloseable {
+    private static final int PROGRESS_SECONDS = 2;
+    private static final String CANARY = "canary";
+
+    private final ConfigAccess access;
+    private final InstantSource clock;
+    private final Set<ConfigWatch> watches = ConcurrentHashMap.newKeySet();
+    private final ScheduledFuture<?> ticks;
+
+    public ConfigsService(ProtocolContext context, ConfigAccess access, InstantSource clock) {
+        this.access = access;
+        this.clock = clock;
+        this.ticks = context.timers()
+                .scheduleAtFixedRate(
+                        () -> watches.forEach(ConfigWatch::sendProgress),
+                        PROGRESS_SECONDS,
+                        PROGRESS_SECONDS,
+                        TimeUnit.SECONDS);
+    }
+
+    private static <T> void respond(StreamObserver<T> call, Function<Caller, CompletableFuture<T>> request) {
+        Caller caller = AuthenticationInterceptor.currentCaller();
+        UnaryResponses.respond(call, () -> request.apply(caller));
+    }
+
+    private CompletableFuture<ConfigChangeResponse> change(
+            Caller caller, String reason, long number, ConfigOperation operation) {
+        return change(caller, reason, number, List.of(operation));
+    }
+
+    /// @param number of the request, for repetitions
+    private CompletableFuture<ConfigChangeResponse> change(
+            Caller caller, String reason, long number, List<? extends ConfigOperation> operations) {
+        if (operations.isEmpty()) {
+            throw new IllegalArgumentException("the request names no namespace");
+        }
+        return access.write(caller, reason, number, operations)
+                .thenApply(revision ->
+                        ConfigChangeResponse.newBuilder().setRevision(revision).build());
+    }
+
+    @Override
+    public void get(GetConfigRequest request, StreamObserver<ClientConfig> call) {
+        respond(call, caller -> {
+            var id = ConfigMessages.namespace(request.getNamespace());
+            var client = ConfigMessages.client(request.getClient(), caller);
+            return access.read(caller, id, client, request.getKnownRevision())
+                    .thenApply(config -> ConfigMessages.message(id, config));
+        });
+    }
+
+    @Override
+    public StreamObserver<WatchConfigRequest> watch(StreamObserver<WatchConfigResponse> call) {
+        var watch = new ConfigWatch(
+                access,
+                AuthenticationInterceptor.currentCaller(),
+                (ServerCallStreamObserver<WatchConfigResponse>) call,
+                watches::remove);
+        watches.add(watch);
+        return watch;
+    }
+
+    @Override
+    public void report(ReportConfigRequest request, StreamObserver<ConfigChangeResponse> call) {
+        respond(call, caller -> {
+            var client = ConfigMessages.client(request.getClient(), caller);
+            if (client.isTooLong()) {
+                throw new IllegalArgumentException(
+                        "the description of a client that reports can have " + ConfigClient.LENGTH_MAX + " characters");
+            }
+            return change(
+                    caller,
+                    "",
+                    0,
+                    request.getReleasesList().stream()
+                            .map(each -> new ConfigOperation.Report(
+                                    ConfigMessages.namespace(each.getSource().getNamespace()),
+                                    new ClientReport(
+                                            client,
+                                            each.getSource().getRelease(),
+                                            ConfigMessages.status(each.getStatus()),
+                                            each.getMessage(),
+                                            clock.millis()),
+                                    request.getLease()))
+                            .toList());
+        });
+    }
+
+    @Override
+    public void publish(PublishConfigRequest request, StreamObserver<ConfigChangeResponse> call) {
+        respond(
+                call,
+                caller -> change(
+                        caller,
+                        request.getReason(),
+                        request.getRequest(),
+                        request.getConfigsList().stream()
+                                .map(each -> new ConfigOperation.Publish(
+                                        ConfigMessages.namespace(each.getNamespace()),
+                                        ConfigMessages.file(each.getFile()),
+                                        each.hasIfRelease() ? each.getIfRelease() : ConfigOperation.ANY,
+                                        0))
+                                .toList()));
+    }
+
+    @Override
+    public void rollback(RollbackConfigRequest request, StreamObserver<ConfigChangeResponse> call) {
+        respond(
+                call,
+                caller -> change(
+                        caller,
+                        request.getReason(),
+                        request.getRequest(),
+                        request.getConfigsList().stream()
+                                .map(each -> new ConfigOperation.RollBack(
+                                        ConfigMessages.namespace(each.getNamespace()),
+                                        each.getRelease(),
+                                        each.hasIfRelease() ? each.getIfRelease() : ConfigOperation.ANY))
+                                .toList()));
+    }
+
+    @Override
+    public void remove(RemoveConfigRequest request, StreamObserver<ConfigChangeResponse> call) {
+        respond(
+                call,
+                caller -> change(
+                        caller,
+                        request.getReason(),
+                        request.getRequest(),
+                        new ConfigOperation.Remove(
+                                ConfigMessages.namespace(request.getNamespace()),
+                                request.hasIfRelease() ? request.getIfRelease() : ConfigOperation.ANY)));
+    }
+
+    @Override
+    public void startCanary(StartCanaryRequest request, StreamObserver<ConfigChangeResponse> call) {
+        long after = request.getPromoteAfterMillis();
+        respond(
+                call,
+                caller -> change(
+                        caller,
+                        request.getReason(),
+                        request.getRequest(),
+                        new ConfigOperation.StartCanary(
+                                ConfigMessages.namespace(request.getNamespace()),
+                                canary(request.getName()),
+                                ConfigMessages.file(request.getFile()),
+                                ConfigMessages.rule(request.getRule()),
+                                request.getHaltAfterFailures(),
+                                after == 0 ? 0 : Math.addExact(clock.millis(), after),
+                                0)));
+    }
+
+    private static String canary(String name) {
+        return name.isEmpty() ? CANARY : name;
+    }
+
+    @Override
+    public void changeCanary(ChangeCanaryRequest request, StreamObserver<ConfigChangeResponse> call) {
+        respond(
+                call,
+                caller -> change(
+                        caller,
+                        request.getReason(),
+                        request.getRequest(),
+                        new ConfigOperation.ChangeCanaryRule(
+                                ConfigMessages.namespace(request.getNamespace()),
+                                canary(request.getName()),
+                                ConfigMessages.rule(request.getRule()))));
+    }
+
+    @Override
+    public void endCanary(EndCanaryRequest request, StreamObserver<ConfigChangeResponse> call) {
+        respond(
+                call,
+                caller -> change(
+                        caller,
+                        request.getReason(),
+                        request.getRequest(),
+                        new ConfigOperation.EndCanary(
+                                ConfigMessages.namespace(request.getNamespace()),
+                                canary(request.getName()),
+                                request.getPromote())));
+    }
+
+    @Override
+    public void saveDraft(SaveDraftRequest request, StreamObserver<SaveDraftResponse> call) {
+        respond(call, caller -> new DraftSaver(access).save(caller, request));
+    }
+
+    @Override
+    public void deleteDraft(DeleteDraftRequest request, StreamObserver<ConfigChangeResponse> call) {
+        respond(
+                call,
+                caller -> change(
+                        caller,
+                        "",
+                        request.getRequest(),
+                        new ConfigOperation.DeleteDraft(
+                                ConfigMessages.namespace(request.getNamespace()), request.getDraft())));
+    }
+
+    @Override
+    public void reviewDraft(ReviewDraftRequest request, StreamObserver<ConfigChangeResponse> call) {
+        respond(
+                call,
+                caller -> change(
+                        caller,
+                        request.getComment(),
+                        request.getRequest(),
+                        new ConfigOperation.ReviewDraft(
+                                ConfigMessages.namespace(request.getNamespace()),
+                                request.getDraft(),
+                                request.getApprove())));
+    }
+
+    @Override
+    public void releaseDraft(ReleaseDraftRequest request, StreamObserver<ConfigChangeResponse> call) {
+        respond(
+                call,
+                caller -> change(
+                        caller,
+                        request.getReason(),
+                        request.getRequest(),
+                        new ConfigOperation.ReleaseDraft(
+                                ConfigMessages.namespace(request.getNamespace()),
+                                request.getDraft(),
+                                request.getAtMillis(),
+                                0)));
+    }
+
+    @Override
+    public void putSettings(PutNamespaceSettingsRequest request, StreamObserver<ConfigChangeResponse> call) {
+        respond(
+                call,
+                caller -> change(
+                        caller,
+                        request.getReason(),
+                        request.getRequest(),
+                        new ConfigOperation.PutSettings(
+                                ConfigMessages.namespace(request.getNamespace()),
+                                ConfigMessages.settings(request.getSettings()),
+                                request.hasIfRevision() ? request.getIfRevision() : ConfigOperation.ANY)));
+    }
+
+    @Override
+    public void list(ListNamespacesRequest request, StreamObserver<ListNamespacesResponse> call) {
+        respond(
+                call,
+                caller -> access.list(caller, reader -> new NamespaceListing(access, reader, caller).list(request)));
+    }
+
+    @Override
+    public void describe(DescribeNamespaceRequest request, StreamObserver<NamespaceDescription> call) {
+        respond(call, caller -> {
+            var id = ConfigMessages.namespace(request.getNamespace());
+            return access.query(
+                    caller,
+                    ConfigPermission.RELEASES,
+                    id,
+                    reader -> new NamespaceListing(access, reader, caller).describe(id));
+        });
+    }
+
+    @Override
+    public void history(ConfigHistoryRequest request, StreamObserver<ConfigHistoryResponse> call) {
+        respond(call, caller -> {
+            var id = ConfigMessages.namespace(request.getNamespace());
+            return access.query(
+                    caller,
+                    ConfigPermission.RELEASES,
+                    id,
+                    reader -> new NamespaceListing(access, reader, caller).history(id, request));
+        });
+    }
+
+    /// The number of clients that follow namespaces at this member.
+    public int watchCount() {
+        return watches.size();
+    }
+
+    /// Ends the watches before a stop: their clients continue at another member.
+    public void drain() {
+        watches.forEach(each -> each.fail(GrpcErrors.serverStopped()));
+    }
+
+    @Override
+    public void close() {
+        ticks.cancel(false);
+        drain();
+    }
+}

@@ -1,0 +1,118 @@
+package io.althing.feature.config.service.nativeapi;
+
+import io.althing.api.v1.SaveDraftRequest;
+import io.althing.api.v1.SaveDraftResponse;
+import io.althing.feature.config.service.ConfigAccess;
+import io.althing.feature.config.service.ConfigRefusals;
+import io.althing.feature.config.service.TextMerge;
+import io.althing.feature.config.state.ConfigOperation;
+import io.althing.feature.config.state.ConfigPermission;
+import io.althing.feature.config.state.ConfigReader;
+import io.althing.feature.config.state.ConfigResponse;
+import io.althing.feature.config.state.model.ChangeNote;
+import io.althing.feature.config.state.model.Draft;
+import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.feature.config.state.model.Release;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.store.auth.Caller;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// Saves drafts so that no change is lost: neither that of another editor, nor a release that came
+/// after the draft began. Instead of saving, it then responds with the merged text.
+record DraftSaver(ConfigAccess access) {
+    private static final int ATTEMPTS = 5;
+
+    /// @param release that clients have now
+    /// @param base that the draft was made from
+    /// @param applied the revision of this request if it is repeated; else 0
+    private record State(
+            @Nullable Draft draft,
+            @Nullable Release release,
+            @Nullable Release base,
+            long applied) {
+        static State read(ConfigReader reader, NamespaceId id, long request) {
+            var draft = reader.draft(id);
+            long current = reader.current(id).release();
+            return new State(
+                    draft,
+                    current == 0 ? null : reader.release(id, current),
+                    draft == null || draft.base() == 0 ? null : reader.release(id, draft.base()),
+                    reader.appliedRevision(request));
+        }
+
+        long releaseRevision() {
+            return release == null ? 0 : release.revision();
+        }
+
+        boolean isOutdated() {
+            return draft != null && draft.base() != releaseRevision();
+        }
+
+        String draftText() {
+            return draft == null ? text(release) : draft.file().text();
+        }
+    }
+
+    private static String text(@Nullable Release release) {
+        return release == null ? "" : release.file().text();
+    }
+
+    CompletableFuture<SaveDraftResponse> save(Caller caller, SaveDraftRequest request) {
+        return save(caller, request, ATTEMPTS);
+    }
+
+    private CompletableFuture<SaveDraftResponse> save(Caller caller, SaveDraftRequest request, int attempts) {
+        var id = ConfigMessages.namespace(request.getNamespace());
+        var file = ConfigMessages.file(request.getFile());
+        return access.query(caller, ConfigPermission.DRAFT, id, reader -> State.read(reader, id, request.getRequest()))
+                .thenCompose(state -> {
+                    if (state.applied != 0) {
+                        return CompletableFuture.completedFuture(saved(state.applied));
+                    }
+                    // An editor who has merged the latest release begins with its text.
+                    boolean isRebased = request.getOriginal().equals(text(state.release));
+                    boolean isCurrent = request.getOriginal().equals(state.draftText());
+                    if (state.isOutdated() ? !isRebased : !isCurrent) {
+                        return CompletableFuture.completedFuture(merged(state, request, isCurrent));
+                    }
+                    long draft = state.draft == null ? 0 : state.draft.revision();
+                    var save = new ConfigOperation.SaveDraft(id, file, state.releaseRevision(), draft);
+                    return access.write(caller, request.getReason(), request.getRequest(), List.of(save))
+                            .thenApply(DraftSaver::saved)
+                            .exceptionallyCompose(failure -> attempts > 1 && isChanged(failure)
+                                    ? save(caller, request, attempts - 1)
+                                    : CompletableFuture.failedFuture(failure));
+                });
+    }
+
+    private static SaveDraftResponse saved(long revision) {
+        return SaveDraftResponse.newBuilder().setDraft(revision).build();
+    }
+
+    private static boolean isChanged(Throwable failure) {
+        return ConfigRefusals.reason(GrpcErrors.of(failure)).equals(ConfigResponse.Reason.CHANGED.name());
+    }
+
+    /// @param isOfDraft whether the request changes the text of the draft, so that only the release
+    ///     is missing in it
+    private static SaveDraftResponse merged(State state, SaveDraftRequest request, boolean isOfDraft) {
+        var file = ConfigMessages.file(request.getFile());
+        boolean isRelease = isOfDraft || state.draft == null;
+        String original = isOfDraft ? text(state.base) : request.getOriginal();
+        String current = isRelease ? text(state.release) : state.draftText();
+        var merge = TextMerge.merge(file.format(), original, current, file.text());
+        return SaveDraftResponse.newBuilder()
+                .setMerged(merge.text())
+                .setCurrent(current)
+                .setConflicts(merge.conflicts())
+                .setChangedBy(changedBy(isRelease ? state.release : null, state.draft))
+                .build();
+    }
+
+    private static String changedBy(@Nullable Release release, @Nullable Draft draft) {
+        ChangeNote note = release != null ? release.note() : draft == null ? null : draft.note();
+        return note == null ? "" : note.user();
+    }
+}

@@ -1,0 +1,214 @@
+package io.althing.feature.config.service.nativeapi;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import io.althing.feature.config.service.ConfigAccess;
+import io.althing.feature.config.state.EffectiveConfig;
+import io.althing.feature.config.state.model.ConfigClient;
+import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.authentication.TokenCallers;
+import io.althing.platform.endpoint.HttpExchange;
+import io.althing.platform.endpoint.HttpRoute;
+import io.althing.platform.endpoint.UrlEncoding;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.grpc.HttpStatus;
+import io.althing.store.auth.Caller;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/// The HTTP API of Spring Cloud Config's server, `GET /config/{applications}/{profiles}[/{label}]`:
+/// profiles are environments, and the label is a cluster. As there, the application named
+/// `application` has the values that all share.
+public final class SpringCloudConfig {
+    private static final String PATH = "/config";
+    private static final String SHARED = "application";
+    private static final String BASIC = "Basic ";
+    private static final String BEARER = "Bearer ";
+    private static final String NO_FILES = "files are not served here: use `ctl config render`";
+    private static final int NAMESPACES_MAX = 50;
+
+    private final ConfigAccess access;
+    private final TokenCallers callers;
+
+    /// @param names of the request, in its order
+    private record Query(List<String> names, List<String> profiles, String label) {
+        /// @param path after `/config/`, still encoded
+        static Query of(String path) {
+            var parts = Stream.of(path.split("/", -1)).map(UrlEncoding::path).toList();
+            if (parts.size() < 2 || parts.size() > 3) {
+                throw new IllegalArgumentException("the path must be /config/{application}/{profile}[/{label}]");
+            }
+            if (parts.get(1).matches(".*\\.(ya?ml|properties|json)")) {
+                throw new IllegalArgumentException(NO_FILES);
+            }
+            if (parts.size() == 3 && parts.get(2).contains(",")) {
+                throw new IllegalArgumentException("several labels are not supported: name one cluster");
+            }
+            return new Query(
+                    List.of(parts.get(0).split(",")),
+                    List.of(parts.get(1).split(",")),
+                    parts.size() < 3 || parts.get(2).isEmpty() ? NamespaceId.DEFAULT : parts.get(2));
+        }
+
+        /// The namespaces whose values count, those with the highest priority first.
+        List<NamespaceId> namespaces() {
+            var environments = new ArrayList<>(profiles);
+            Collections.reverse(environments);
+            environments.removeIf(NamespaceId.DEFAULT::equals);
+            environments.add(NamespaceId.DEFAULT);
+            var applications = new ArrayList<>(names);
+            Collections.reverse(applications);
+            applications.add(SHARED);
+            var all = new LinkedHashSet<NamespaceId>();
+            for (String environment : environments) {
+                for (String application : applications) {
+                    all.add(new NamespaceId(NamespaceId.DEFAULT, application, environment, label, SHARED));
+                }
+            }
+            if (all.size() > NAMESPACES_MAX) {
+                throw new IllegalArgumentException("the request names too many applications and profiles");
+            }
+            return List.copyOf(all);
+        }
+    }
+
+    public SpringCloudConfig(ProtocolContext context, ConfigAccess access) {
+        this.access = access;
+        this.callers = new TokenCallers(context.member(), context.authentication());
+    }
+
+    public HttpRoute route() {
+        return new HttpRoute(PATH, this::handle);
+    }
+
+    private void handle(HttpExchange exchange) {
+        var request = exchange.request();
+        if (!request.method().equals(HttpMethod.GET)) {
+            exchange.respond(405, "Method Not Allowed\n");
+            return;
+        }
+        Query query;
+        List<NamespaceId> namespaces;
+        String token;
+        try {
+            var uri = new QueryStringDecoder(request.uri());
+            if (UrlEncoding.parameters(uri.rawQuery()).containsKey("useDefaultLabel")) {
+                throw new IllegalArgumentException(NO_FILES);
+            }
+            String path = uri.rawPath();
+            query = Query.of(path.substring(Math.min(path.length(), PATH.length() + 1)));
+            namespaces = query.namespaces();
+            token = token(request.headers());
+        } catch (IllegalArgumentException e) {
+            exchange.respond(400, e.getMessage() + "\n");
+            return;
+        }
+        var client = new ConfigClient("", exchange.client().address(), "", Collections.emptySortedSet());
+        callers.find(token, exchange.client().address(), exchange.client().certificateUser())
+                .thenCompose(caller -> read(caller, namespaces, client))
+                .thenApply(sources -> json(query, sources).toString())
+                .whenComplete((body, failure) -> {
+                    if (failure == null) {
+                        respond(exchange, body);
+                    } else {
+                        fail(exchange, GrpcErrors.of(failure));
+                    }
+                });
+    }
+
+    /// The clients send a password with each request, or a token in one of two headers.
+    private static String token(HttpHeaders headers) {
+        String authorization = headers.get(HttpHeaderNames.AUTHORIZATION, "");
+        if (authorization.startsWith(BASIC)) {
+            byte[] login = Base64.getDecoder().decode(authorization.substring(BASIC.length()));
+            return new String(login, StandardCharsets.UTF_8);
+        }
+        return authorization.startsWith(BEARER)
+                ? authorization.substring(BEARER.length())
+                : headers.get("x-config-token", "");
+    }
+
+    private CompletableFuture<List<EffectiveConfig>> read(
+            Caller caller, List<NamespaceId> namespaces, ConfigClient client) {
+        var reads = namespaces.stream()
+                .map(id -> access.read(caller, id, client, 0)
+                        .thenApply(Optional::of)
+                        .exceptionally(failure -> absent(id, GrpcErrors.of(failure))))
+                .toList();
+        return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
+                .thenApply(_ ->
+                        reads.stream().flatMap(each -> each.join().stream()).toList());
+    }
+
+    /// Not all users may read what all applications share.
+    private static Optional<EffectiveConfig> absent(NamespaceId id, StatusRuntimeException error) {
+        var code = error.getStatus().getCode();
+        boolean isShared = id.application().equals(SHARED) && code == Status.Code.PERMISSION_DENIED;
+        if (code != Status.Code.NOT_FOUND && !isShared) {
+            throw error;
+        }
+        return Optional.empty();
+    }
+
+    private static JsonObject json(Query query, List<EffectiveConfig> configs) {
+        var environment = new JsonObject();
+        environment.addProperty("name", String.join(",", query.names));
+        var profiles = new JsonArray();
+        query.profiles.forEach(profiles::add);
+        environment.add("profiles", profiles);
+        environment.addProperty("label", query.label);
+        environment.addProperty(
+                "version",
+                String.valueOf(configs.stream()
+                        .mapToLong(EffectiveConfig::revision)
+                        .max()
+                        .orElse(0)));
+        environment.add("state", JsonNull.INSTANCE);
+        var sources = new JsonArray();
+        for (EffectiveConfig config : configs) {
+            var values = new JsonObject();
+            FlatValues.of(config.file()).forEach(values::addProperty);
+            if (values.keySet().stream().anyMatch(key -> key.startsWith("spring.config.activate."))) {
+                throw new IllegalArgumentException(config.release().namespace().path()
+                        + " has spring.config.activate: give the values of each profile an environment of its own");
+            }
+            var source = new JsonObject();
+            source.addProperty("name", "althing:" + config.release().namespace().path());
+            source.add("source", values);
+            sources.add(source);
+        }
+        environment.add("propertySources", sources);
+        return environment;
+    }
+
+    private static void respond(HttpExchange exchange, String body) {
+        var response = new DefaultFullHttpResponse(
+                HttpVersion.HTTP_1_1, HttpResponseStatus.OK, Unpooled.copiedBuffer(body, StandardCharsets.UTF_8));
+        response.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/json");
+        exchange.respond(response);
+    }
+
+    private static void fail(HttpExchange exchange, StatusRuntimeException error) {
+        exchange.respond(
+                HttpStatus.of(error.getStatus().getCode()), error.getStatus().getDescription() + "\n");
+    }
+}

@@ -1,0 +1,132 @@
+package io.althing.feature.config.service.secret;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.security.GeneralSecurityException;
+import java.time.InstantSource;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeParseException;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import javax.crypto.Cipher;
+import javax.crypto.SecretKey;
+import javax.crypto.spec.SecretKeySpec;
+
+/// Master keys in a file. Each has the day (UTC) from which it is used, so that all members can get
+/// a new key before one of them uses it. The file is read again when it changes.
+final class DatedKeys implements MasterKeys {
+    private static final System.Logger LOG = System.getLogger(DatedKeys.class.getName());
+
+    /// RFC 3394. It detects a wrong key.
+    private static final String WRAPPING = "AESWrap";
+
+    interface Source {
+        /// The keys by date.
+        Map<String, SecretKey> read() throws IOException;
+    }
+
+    private final Path file;
+    private final Source source;
+    private final InstantSource clock;
+    private volatile Loaded loaded;
+
+    private record Loaded(FileTime modified, SortedMap<LocalDate, SecretKey> keys) {}
+
+    /// @throws IOException if the file cannot be read or has no keys
+    DatedKeys(Path file, Source source, InstantSource clock) throws IOException {
+        this.file = file;
+        this.source = source;
+        this.clock = clock;
+        this.loaded = load(modified());
+    }
+
+    private FileTime modified() {
+        try {
+            return Files.getLastModifiedTime(file);
+        } catch (IOException _) {
+            // Reported when it is read.
+            return FileTime.fromMillis(0);
+        }
+    }
+
+    private Loaded load(FileTime modified) throws IOException {
+        var keys = new TreeMap<LocalDate, SecretKey>();
+        try {
+            source.read().forEach((date, key) -> keys.put(LocalDate.parse(date), key));
+        } catch (NoSuchFileException e) {
+            throw new IOException("cannot read master keys: there is no such file as " + e.getFile(), e);
+        } catch (IOException e) {
+            throw new IOException("cannot read the master keys in " + file + ": " + e.getMessage(), e);
+        } catch (DateTimeParseException e) {
+            throw new IOException(
+                    "the master keys in " + file + " must be named by the day from which they are used, such as"
+                            + " 2027-01-31, not " + e.getParsedString(),
+                    e);
+        }
+        if (keys.isEmpty()) {
+            throw new IOException("there is no master key in " + file);
+        }
+        return new Loaded(modified, keys);
+    }
+
+    private SortedMap<LocalDate, SecretKey> keys() {
+        var modified = modified();
+        var known = loaded;
+        if (!modified.equals(known.modified)) {
+            try {
+                loaded = load(modified);
+            } catch (IOException e) {
+                // Once for each change of the file.
+                loaded = new Loaded(modified, known.keys);
+                LOG.log(System.Logger.Level.WARNING, "event=secret_keys_unreadable reason=\"{0}\"", e.getMessage());
+            }
+        }
+        return loaded.keys;
+    }
+
+    /// The last one whose day has come; the first one if there is none yet.
+    @Override
+    public String current() {
+        var keys = keys();
+        var tomorrow = LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC).plusDays(1);
+        var used = keys.headMap(tomorrow);
+        return (used.isEmpty() ? keys.firstKey() : used.lastKey()).toString();
+    }
+
+    private SecretKey key(String name) throws IOException {
+        for (Map.Entry<LocalDate, SecretKey> each : keys().entrySet()) {
+            if (each.getKey().toString().equals(name)) {
+                return each.getValue();
+            }
+        }
+        throw new IOException("this member has no master key " + name + ": add it to " + file);
+    }
+
+    @Override
+    public byte[] wrap(String masterKey, byte[] dataKey) throws IOException {
+        try {
+            var cipher = Cipher.getInstance(WRAPPING);
+            cipher.init(Cipher.WRAP_MODE, key(masterKey));
+            return cipher.wrap(new SecretKeySpec(dataKey, "AES"));
+        } catch (GeneralSecurityException e) {
+            throw new IOException("the master key " + masterKey + " in " + file + " cannot encrypt: " + e, e);
+        }
+    }
+
+    @Override
+    public byte[] unwrap(String masterKey, byte[] wrapped) throws IOException {
+        try {
+            var cipher = Cipher.getInstance(WRAPPING);
+            cipher.init(Cipher.UNWRAP_MODE, key(masterKey));
+            return cipher.unwrap(wrapped, "AES", Cipher.SECRET_KEY).getEncoded();
+        } catch (GeneralSecurityException e) {
+            throw new IOException(
+                    "the master key " + masterKey + " in " + file + " is not the one that other members have", e);
+        }
+    }
+}

@@ -1,0 +1,267 @@
+package io.althing.feature.config.service.secret;
+
+import io.althing.feature.config.state.model.DataKey;
+import io.althing.feature.config.state.model.NamespaceFile;
+import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.platform.ProtocolContext;
+import io.althing.store.data.Bytes;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.crypto.AEADBadTagException;
+import javax.crypto.Cipher;
+import javax.crypto.SecretKey;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
+
+/// Encrypts and decrypts secrets in files: `{althing-encrypt}TEXT{/althing-encrypt}` becomes
+/// `{cipher:NUMBER:BASE64}`, with the number of the data key. Both stand for the text as it is
+/// written in the file, with its escapes.
+///
+/// The marks have the name of the product, so that no file has them by accident: a shorter one,
+/// such as `{secret:`, occurs in Spring's placeholders and in YAML. Writers of properties, JSON and
+/// XML escape none of their characters.
+///
+/// AES-256-GCM; the path of the namespace is authenticated, so a secret that is copied into another
+/// namespace cannot be read there. Any thread; methods with an `IOException` may block.
+public final class Secrets {
+    private static final String CLEAR_START = "{althing-encrypt}";
+    private static final String CLEAR_END = "{/althing-encrypt}";
+
+    /// Also matches a secret without an end, so that a text is read only once.
+    private static final Pattern CLEAR =
+            Pattern.compile(Pattern.quote(CLEAR_START) + "(.*?)(" + Pattern.quote(CLEAR_END) + "|\\z)", Pattern.DOTALL);
+
+    /// Nonce and tag alone have 38 characters. A shorter text, such as `${cipher:1:none}`, is none.
+    private static final Pattern ENCRYPTED = Pattern.compile("\\{cipher:([1-9][0-9]{0,8}):([A-Za-z0-9_-]{38,})}");
+
+    private static final String ENCRYPTION = "AES/GCM/NoPadding";
+    private static final int KEY_BYTES = 32;
+    private static final int NONCE_BYTES = 12;
+    private static final int TAG_BITS = 128;
+    private static final int CACHE_MAX = 10_000;
+
+    private final SecureRandom random = new SecureRandom();
+    private final String setting;
+    private volatile @Nullable MasterKeys masterKeys;
+
+    /// Decrypted data keys: a master key may be in another process.
+    private final Map<DataKey, SecretKey> dataKeys = new ConcurrentHashMap<>();
+
+    /// @param setting where the master keys are, as for `--secret-keys`; empty for none
+    public Secrets(String setting) {
+        this.setting = setting;
+    }
+
+    /// Sets the master keys for all protocols of a member, and opens them, so that a mistake is found
+    /// at the start.
+    ///
+    /// @param setting as for the constructor
+    /// @throws IOException if it names keys that do not exist; the message says what to do
+    public static void provide(ProtocolContext context, String setting) throws IOException {
+        var secrets = new Secrets(setting);
+        if (secrets.isOn()) {
+            secrets.masterKeys();
+        }
+        context.provide(Secrets.class, secrets);
+    }
+
+    /// Returns those of a member.
+    public static Secrets of(ProtocolContext context) {
+        return context.shared(Secrets.class, _ -> new Secrets(""));
+    }
+
+    /// Whether there are master keys.
+    public boolean isOn() {
+        return !setting.isEmpty();
+    }
+
+    /// Opened with the first use.
+    ///
+    /// @throws IOException if there are none; the message says what to do
+    public MasterKeys masterKeys() throws IOException {
+        var open = masterKeys;
+        if (open == null) {
+            if (!isOn()) {
+                throw new IOException("secrets need a master key: start each member with --secret-keys");
+            }
+            open = MasterKeys.open(setting);
+            masterKeys = open;
+        }
+        return open;
+    }
+
+    /// Whether a text has a mark of a secret that is not encrypted yet.
+    public static boolean hasClear(String text) {
+        return text.contains(CLEAR_START) || text.contains(CLEAR_END);
+    }
+
+    /// Returns the positions in a text that belong to a marked or an encrypted secret.
+    public static BitSet positions(String text) {
+        var positions = new BitSet();
+        for (Pattern pattern : List.of(CLEAR, ENCRYPTED)) {
+            pattern.matcher(text).results().forEach(secret -> positions.set(secret.start(), secret.end()));
+        }
+        return positions;
+    }
+
+    public static boolean hasEncrypted(String text) {
+        return ENCRYPTED.matcher(text).find();
+    }
+
+    /// A new random key, encrypted with the current master key.
+    public DataKey newKey(long number) throws IOException {
+        byte[] key = new byte[KEY_BYTES];
+        random.nextBytes(key);
+        return wrapped(number, key);
+    }
+
+    /// The same key, encrypted with the current master key.
+    public DataKey rewrap(DataKey key) throws IOException {
+        return wrapped(key.number(), key(key).getEncoded());
+    }
+
+    private DataKey wrapped(long number, byte[] key) throws IOException {
+        String masterKey = masterKeys().current();
+        return new DataKey(number, masterKey, Bytes.wrap(masterKeys().wrap(masterKey, key)));
+    }
+
+    private SecretKey key(DataKey dataKey) throws IOException {
+        var known = dataKeys.get(dataKey);
+        if (known == null) {
+            byte[] key =
+                    masterKeys().unwrap(dataKey.masterKey(), dataKey.wrapped().array());
+            known = new SecretKeySpec(key, "AES");
+            if (dataKeys.size() >= CACHE_MAX) {
+                dataKeys.clear();
+            }
+            dataKeys.put(dataKey, known);
+        }
+        return known;
+    }
+
+    /// Encrypts all secrets that are in the clear.
+    ///
+    /// @throws IllegalArgumentException if the marks are not in pairs. The message
+    ///     continues a sentence that begins with the file
+    public NamespaceFile encrypt(NamespaceId namespace, DataKey dataKey, NamespaceFile file) throws IOException {
+        String text = file.text();
+        var key = key(dataKey);
+        var matcher = CLEAR.matcher(text);
+        var result = new StringBuilder(text.length() + 128);
+        while (matcher.find()) {
+            if (matcher.group(2).isEmpty() || hasClear(matcher.group(1))) {
+                throw new IllegalArgumentException("has a " + CLEAR_START + " without its " + CLEAR_END);
+            }
+            byte[] encrypted = encrypt(namespace, key, matcher.group(1));
+            String encoded = Base64.getUrlEncoder().withoutPadding().encodeToString(encrypted);
+            matcher.appendReplacement(result, "{cipher:" + dataKey.number() + ":" + encoded + "}");
+        }
+        String encrypted = matcher.appendTail(result).toString();
+        if (hasClear(encrypted)) {
+            throw new IllegalArgumentException("has a " + CLEAR_END + " without its " + CLEAR_START);
+        }
+        return file.withText(encrypted);
+    }
+
+    private byte[] encrypt(NamespaceId namespace, SecretKey key, String text) {
+        byte[] nonce = new byte[NONCE_BYTES];
+        random.nextBytes(nonce);
+        try {
+            byte[] encrypted =
+                    cipher(Cipher.ENCRYPT_MODE, namespace, key, nonce).doFinal(text.getBytes(StandardCharsets.UTF_8));
+            byte[] result = Arrays.copyOf(nonce, NONCE_BYTES + encrypted.length);
+            System.arraycopy(encrypted, 0, result, NONCE_BYTES, encrypted.length);
+            return result;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java runtime has AES", e);
+        }
+    }
+
+    private static Cipher cipher(int mode, NamespaceId namespace, SecretKey key, byte[] nonce)
+            throws GeneralSecurityException {
+        var cipher = Cipher.getInstance(ENCRYPTION);
+        cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, nonce));
+        cipher.updateAAD(namespace.path().getBytes(StandardCharsets.UTF_8));
+        return cipher;
+    }
+
+    /// Decrypts all secrets of the namespace. Those of others stay as they are.
+    ///
+    /// @param keys all data keys of the namespace
+    public String decrypt(NamespaceId namespace, List<DataKey> keys, String text) throws IOException {
+        var matcher = ENCRYPTED.matcher(text);
+        var result = new StringBuilder(text.length());
+        while (matcher.find()) {
+            String secret = decrypt(namespace, keys, matcher);
+            matcher.appendReplacement(result, Matcher.quoteReplacement(secret == null ? matcher.group() : secret));
+        }
+        return matcher.appendTail(result).toString();
+    }
+
+    /// The encrypted secrets of the namespace in a text, in order, with what each stands for.
+    ///
+    /// @param keys all data keys of the namespace
+    public Map<String, String> find(NamespaceId namespace, List<DataKey> keys, String text) throws IOException {
+        var found = new LinkedHashMap<String, String>();
+        var matcher = ENCRYPTED.matcher(text);
+        while (matcher.find()) {
+            String secret = decrypt(namespace, keys, matcher);
+            if (secret != null && !secret.isEmpty()) {
+                found.put(matcher.group(), secret);
+            }
+        }
+        return found;
+    }
+
+    /// Marks a secret for [#encrypt].
+    public static String clear(String text) {
+        return CLEAR_START + text + CLEAR_END;
+    }
+
+    /// Whether a text has encrypted secrets that are not of this namespace, or damaged.
+    public boolean hasForeign(NamespaceId namespace, List<DataKey> keys, String text) throws IOException {
+        var matcher = ENCRYPTED.matcher(text);
+        while (matcher.find()) {
+            if (decrypt(namespace, keys, matcher) == null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private @Nullable String decrypt(NamespaceId namespace, List<DataKey> keys, Matcher matcher) throws IOException {
+        long number = Long.parseLong(matcher.group(1));
+        for (DataKey each : keys) {
+            if (each.number() == number) {
+                return decrypt(namespace, key(each), matcher.group(2));
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable String decrypt(NamespaceId namespace, SecretKey key, String encoded) {
+        try {
+            byte[] encrypted = Base64.getUrlDecoder().decode(encoded);
+            byte[] nonce = Arrays.copyOf(encrypted, NONCE_BYTES);
+            byte[] text = cipher(Cipher.DECRYPT_MODE, namespace, key, nonce)
+                    .doFinal(encrypted, NONCE_BYTES, encrypted.length - NONCE_BYTES);
+            return new String(text, StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException | AEADBadTagException _) {
+            return null;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java runtime has AES", e);
+        }
+    }
+}

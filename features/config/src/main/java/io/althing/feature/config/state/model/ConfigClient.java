@@ -1,0 +1,33 @@
+package io.althing.feature.config.state.model;
+
+import java.util.Collections;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/// An instance of a program that reads configuration, as it describes itself. Each part may be
+/// empty.
+///
+/// @param id the same after a restart, such as the name of a pod
+/// @param zone a data centre or availability zone. A cluster with this name is preferred to the
+///     default cluster
+public record ConfigClient(String id, String ip, String zone, SortedSet<String> labels) {
+    /// Reads what clients get that match no canary.
+    public static final ConfigClient NONE = new ConfigClient("", "", "", Collections.emptySortedSet());
+
+    /// Descriptions are replicated with each report, and a client that may read a file can send them.
+    public static final int LENGTH_MAX = 2_048;
+
+    /// @throws IllegalArgumentException if the id has control characters
+    public ConfigClient {
+        if (id.chars().anyMatch(Character::isISOControl)) {
+            throw new IllegalArgumentException("the id of a client must not have control characters");
+        }
+        labels = Collections.unmodifiableSortedSet(new TreeSet<>(labels));
+    }
+
+    /// Whether all parts together have more than [#LENGTH_MAX] characters.
+    public boolean isTooLong() {
+        int ofLabels = labels.stream().mapToInt(String::length).sum();
+        return id.length() + ip.length() + zone.length() + ofLabels > LENGTH_MAX;
+    }
+}

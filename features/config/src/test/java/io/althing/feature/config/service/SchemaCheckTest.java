@@ -1,0 +1,93 @@
+package io.althing.feature.config.service;
+
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.althing.feature.config.state.model.FileFormat;
+import io.althing.feature.config.state.model.NamespaceFile;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class SchemaCheckTest {
+    private static final String SCHEMA = """
+        {
+          "type": "object",
+          "properties": {
+            "port": {"type": "integer", "maximum": 65535},
+            "debug": {"type": "boolean"},
+            "zip": {"type": "string", "pattern": "^[0-9]{5}$"}
+          },
+          "required": ["port"]
+        }
+        """;
+
+    private static void check(FileFormat format, String text) {
+        SchemaCheck.check(SCHEMA, new NamespaceFile(format, text));
+    }
+
+    private static void checkRefused(FileFormat format, String text, String finding) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> check(format, text))
+                .withMessageContaining(finding);
+    }
+
+    @Test
+    void filesOfAllFormatsAreChecked() {
+        check(FileFormat.PROPERTIES, "port=8080\ndebug=true\nzip=01234\nother=1");
+        check(FileFormat.YAML, "port: 8080\nzip: '01234'");
+        check(FileFormat.JSON, "{\"port\": 8080}");
+        checkRefused(FileFormat.PROPERTIES, "port=80800", "/port");
+        checkRefused(FileFormat.PROPERTIES, "port=many", "/port");
+        checkRefused(FileFormat.YAML, "port: many", "/port");
+        checkRefused(FileFormat.JSON, "{\"debug\": true}", "port");
+        checkRefused(FileFormat.JSON, "{port: 8080}", "not well-formed");
+        checkRefused(FileFormat.YAML, "port: [", "not well-formed");
+        checkRefused(FileFormat.XML, "<port/>", "only for properties, YAML and JSON");
+    }
+
+    @Test
+    void aFileThatContainsItselfIsRefused() {
+        checkRefused(FileFormat.YAML, "port: &a [*a]", "nested too deeply");
+        checkRefused(FileFormat.YAML, "[".repeat(100_000), "nested too deeply");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() ->
+                        SchemaCheck.check("{\"allOf\": [{\"$ref\": \"#\"}]}", new NamespaceFile(FileFormat.JSON, "{}")))
+                .withMessageContaining("refers to itself");
+    }
+
+    private static void checkName(String schema, String name) {
+        SchemaCheck.check(schema, new NamespaceFile(FileFormat.PROPERTIES, name + "=1"));
+    }
+
+    @Test
+    void aRegularExpressionCannotSearchForever() {
+        String slow = "a".repeat(60) + "b";
+        for (String schema : List.of(
+                "{\"patternProperties\": {\"a*a*a*a*a*a*a*a*$\": {}}}",
+                "{\"propertyNames\": {\"pattern\": \"a*a*a*a*a*a*a*a*$\"}}")) {
+            checkName(schema, "aaa");
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> checkName(schema, slow))
+                    .withMessageContaining("takes too long to check");
+        }
+    }
+
+    @Test
+    void itemsAreCheckedByTheirNames() {
+        String schema = """
+            {"patternProperties": {"^port": {"type": "string", "pattern": "^[0-9]$"}}, "additionalProperties": false}
+            """;
+        checkName(schema, "port.a");
+        for (String text : List.of("port.a=x", "other=1")) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> SchemaCheck.check(schema, new NamespaceFile(FileFormat.PROPERTIES, text)))
+                    .withMessageContaining("does not comply");
+        }
+    }
+
+    @Test
+    void aSchemaMustBeOne() {
+        SchemaCheck.checkSchema(SCHEMA);
+        assertThatIllegalArgumentException().isThrownBy(() -> SchemaCheck.checkSchema("{\"type\": 7}"));
+        assertThatIllegalArgumentException().isThrownBy(() -> SchemaCheck.checkSchema("{"));
+    }
+}

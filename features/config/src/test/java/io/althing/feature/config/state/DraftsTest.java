@@ -1,0 +1,91 @@
+package io.althing.feature.config.state;
+
+import static io.althing.feature.config.state.ConfigFixture.ORDERS;
+import static io.althing.feature.config.state.ConfigFixture.properties;
+import static io.althing.feature.config.state.ConfigFixture.publish;
+import static io.althing.feature.config.state.ConfigFixture.save;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.feature.config.state.ConfigResponse.Reason;
+import io.althing.feature.config.state.model.NamespaceSettings;
+import org.junit.jupiter.api.Test;
+
+class DraftsTest {
+    private final ConfigFixture config = new ConfigFixture();
+
+    private ConfigOperation.ReleaseDraft release(long atMillis) {
+        return new ConfigOperation.ReleaseDraft(
+                ORDERS,
+                config.draft(ORDERS).revision(),
+                atMillis,
+                config.reader().settingsRevision(ORDERS));
+    }
+
+    @Test
+    void aDraftIsReleasedOnceItIsApprovedByAnotherUser() {
+        config.done(new ConfigOperation.PutSettings(ORDERS, new NamespaceSettings("", false, null, 1, 0, ""), 0));
+        assertThat(config.refusal(publish(ORDERS, "a=1"))).isEqualTo(Reason.NOT_APPROVED);
+        long draft = config.done(save(ORDERS, "a=1", 0));
+        var approve = new ConfigOperation.ReviewDraft(ORDERS, draft, true);
+        assertThat(config.refusal(approve)).isEqualTo(Reason.OWN_DRAFT);
+        assertThat(config.refusal(release(0))).isEqualTo(Reason.NOT_APPROVED);
+
+        config.user = "";
+        assertThat(config.refusal(approve)).isEqualTo(Reason.NO_USER);
+        config.user = "bob";
+        config.done(approve);
+        config.done(release(0));
+        assertThat(config.text(ORDERS)).isEqualTo("a=1");
+        assertThat(config.reader().draft(ORDERS)).isNull();
+        assertThat(config.reader().history(ORDERS, Long.MAX_VALUE, 1).getFirst().authors())
+                .containsExactly("ann");
+    }
+
+    @Test
+    void anEditNeedsNewApprovalsAndItsAuthorsCannotApprove() {
+        config.done(new ConfigOperation.PutSettings(ORDERS, new NamespaceSettings("", false, null, 1, 0, ""), 0));
+        long draft = config.done(save(ORDERS, "a=1", 0));
+        config.user = "bob";
+        config.done(new ConfigOperation.ReviewDraft(ORDERS, draft, true));
+        long edited = config.done(new ConfigOperation.SaveDraft(ORDERS, properties("a=2"), 0, draft));
+        assertThat(config.refusal(release(0))).isEqualTo(Reason.NOT_APPROVED);
+        config.user = "ann";
+        assertThat(config.refusal(new ConfigOperation.ReviewDraft(ORDERS, edited, true)))
+                .isEqualTo(Reason.OWN_DRAFT);
+    }
+
+    @Test
+    void aSecondEditorLosesNoChange() {
+        long base = config.done(publish(ORDERS, "a=1"));
+        config.done(new ConfigOperation.SaveDraft(ORDERS, properties("a=2"), base, 0));
+        assertThat(config.refusal(new ConfigOperation.SaveDraft(ORDERS, properties("a=3"), base, 0)))
+                .isEqualTo(Reason.CHANGED);
+        config.done(publish(ORDERS, "a=4"));
+        assertThat(config.refusal(release(0))).isEqualTo(Reason.OUTDATED_DRAFT);
+    }
+
+    @Test
+    void aScheduledDraftIsReleasedWhenItsTimeHasCome() {
+        config.done(save(ORDERS, "a=1", 0));
+        config.done(release(5_000));
+        assertThat(config.reader().nextDueMillis()).isEqualTo(5_000);
+        config.nowMillis = 4_999;
+        config.done(new ConfigOperation.RunDue());
+        assertThat(config.text(ORDERS)).isEmpty();
+        config.nowMillis = 5_000;
+        config.done(new ConfigOperation.RunDue());
+        assertThat(config.text(ORDERS)).isEqualTo("a=1");
+        assertThat(config.reader().nextDueMillis()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void aScheduledDraftThatIsOutdatedStaysWithTheReason() {
+        config.done(save(ORDERS, "a=1", 0));
+        config.done(release(5_000));
+        config.done(publish(ORDERS, "a=2"));
+        config.nowMillis = 5_000;
+        config.done(new ConfigOperation.RunDue());
+        assertThat(config.text(ORDERS)).isEqualTo("a=2");
+        assertThat(config.draft(ORDERS).problem()).isEqualTo(Reason.OUTDATED_DRAFT.name());
+    }
+}

@@ -1,0 +1,116 @@
+package io.althing.feature.consul.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.feature.consul.state.ConsulResponse.Reason;
+import io.althing.store.data.Bytes;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class EventsAndQueriesTest {
+    private final ConsulFixture consul = new ConsulFixture();
+
+    @AfterEach
+    void invariantsHold() {
+        consul.checkInvariants();
+    }
+
+    private UserEvent fire(String name) {
+        var request = new ConsulRequest.FireEvent(-name.hashCode(), name, Bytes.utf8("payload"), "n", "s", "t");
+        return ((ConsulResponse.Fired) consul.send(request)).event();
+    }
+
+    @Test
+    void onlyTheLastEventsAreStored() {
+        for (int i = 0; i < 300; i++) {
+            fire("event-" + i);
+        }
+        var events = consul.view().events();
+        assertThat(events).hasSize(256);
+        assertThat(events.getFirst().name()).isEqualTo("event-44");
+        assertThat(events.getLast().name()).isEqualTo("event-299");
+    }
+
+    @Test
+    void theIdOfAnEventHoldsItsRevision() {
+        var event = fire("deploy");
+        assertThat(event.id().version()).isEqualTo(4);
+        assertThat(event.id().variant()).isEqualTo(2);
+        assertThat(event.revision()).isEqualTo(consul.store.revision());
+        assertThat(consul.view().events()).containsExactly(event);
+    }
+
+    private static PreparedQuery query(int id, String name, boolean isTemplate, @Nullable UUID session) {
+        var nodeMeta = new TreeMap<>(Map.of("a", "b"));
+        var target = new PreparedQuery.Target(
+                "web",
+                3,
+                List.of("dc2"),
+                true,
+                List.of("check"),
+                "_agent",
+                List.of("v1", "!v2"),
+                nodeMeta,
+                new TreeMap<>());
+        var template = isTemplate ? new PreparedQuery.Template(true, "^(.*)$", true) : PreparedQuery.Template.NONE;
+        return new PreparedQuery(new UUID(7, id), name, session, "token", template, target, "10s");
+    }
+
+    private ConsulResponse put(PreparedQuery query, @Nullable String replaces) {
+        return consul.send(new ConsulRequest.PutQuery(query, replaces));
+    }
+
+    private static ConsulResponse failed(Reason reason) {
+        return ConsulResponse.Failed.of(reason);
+    }
+
+    @Test
+    void aQueryIsFoundByNameAndElseTheLongestTemplate() {
+        var web = query(1, "web", false, null);
+        var all = query(2, "", true, null);
+        var geo = query(3, "geo-", true, null);
+        put(web, null);
+        put(all, null);
+        put(geo, null);
+
+        assertThat(consul.view().queryFor("web")).extracting(Versioned::value).isEqualTo(web);
+        assertThat(consul.view().queryFor("web2")).extracting(Versioned::value).isEqualTo(all);
+        assertThat(consul.view().queryFor("geo-db"))
+                .extracting(Versioned::value)
+                .isEqualTo(geo);
+        assertThat(consul.view().queries()).hasSize(3);
+    }
+
+    @Test
+    void aNameBelongsToOneQuery() {
+        put(query(1, "web", false, null), null);
+        assertThat(put(query(2, "web", false, null), null)).isEqualTo(failed(Reason.QUERY_NAME_TAKEN));
+        assertThat(put(query(1, "web", false, null), null)).isEqualTo(failed(Reason.QUERY_EXISTS));
+        assertThat(put(query(3, "db", false, null), "db")).isEqualTo(failed(Reason.NO_SUCH_QUERY));
+
+        put(query(1, "new", false, null), "web");
+        assertThat(consul.view().queryFor("web")).isNull();
+        put(query(2, "web", false, null), null);
+        consul.send(new ConsulRequest.DeleteQuery(new UUID(7, 1), "new"));
+        assertThat(consul.view().queryFor("new")).isNull();
+        assertThat(consul.view().queries()).hasSize(1);
+    }
+
+    @Test
+    void aQueryEndsWithItsSession() {
+        var session = consul.session();
+        put(query(1, "web", false, session.id()), null);
+        long before = consul.view().revisionOfQueries();
+
+        consul.expire(session.lease());
+
+        assertThat(consul.view().queries()).isEmpty();
+        assertThat(consul.view().revisionOfQueries()).isGreaterThan(before);
+        assertThat(put(query(1, "web", false, session.id()), null)).isEqualTo(failed(Reason.NO_SUCH_SESSION));
+    }
+}

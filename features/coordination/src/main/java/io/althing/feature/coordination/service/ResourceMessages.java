@@ -1,0 +1,138 @@
+package io.althing.feature.coordination.service;
+
+import io.althing.api.v1.AcquireRequest;
+import io.althing.api.v1.Holder;
+import io.althing.api.v1.Resource;
+import io.althing.api.v1.ResourceKind;
+import io.althing.api.v1.ResourceState;
+import io.althing.api.v1.Waiter;
+import io.althing.feature.coordination.state.CoordinationQueries;
+import io.althing.feature.coordination.state.CoordinationRequest;
+import io.althing.feature.coordination.state.InvalidArgumentException;
+import io.althing.feature.coordination.state.OwnerId;
+import io.althing.feature.coordination.state.ResourceListing;
+import io.althing.feature.coordination.state.ResourceRequest;
+import io.althing.feature.coordination.state.ResourceType;
+import io.althing.platform.activity.RevisionTimes;
+import io.althing.platform.grpc.ByteStrings;
+import io.althing.store.data.Bytes;
+import io.althing.store.module.KeyspaceView;
+import java.util.List;
+
+/// Converts messages to requests of the coordination state machine, and its state to messages.
+///
+/// An invalid message throws an [InvalidArgumentException].
+final class ResourceMessages {
+    private final KeyspaceView keys;
+    private final RevisionTimes times;
+    private final long nowMillis = System.currentTimeMillis();
+
+    /// Creates a converter for one state.
+    ResourceMessages(KeyspaceView keys, RevisionTimes times) {
+        this.keys = keys;
+        this.times = times;
+    }
+
+    static CoordinationRequest.Acquire acquire(AcquireRequest request) {
+        CoordinationRequest.AcquireOptions options = new CoordinationRequest.AcquireOptions(
+                request.getWaitMillis() != 0,
+                request.getUnfair(),
+                request.getPriority(),
+                request.getHoldSeconds(),
+                request.getSemaphorePermits());
+        return new CoordinationRequest.Acquire(
+                ownerId(request.getClaimant()),
+                requestNumber(request.getRequest()),
+                resources(request.getResourcesList()),
+                options,
+                ByteStrings.toBytes(request.getValue()));
+    }
+
+    static OwnerId ownerId(io.althing.api.v1.Claimant claimant) {
+        return new OwnerId(claimant.getSession(), claimant.getOwner());
+    }
+
+    /// Returns the number of a request. Without a number, a client could not safely repeat it.
+    static long requestNumber(long request) {
+        if (request == 0) {
+            throw InvalidArgumentException.because(
+                    "the request has no number: give each request of a claimant a new one");
+        }
+        return request;
+    }
+
+    static List<ResourceRequest> resources(List<Resource> resources) {
+        return resources.stream().map(ResourceMessages::resource).toList();
+    }
+
+    private static ResourceRequest resource(Resource resource) {
+        ResourceType type = kind(resource.getKind());
+        int permits = resource.getPermits();
+        boolean isLock = type == ResourceType.LOCK || type == ResourceType.ELECTION;
+        if (isLock && permits > 1) {
+            throw InvalidArgumentException.because(
+                    permits + " permits of a lock: use 0 for exclusive or 1 for shared access");
+        }
+        boolean isExclusive = permits == 0 && isLock;
+        return new ResourceRequest(type, Bytes.utf8(resource.getName()), isExclusive ? ResourceRequest.ALL : permits);
+    }
+
+    /// Checks the name of something that is not a resource, such as a counter.
+    static Bytes name(String name) {
+        return new ResourceRequest(ResourceType.LOCK, Bytes.utf8(name), 1).name();
+    }
+
+    static ResourceType kind(ResourceKind kind) {
+        return switch (kind) {
+            case LOCK -> ResourceType.LOCK;
+            case SEMAPHORE -> ResourceType.SEMAPHORE;
+            case ELECTION -> ResourceType.ELECTION;
+            case BARRIER -> ResourceType.BARRIER;
+            case UNRECOGNIZED -> throw InvalidArgumentException.because("unknown kind of resource: upgrade the server");
+        };
+    }
+
+    /// Returns the approximate time of a revision in milliseconds since 1970; 0 if it is unknown.
+    long since(long revision) {
+        return times.firstSeenMillis(revision, nowMillis);
+    }
+
+    private String label(OwnerId owner) {
+        return new ResourceListing(keys, any -> true).label(owner.session());
+    }
+
+    ResourceState state(CoordinationQueries.ResourceStatus status) {
+        ResourceState.Builder message = ResourceState.newBuilder()
+                .setRevision(keys.revision())
+                .setPermits(status.permits())
+                .setHoldersTotal(status.holdersCount())
+                .setWaitingTotal(status.waitingCount());
+        for (CoordinationQueries.Holder holder : status.holders()) {
+            message.addHolders(Holder.newBuilder()
+                    .setClaimant(claimant(holder.ownerId()))
+                    .setToken(holder.token())
+                    .setAlone(holder.exclusive())
+                    .setShared(holder.shared())
+                    .setSinceMillis(since(holder.token()))
+                    .setLabel(label(holder.ownerId()))
+                    .setValue(ByteStrings.toByteString(holder.value())));
+        }
+        for (CoordinationQueries.QueuedOwner each : status.inLine()) {
+            message.addWaiting(Waiter.newBuilder()
+                    .setClaimant(claimant(each.ownerId()))
+                    .setPlace(each.place())
+                    .setPermits(each.units() == ResourceRequest.ALL ? 0 : each.units())
+                    .setPriority(each.priority())
+                    .setSinceMillis(since(each.place()))
+                    .setLabel(label(each.ownerId())));
+        }
+        return message.build();
+    }
+
+    private static io.althing.api.v1.Claimant claimant(OwnerId owner) {
+        return io.althing.api.v1.Claimant.newBuilder()
+                .setSession(owner.session())
+                .setOwner(owner.owner())
+                .build();
+    }
+}

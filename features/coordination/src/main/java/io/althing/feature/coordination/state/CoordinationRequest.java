@@ -1,0 +1,319 @@
+package io.althing.feature.coordination.state;
+
+import io.althing.store.data.Bytes;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// A request to the coordination module. Each is one command of the log and has one
+/// [CoordinationResponse].
+public sealed interface CoordinationRequest {
+    /// The largest number of resources in one request.
+    int PARTS_MAX = 256;
+
+    int VALUE_BYTES_MAX = 64 << 10;
+
+    /// The longest hold or lock delay: ten years.
+    long SECONDS_MAX = 315_360_000L;
+
+    /// The names that the request affects.
+    default List<Bytes> names() {
+        return resources().stream().map(ResourceRequest::name).toList();
+    }
+
+    List<ResourceRequest> resources();
+
+    /// Sets lock delay, label and user of a session, whose lease exists.
+    ///
+    /// @param lockDelaySeconds how long its resources stay locked after it expires; 0 for no delay
+    /// @param label for operators: which program this is
+    /// @param user empty if it is not known. Needs
+    ///     [io.althing.store.cluster.FeatureLevel#SESSION_OWNERS]
+    record DescribeSession(long session, long lockDelaySeconds, String label, String user)
+            implements CoordinationRequest {
+        public DescribeSession(long session, long lockDelaySeconds, String label) {
+            this(session, lockDelaySeconds, label, "");
+        }
+
+        public DescribeSession {
+            InvalidArgumentException.unless(
+                    lockDelaySeconds >= 0 && lockDelaySeconds <= SECONDS_MAX,
+                    "a lock delay of " + lockDelaySeconds + " s: choose one from 0 to " + SECONDS_MAX);
+            InvalidArgumentException.unless(
+                    label.length() <= 256, "the label has more than 256 characters: use a shorter one");
+        }
+
+        @Override
+        public List<ResourceRequest> resources() {
+            return List.of();
+        }
+    }
+
+    /// Acquires all resources at once, or waits until that is possible.
+    ///
+    /// @param request identifies the request among those of its owner: the same one again has no
+    ///     further effect
+    /// @param options how to wait and hold
+    /// @param value of an election, for its observers; else empty
+    record Acquire(OwnerId ownerId, long request, List<ResourceRequest> resources, AcquireOptions options, Bytes value)
+            implements CoordinationRequest {
+        public Acquire {
+            resources = distinct(resources);
+            InvalidArgumentException.unless(
+                    value.length() <= VALUE_BYTES_MAX,
+                    "the value has " + value.length() + " bytes, at most " + VALUE_BYTES_MAX + " are allowed");
+        }
+    }
+
+    /// @param waits whether to wait in the queue; else the response is [CoordinationResponse.Busy]
+    /// @param barges whether to overtake waiting requests if the resource is free
+    /// @param priority waiting requests of higher priority are served first
+    /// @param holdSeconds released automatically after this time; 0 for never
+    /// @param permits to create a semaphore or barrier with; 0 if it must exist
+    record AcquireOptions(boolean waits, boolean barges, int priority, long holdSeconds, int permits) {
+        public static final AcquireOptions WAIT = new AcquireOptions(true, false, 0, 0, 0);
+        public static final AcquireOptions TRY = new AcquireOptions(false, false, 0, 0, 0);
+
+        public AcquireOptions {
+            InvalidArgumentException.unless(
+                    holdSeconds >= 0 && holdSeconds <= SECONDS_MAX,
+                    "a hold of " + holdSeconds + " s: choose one from 1 to " + SECONDS_MAX + ", or 0 for no limit");
+            InvalidArgumentException.unless(
+                    permits >= 0 && permits < ResourceRequest.ALL,
+                    "a semaphore of " + permits + " permits: choose 1 or more");
+        }
+    }
+
+    /// Releases all resources.
+    ///
+    /// @param isRetry whether the request may have been applied already; resources that are not
+    ///     held any more are then no error
+    record Release(OwnerId ownerId, long request, List<ResourceRequest> resources, boolean isRetry)
+            implements CoordinationRequest {
+        public Release {
+            resources = distinct(resources);
+        }
+    }
+
+    /// Cancels a waiting request.
+    ///
+    /// @param resources as in the request
+    /// @param releasesIfGranted whether to release what was granted meanwhile
+    /// @param isPermanent whether the request is also refused if it arrives later, while its
+    ///     session lasts. Needs [io.althing.store.cluster.FeatureLevel#SESSION_OWNERS]
+    /// @param releasesRemainder whether the rest is released if a part was released by force
+    ///     meanwhile; only if the cancellation is permanent. Needs
+    ///     [io.althing.store.cluster.FeatureLevel#FORCED_RELEASE_NOTICES]
+    record Cancel(
+            OwnerId ownerId,
+            long request,
+            List<ResourceRequest> resources,
+            boolean releasesIfGranted,
+            boolean isPermanent,
+            boolean releasesRemainder)
+            implements CoordinationRequest {
+        public Cancel(OwnerId who, long request, List<ResourceRequest> resources, boolean givesBack) {
+            this(who, request, resources, givesBack, false, false);
+        }
+
+        public Cancel {
+            InvalidArgumentException.unless(
+                    isPermanent || !releasesRemainder, "only a permanent cancellation releases the remainder");
+            resources = distinct(resources);
+        }
+    }
+
+    /// Changes the value of an election that the owner holds.
+    record Proclaim(OwnerId ownerId, ResourceRequest election, Bytes value) implements CoordinationRequest {
+        public Proclaim {
+            InvalidArgumentException.unless(
+                    election.resourceType() == ResourceType.ELECTION, "only an election has a value");
+            InvalidArgumentException.unless(
+                    value.length() <= VALUE_BYTES_MAX,
+                    "the value has " + value.length() + " bytes, at most " + VALUE_BYTES_MAX + " are allowed");
+        }
+
+        @Override
+        public List<ResourceRequest> resources() {
+            return List.of(election);
+        }
+    }
+
+    /// Changes a counter.
+    ///
+    /// @param request identifies the request among those of all clients: choose a random number
+    /// @param expected the required value, for [CounterChange#COMPARE_AND_SET]
+    record ChangeCounter(Bytes name, long request, CounterChange counterChange, long operand, long expected)
+            implements CoordinationRequest {
+        public ChangeCounter {
+            named(name);
+            InvalidArgumentException.unless(
+                    request != 0, "the request has no number: draw a random one for each request");
+            InvalidArgumentException.unless(
+                    counterChange != CounterChange.COUNT_DOWN || operand >= 0,
+                    "the operand of a countdown is " + operand + ": choose 0 or more");
+        }
+
+        @Override
+        public List<ResourceRequest> resources() {
+            return List.of();
+        }
+
+        @Override
+        public List<Bytes> names() {
+            return List.of(name);
+        }
+    }
+
+    /// The order is on disk.
+    enum CounterChange {
+        ADD,
+        SET,
+        COMPARE_AND_SET,
+        /// Subtracts the operand, but not below zero.
+        COUNT_DOWN
+    }
+
+    /// Acquires a worker number that no other owner has; the same one again, if the owner has one
+    /// already.
+    ///
+    /// @param limit worker numbers are below this
+    record AcquireWorkerNumber(OwnerId ownerId, Bytes pool, int limit) implements CoordinationRequest {
+        public static final int LIMIT_MAX = 1 << 16;
+
+        public AcquireWorkerNumber {
+            named(pool);
+            InvalidArgumentException.unless(
+                    limit > 0 && limit <= LIMIT_MAX, limit + " worker numbers: choose from 1 to " + LIMIT_MAX);
+        }
+
+        @Override
+        public List<ResourceRequest> resources() {
+            return List.of();
+        }
+
+        @Override
+        public List<Bytes> names() {
+            return List.of(pool);
+        }
+    }
+
+    /// Extends the time up to which ids may be made with a worker number.
+    ///
+    /// @param untilMillis since 1970; an earlier time than before has no effect
+    /// @param isRelease whether to release the number
+    record RenewWorkerNumber(OwnerId ownerId, Bytes pool, int number, long untilMillis, boolean isRelease)
+            implements CoordinationRequest {
+        public RenewWorkerNumber {
+            named(pool);
+        }
+
+        @Override
+        public List<ResourceRequest> resources() {
+            return List.of();
+        }
+
+        @Override
+        public List<Bytes> names() {
+            return List.of(pool);
+        }
+    }
+
+    /// Takes permits of a rate limit, as many as are available.
+    ///
+    /// @param wanted at most so many
+    /// @param nowMillis since 1970, by the clock of the member that received the request
+    record TakePermits(Bytes name, Rate rate, long wanted, long nowMillis) implements CoordinationRequest {
+        public TakePermits {
+            named(name);
+            InvalidArgumentException.unless(wanted > 0, wanted + " permits were requested: ask for 1 or more");
+            InvalidArgumentException.unless(
+                    nowMillis >= 0 && nowMillis < 1L << 50, "the member's clock is wrong: correct it");
+        }
+
+        @Override
+        public List<ResourceRequest> resources() {
+            return List.of();
+        }
+
+        @Override
+        public List<Bytes> names() {
+            return List.of(name);
+        }
+    }
+
+    /// @param permits in each period
+    /// @param burst the largest number of permits that can be taken at once after a pause
+    record Rate(long permits, long periodMillis, long burst) {
+        static final long MAX = 1_000_000_000L;
+
+        public Rate {
+            InvalidArgumentException.unless(
+                    permits > 0 && permits <= MAX, permits + " permits in each period: choose from 1 to " + MAX);
+            InvalidArgumentException.unless(
+                    periodMillis > 0 && periodMillis <= MAX,
+                    "a period of " + periodMillis + " ms: choose from 1 to " + MAX);
+            InvalidArgumentException.unless(
+                    burst > 0 && burst <= MAX, "a burst of " + burst + ": choose from 1 to " + MAX);
+        }
+    }
+
+    /// Checks a name by the rules for resource names.
+    private static void named(Bytes name) {
+        new ResourceRequest(ResourceType.LOCK, name, 1);
+    }
+
+    /// Changes the number of permits of a semaphore. Permits that are held beyond it stay held
+    /// until they are released.
+    ///
+    /// @param semaphore its units are the permits
+    record ResizeSemaphore(ResourceRequest semaphore) implements CoordinationRequest {
+        public ResizeSemaphore {
+            InvalidArgumentException.unless(
+                    semaphore.resourceType() == ResourceType.SEMAPHORE, "only a semaphore has permits");
+        }
+
+        @Override
+        public List<ResourceRequest> resources() {
+            return List.of(semaphore);
+        }
+    }
+
+    /// Releases what another owner holds of one resource.
+    ///
+    /// @param ownerId the holder
+    /// @param token of that hold: one that was acquired later is not released
+    /// @param by the user who does it, for the notification of the holder, which needs
+    ///     [io.althing.store.cluster.FeatureLevel#FORCED_RELEASE_NOTICES]; empty if it is not
+    ///     known, null for no notification
+    record ForceRelease(
+            OwnerId ownerId,
+            ResourceRequest resourceRequest,
+            long token,
+            @Nullable String by) implements CoordinationRequest {
+        public ForceRelease(OwnerId who, ResourceRequest resourceRequest, long token) {
+            this(who, resourceRequest, token, null);
+        }
+
+        @Override
+        public List<ResourceRequest> resources() {
+            return List.of(resourceRequest);
+        }
+    }
+
+    private static List<ResourceRequest> distinct(List<ResourceRequest> resources) {
+        InvalidArgumentException.unless(!resources.isEmpty(), "the request has no resource: name at least one");
+        InvalidArgumentException.unless(
+                resources.size() <= PARTS_MAX,
+                resources.size() + " resources at once, at most " + PARTS_MAX + " are allowed: use fewer stripes");
+        var seen = new TreeSet<ResourceRequest>(
+                Comparator.comparing(ResourceRequest::resourceType).thenComparing(ResourceRequest::name));
+        for (ResourceRequest resourceRequest : resources) {
+            InvalidArgumentException.unless(
+                    seen.add(resourceRequest),
+                    "the " + resourceRequest.resourceType().word() + " " + resourceRequest.name() + " is named twice");
+        }
+        return List.copyOf(resources);
+    }
+}

@@ -1,0 +1,53 @@
+package io.althing.feature.coordination.state;
+
+import io.althing.store.module.Workspace;
+
+/// Rate limits by the generic cell rate algorithm (ITU-T I.371). The only stored value is the time
+/// at which all permits would be available again.
+///
+/// Before [io.althing.store.cluster.FeatureLevel#LOG_TIMES] the member that receives the request adds the
+/// time. It may be earlier than that of a request before, as clocks differ and requests wait for
+/// different times until they are applied. Such a request must not get more permits than at the later
+/// time, so the stored time never goes back. If a clock was far ahead, though, other clients must not be
+/// blocked for long: a stored time further ahead than clocks can differ is treated as an error and reset
+/// once, at the cost of one burst.
+final class RateLimits {
+    private static final long MICROS_PER_MILLI = 1_000;
+
+    /// The largest sum of clock differences and waiting times.
+    static final long SKEW_MICROS = 10_000_000;
+
+    /// More than the rounding errors of the largest numbers.
+    private static final long ROUNDING_MICROS = 1 << 20;
+
+    private RateLimits() {}
+
+    static CoordinationResponse spend(CoordinationRequest.TakePermits ask, Workspace keys) {
+        var rate = ask.rate();
+        // Floating-point results are the same on every machine (JEP 306).
+        double intervalMicros = rate.periodMillis() * (double) MICROS_PER_MILLI / rate.permits();
+        long nowMicros = Math.multiplyExact(keys.timeMillis(ask.nowMillis()), MICROS_PER_MILLI);
+        // The burst of a very slow rate may exceed the range of microseconds. Rounded up, so that a
+        // burst of one allows one permit.
+        long burstMicros = Math.clamp(
+                (long) Math.ceil(intervalMicros * rate.burst()), 1, Long.MAX_VALUE - nowMicros - ROUNDING_MICROS);
+        var kept = keys.get(CoordinationKeys.rate(ask.name()));
+        long known = kept == null ? nowMicros : new FieldCodec.Reader(kept.value()).int64();
+        long backMicros = known - (nowMicros + burstMicros);
+        boolean isMistaken = backMicros > SKEW_MICROS;
+        long full = isMistaken ? nowMicros + burstMicros : Math.max(known, nowMicros);
+        long left = (long) Math.floor((burstMicros - (full - nowMicros)) / intervalMicros);
+        long granted = Math.clamp(left, 0L, ask.wanted());
+        if (granted > 0) {
+            full += Math.max(1, Math.round(granted * intervalMicros));
+        }
+        if (granted > 0 || full < known) {
+            keys.put(
+                    CoordinationKeys.rate(ask.name()),
+                    new FieldCodec.Writer().int64(full).toBytes());
+        }
+        double waitMicros = full + intervalMicros - burstMicros - nowMicros;
+        long waitMillis = granted == ask.wanted() ? 0 : Math.max(1, (long) Math.ceil(waitMicros / MICROS_PER_MILLI));
+        return new CoordinationResponse.PermitsTaken(granted, waitMillis);
+    }
+}

@@ -1,0 +1,91 @@
+package io.althing.feature.coordination.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.store.command.Command;
+import io.althing.store.command.CommandCodec;
+import io.althing.store.data.Bytes;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+class CoordinationCodecTest {
+    private static final OwnerId WHO = new OwnerId(-7, "höst/thread 1");
+    private static final Bytes NAME = Bytes.utf8("a/b");
+    private static final List<ResourceRequest> PARTS = List.of(
+            CoordinationFixture.LOCK,
+            CoordinationFixture.permits("p", 3),
+            new ResourceRequest(ResourceType.ELECTION, NAME, ResourceRequest.ALL),
+            new ResourceRequest(ResourceType.BARRIER, NAME, 1));
+
+    private static final List<CoordinationRequest> ALL = List.of(
+            new CoordinationRequest.DescribeSession(5, 15, "host 1"),
+            new CoordinationRequest.DescribeSession(5, 15, "host 1", "ann"),
+            new CoordinationRequest.Acquire(
+                    WHO,
+                    -1,
+                    PARTS,
+                    new CoordinationRequest.AcquireOptions(true, true, -3, 60, 9),
+                    Bytes.utf8("leader")),
+            new CoordinationRequest.Release(WHO, 2, PARTS, true),
+            new CoordinationRequest.Cancel(WHO, 3, PARTS, true),
+            new CoordinationRequest.Cancel(WHO, 3, PARTS, false, true, false),
+            new CoordinationRequest.Cancel(WHO, 3, PARTS, false, true, true),
+            new CoordinationRequest.Proclaim(
+                    WHO,
+                    new ResourceRequest(ResourceType.ELECTION, NAME, ResourceRequest.ALL),
+                    Bytes.utf8("new words")),
+            new CoordinationRequest.ForceRelease(
+                    WHO, new ResourceRequest(ResourceType.BARRIER, Bytes.utf8("b"), 1), 77),
+            new CoordinationRequest.ForceRelease(
+                    WHO, new ResourceRequest(ResourceType.BARRIER, Bytes.utf8("b"), 1), 77, ""),
+            new CoordinationRequest.ForceRelease(
+                    WHO, new ResourceRequest(ResourceType.BARRIER, Bytes.utf8("b"), 1), 77, "ann"),
+            new CoordinationRequest.ResizeSemaphore(CoordinationFixture.permits("p", 8)),
+            new CoordinationRequest.ChangeCounter(
+                    NAME, 4, CoordinationRequest.CounterChange.COMPARE_AND_SET, -5, Long.MIN_VALUE),
+            new CoordinationRequest.TakePermits(NAME, new CoordinationRequest.Rate(100, 1_000, 10), 7, 1L << 41),
+            new CoordinationRequest.AcquireWorkerNumber(WHO, NAME, 1024),
+            new CoordinationRequest.RenewWorkerNumber(WHO, NAME, 1023, 1L << 41, true));
+
+    @Test
+    void requestsAreDecodedAsTheyWereEncoded() {
+        for (CoordinationRequest coordinationRequest : ALL) {
+            var moduleRequest = (Command.ModuleRequest) CommandCodec.decode(
+                    ByteBuffer.wrap(CommandCodec.encode(CoordinationCodec.toCommand(coordinationRequest))));
+            assertThat(CoordinationCodec.decode(moduleRequest.names(), moduleRequest.request()))
+                    .isEqualTo(coordinationRequest);
+        }
+    }
+
+    @Test
+    void examplesCoverEveryKindOfRequest() {
+        Set<Class<?>> kinds = ALL.stream().map(Object::getClass).collect(Collectors.toSet());
+        assertThat(kinds).hasSize(CoordinationRequest.class.getPermittedSubclasses().length);
+    }
+
+    /// A member that reads damaged bytes must stop with this exception.
+    @Test
+    void damagedBytesAreAnIllegalArgument() {
+        var random = new Random(7);
+        int refused = 0;
+        for (int i = 0; i < 20_000; i++) {
+            var moduleRequest = CoordinationCodec.toCommand(ALL.get(random.nextInt(ALL.size())));
+            byte[] bytes = moduleRequest.request().array().clone();
+            for (int j = random.nextInt(3); j >= 0; j--) {
+                bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
+            }
+            int length = random.nextInt(4) == 0 ? random.nextInt(bytes.length) : bytes.length;
+            try {
+                CoordinationCodec.decode(moduleRequest.names(), Bytes.wrap(Arrays.copyOf(bytes, length)));
+            } catch (IllegalArgumentException _) {
+                refused++;
+            }
+        }
+        assertThat(refused).isGreaterThan(5_000);
+    }
+}

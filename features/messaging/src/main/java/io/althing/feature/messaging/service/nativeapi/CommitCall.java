@@ -1,0 +1,140 @@
+package io.althing.feature.messaging.service.nativeapi;
+
+import io.althing.api.v1.CommitRequest;
+import io.althing.api.v1.CommitResponse;
+import io.althing.api.v1.KeyChange;
+import io.althing.api.v1.LockRelease;
+import io.althing.feature.coordination.state.CoordinationCodec;
+import io.althing.feature.coordination.state.CoordinationRequest;
+import io.althing.feature.coordination.state.CoordinationResponse;
+import io.althing.feature.coordination.state.OwnerId;
+import io.althing.feature.coordination.state.ResourceRequest;
+import io.althing.feature.coordination.state.ResourceType;
+import io.althing.feature.messaging.service.MessagingAccess;
+import io.althing.feature.messaging.state.MessagingOperation;
+import io.althing.feature.messaging.state.MessagingRequest;
+import io.althing.node.Member;
+import io.althing.node.Outcome;
+import io.althing.platform.grpc.ByteStrings;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.store.auth.Caller;
+import io.althing.store.command.Command;
+import io.althing.store.command.CommandResult;
+import io.althing.store.command.KeyCondition;
+import io.althing.store.command.KeyCondition.Relation;
+import io.althing.store.command.KeyCondition.Target;
+import io.althing.store.command.KeyOperation;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// One call of `Messaging.Commit`: requests to several state machines in one log entry.
+final class CommitCall {
+    private CommitCall() {}
+
+    static CompletableFuture<CommitResponse> send(
+            Member member, MessagingAccess access, Caller caller, CommitRequest request, long nowMillis) {
+        var commands = new ArrayList<Command>();
+        if (request.getKeysCount() > 0) {
+            commands.add(keys(request.getKeysList()));
+        }
+        if (request.hasLock()) {
+            commands.add(release(request.getLock()));
+        }
+        if (request.getMessagesCount() > 0) {
+            var messages = request.getMessagesList().stream()
+                    .map(each -> MessagingMessages.publish(each, nowMillis))
+                    .toArray(MessagingOperation[]::new);
+            var publish = MessagingRequest.of(nowMillis, messages);
+            access.checkSpace(publish);
+            commands.add(publish.command());
+        }
+        if (commands.isEmpty()) {
+            throw new IllegalArgumentException("the request has no messages, no keys and no lock: add some");
+        }
+        var response = new CompletableFuture<CommitResponse>();
+        member.write(new Command.Batch(commands).onBehalfOf(caller), outcome -> {
+            try {
+                response.complete(response(outcome));
+            } catch (StatusRuntimeException e) {
+                response.completeExceptionally(e);
+            }
+        });
+        return response;
+    }
+
+    private static Command keys(List<KeyChange> changes) {
+        var conditions = new ArrayList<KeyCondition>();
+        var operations = new ArrayList<KeyOperation>();
+        for (KeyChange change : changes) {
+            Bytes key = ByteStrings.toBytes(change.getKey());
+            if (key.isEmpty()) {
+                throw new IllegalArgumentException("a key must have at least one byte");
+            }
+            if (change.getExpectedRevision() != 0) {
+                long revision = Math.max(0, change.getExpectedRevision());
+                conditions.add(
+                        new KeyCondition(KeyRange.single(key), Target.MOD, Relation.EQUAL, revision, Bytes.EMPTY));
+            }
+            operations.add(
+                    change.getDelete()
+                            ? new Command.DeleteRange(KeyRange.single(key), false)
+                            : new Command.Put(key, ByteStrings.toBytes(change.getValue()), 0, false, false, false));
+        }
+        return new Command.Transaction(conditions, operations, List.of());
+    }
+
+    private static Command release(LockRelease lock) {
+        var resource = new ResourceRequest(ResourceType.LOCK, Bytes.utf8(lock.getLock()), ResourceRequest.ALL);
+        return CoordinationCodec.toCommand(new CoordinationRequest.Release(
+                new OwnerId(lock.getClaimant().getSession(), lock.getClaimant().getOwner()),
+                lock.getRequest(),
+                List.of(resource),
+                false));
+    }
+
+    private static CommitResponse response(Outcome<CommandResult> outcome) {
+        return switch (outcome) {
+            case Outcome.Answered<CommandResult>(CommandResult.Batch batch) -> {
+                if (batch.isRefusal()) {
+                    throw refusal(batch.commandResults().getFirst());
+                }
+                yield CommitResponse.newBuilder().setRevision(batch.revision()).build();
+            }
+            case Outcome.Answered<CommandResult>(CommandResult.Failed(var _, var failure)) ->
+                throw GrpcErrors.of(failure);
+            case Outcome.Answered<CommandResult>(var other) ->
+                throw Status.INTERNAL
+                        .withDescription("not the result of a batch: " + other)
+                        .asRuntimeException();
+            case Outcome.Unavailable<CommandResult> unavailable -> throw GrpcErrors.of(unavailable);
+        };
+    }
+
+    private static StatusRuntimeException refusal(CommandResult refused) {
+        return switch (refused) {
+            case CommandResult.Failed(var _, var failure) -> GrpcErrors.of(failure);
+            case CommandResult.ModuleResult(var _, CoordinationResponse.Rejected rejected) ->
+                GrpcErrors.withReason(
+                        Status.FAILED_PRECONDITION.withDescription(rejected.text()),
+                        rejected.reason().name());
+            case CommandResult.ModuleResult(var _, var response) -> {
+                try {
+                    MessagingAccess.results(response);
+                    yield Status.INTERNAL.asRuntimeException();
+                } catch (StatusRuntimeException e) {
+                    yield e;
+                }
+            }
+            default ->
+                GrpcErrors.withReason(
+                        Status.FAILED_PRECONDITION.withDescription(
+                                "a key has another revision than expected: read it, and try again"),
+                        "KEY_CHANGED");
+        };
+    }
+}

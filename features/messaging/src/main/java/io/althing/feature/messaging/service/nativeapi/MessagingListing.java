@@ -1,0 +1,124 @@
+package io.althing.feature.messaging.service.nativeapi;
+
+import io.althing.api.v1.GroupDescription;
+import io.althing.api.v1.ListGroupsRequest;
+import io.althing.api.v1.ListGroupsResponse;
+import io.althing.api.v1.ListTopicsRequest;
+import io.althing.api.v1.ListTopicsResponse;
+import io.althing.api.v1.QueueDescription;
+import io.althing.api.v1.SubscriptionDescription;
+import io.althing.api.v1.TopicDescription;
+import io.althing.feature.messaging.service.MessagingAccess;
+import io.althing.feature.messaging.service.MessagingErrors;
+import io.althing.feature.messaging.state.MessagingReader;
+import io.althing.feature.messaging.state.MessagingResponse.Reason;
+import io.althing.feature.messaging.state.model.ConsumerGroup;
+import io.althing.feature.messaging.state.model.QueueState;
+import io.althing.feature.messaging.state.model.Topic;
+import io.althing.store.auth.Caller;
+import java.util.List;
+import java.util.Objects;
+
+/// Lists topics and groups of one state, as far as the caller may read them.
+final class MessagingListing {
+    private static final int LIMIT = 100;
+    private static final int LIMIT_MAX = 1_000;
+
+    private final MessagingAccess access;
+    private final MessagingReader reader;
+    private final Caller caller;
+
+    MessagingListing(MessagingAccess access, MessagingReader reader, Caller caller) {
+        this.access = access;
+        this.reader = reader;
+        this.caller = caller;
+    }
+
+    private static int limit(int requested) {
+        return requested <= 0 ? LIMIT : Math.min(requested, LIMIT_MAX);
+    }
+
+    ListTopicsResponse topics(ListTopicsRequest request) {
+        var response =
+                ListTopicsResponse.newBuilder().setRevision(reader.revision()).setScheduledMessages(reader.scheduled());
+        if (!request.getTopic().isEmpty()) {
+            access.checkRead(caller, request.getTopic());
+            var topic = reader.topic(request.getTopic());
+            if (topic == null) {
+                throw MessagingErrors.of(Reason.NO_SUCH_TOPIC, request.getTopic());
+            }
+            return response.addTopics(describe(topic)).build();
+        }
+        int limit = limit(request.getLimit());
+        var page = reader.topics(request.getPage(), limit);
+        page.stream()
+                .filter(each -> access.mayRead(caller, each.name()))
+                .forEach(each -> response.addTopics(describe(each)));
+        return response.setNextPage(page.size() < limit ? "" : page.getLast().name())
+                .build();
+    }
+
+    private TopicDescription describe(Topic topic) {
+        var description = TopicDescription.newBuilder()
+                .setTopic(MessagingMessages.wire(topic))
+                .setCreateRevision(reader.createRevision(topic.name()));
+        for (QueueState queue : reader.queues(topic)) {
+            description.addQueues(QueueDescription.newBuilder()
+                    .setQueue(queue.queue())
+                    .setFirstOffset(queue.firstOffset())
+                    .setNextOffset(queue.nextOffset())
+                    .setSizeBytes(queue.sizeBytes()));
+        }
+        return description
+                .addAllGroups(reader.groupsOf(topic.name()).stream()
+                        .map(group -> describe(topic.name(), group))
+                        .toList())
+                .build();
+    }
+
+    private SubscriptionDescription describe(String topic, String group) {
+        var state = Objects.requireNonNull(reader.state(topic, group));
+        return SubscriptionDescription.newBuilder()
+                .setTopic(topic)
+                .setGroup(group)
+                .setWaiting(state.waiting())
+                .setDelivered(state.delivered())
+                .setRetries(state.retries())
+                .setBlocked(state.blocked())
+                .setConsumers(state.consumers())
+                .setFilter(state.filter())
+                .addAllOffsets(reader.offsets(topic, group))
+                .build();
+    }
+
+    ListGroupsResponse groups(ListGroupsRequest request) {
+        var response = ListGroupsResponse.newBuilder().setRevision(reader.revision());
+        if (!request.getGroup().isEmpty()) {
+            var group = reader.group(request.getGroup());
+            if (group == null || !mayRead(group)) {
+                throw MessagingErrors.of(Reason.NO_SUCH_GROUP, request.getGroup());
+            }
+            return response.addGroups(describe(group)).build();
+        }
+        int limit = limit(request.getLimit());
+        var page = reader.groups(request.getPage(), limit);
+        page.stream().filter(this::mayRead).forEach(each -> response.addGroups(describe(each)));
+        return response.setNextPage(page.size() < limit ? "" : page.getLast().name())
+                .build();
+    }
+
+    private boolean mayRead(ConsumerGroup group) {
+        return access.mayRead(caller, MessagingReader.permissionOfGroup(group.name()));
+    }
+
+    private GroupDescription describe(ConsumerGroup group) {
+        List<SubscriptionDescription> topics = reader.topicsOf(group.name()).stream()
+                .map(topic -> describe(topic, group.name()))
+                .toList();
+        return GroupDescription.newBuilder()
+                .setGroup(MessagingMessages.wire(group))
+                .addAllTopics(topics)
+                .setDeadLetters(reader.deadLetters(group.name()))
+                .build();
+    }
+}

@@ -1,0 +1,160 @@
+package io.althing.feature.messaging.service.nativeapi;
+
+import io.althing.api.v1.MessagePosition;
+import io.althing.api.v1.PublishRequest;
+import io.althing.api.v1.ReceivedMessage;
+import io.althing.api.v1.Settlement;
+import io.althing.api.v1.TopicMessage;
+import io.althing.feature.messaging.state.MessagingOperation;
+import io.althing.feature.messaging.state.model.ConsumerGroup;
+import io.althing.feature.messaging.state.model.Delivery;
+import io.althing.feature.messaging.state.model.Handle;
+import io.althing.feature.messaging.state.model.Message;
+import io.althing.feature.messaging.state.model.Position;
+import io.althing.feature.messaging.state.model.StoredMessage;
+import io.althing.feature.messaging.state.model.Topic;
+import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.platform.grpc.ByteStrings;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/// Converts messages of the API to operations, and what was read to messages.
+///
+/// An invalid message throws an [IllegalArgumentException].
+final class MessagingMessages {
+    private static final TopicType[] TYPES = TopicType.values();
+
+    private MessagingMessages() {}
+
+    static Topic topic(io.althing.api.v1.Topic topic) {
+        int type = topic.getTypeValue();
+        if (type < 0 || type >= TYPES.length) {
+            throw new IllegalArgumentException("unknown type of a topic: upgrade the server");
+        }
+        return new Topic(
+                topic.getName(),
+                TYPES[type],
+                topic.getQueues() == 0 ? 1 : topic.getQueues(),
+                orDefault(topic.getRetentionMillis(), Topic.RETENTION_MILLIS_DEFAULT),
+                orDefault(topic.getRetentionBytes(), Topic.RETENTION_BYTES_DEFAULT),
+                topic.getQuotaMessages(),
+                topic.getQuotaBytes());
+    }
+
+    static io.althing.api.v1.Topic wire(Topic topic) {
+        return io.althing.api.v1.Topic.newBuilder()
+                .setName(topic.name())
+                .setTypeValue(topic.type().ordinal())
+                .setQueues(topic.queues())
+                .setRetentionMillis(topic.retentionMillis())
+                .setRetentionBytes(topic.retentionBytes())
+                .setQuotaMessages(topic.quotaMessages())
+                .setQuotaBytes(topic.quotaBytes())
+                .build();
+    }
+
+    static ConsumerGroup group(io.althing.api.v1.ConsumerGroup group) {
+        var defaults = ConsumerGroup.of(group.getName(), group.getOrdered());
+        return new ConsumerGroup(
+                group.getName(),
+                group.getOrdered(),
+                group.getMaxAttempts() == 0 ? defaults.maxAttempts() : group.getMaxAttempts(),
+                orDefault(group.getFirstDelayMillis(), defaults.firstDelayMillis()),
+                orDefault(group.getMaxDelayMillis(), defaults.maxDelayMillis()));
+    }
+
+    static io.althing.api.v1.ConsumerGroup wire(ConsumerGroup group) {
+        return io.althing.api.v1.ConsumerGroup.newBuilder()
+                .setName(group.name())
+                .setOrdered(group.isOrdered())
+                .setMaxAttempts(group.maxAttempts())
+                .setFirstDelayMillis(group.firstDelayMillis())
+                .setMaxDelayMillis(group.maxDelayMillis())
+                .build();
+    }
+
+    /// Zero stands for a default.
+    static long orDefault(long value, long otherwise) {
+        return value == 0 ? otherwise : value;
+    }
+
+    /// Returns how long a consumer keeps its messages. The state machine would shorten a longer time.
+    static long expiresAfterMillis(long wire, long ifZero) {
+        if (wire < 0 || wire > TimeUnit.DAYS.toMillis(1)) {
+            throw new IllegalArgumentException("a consumer can keep a message for 1 ms to a day, not " + wire + " ms");
+        }
+        return orDefault(wire, ifZero);
+    }
+
+    static MessagingOperation.Publish publish(PublishRequest request, long nowMillis) {
+        return new MessagingOperation.Publish(
+                request.getTopic(),
+                request.getMessagesList().stream()
+                        .map(each -> message(each, nowMillis))
+                        .toList(),
+                request.getProducer(),
+                request.getSequence(),
+                request.getDeliverAtMillis());
+    }
+
+    private static Message message(TopicMessage message, long nowMillis) {
+        return new Message(
+                message.getId(),
+                message.getOrderKey(),
+                message.getTag(),
+                message.getKeysList(),
+                new TreeMap<>(message.getPropertiesMap()),
+                ByteStrings.toBytes(message.getBody()),
+                orDefault(message.getBornMillis(), nowMillis));
+    }
+
+    static MessagePosition wire(Position position) {
+        return MessagePosition.newBuilder()
+                .setQueue(position.queue())
+                .setOffset(position.offset())
+                .build();
+    }
+
+    /// Without what only a delivered message has.
+    static ReceivedMessage.Builder wire(StoredMessage stored) {
+        var message = stored.message();
+        return ReceivedMessage.newBuilder()
+                .setMessage(TopicMessage.newBuilder()
+                        .setId(message.id())
+                        .setOrderKey(message.orderKey())
+                        .setTag(message.tag())
+                        .addAllKeys(message.keys())
+                        .putAllProperties(message.properties())
+                        .setBody(ByteStrings.toByteString(message.body()))
+                        .setBornMillis(message.bornMillis()))
+                .setPosition(wire(stored.position()))
+                .setStoredMillis(stored.storedMillis());
+    }
+
+    static List<ReceivedMessage> wire(Delivery delivery) {
+        return delivery.messages().stream()
+                .map(each -> wire(each.message())
+                        .setAttempt(each.attempt())
+                        .setHandle(delivery.handle(each).toString())
+                        .setExpiresMillis(delivery.expiresMillis())
+                        .build())
+                .toList();
+    }
+
+    static MessagingOperation.OfSubscription settle(String topic, String group, Settlement settlement) {
+        var handles = settlement.getHandlesList().stream().map(Handle::parse).toList();
+        return settle(topic, group, settlement.getOutcome(), settlement.getDelayMillis(), handles);
+    }
+
+    static MessagingOperation.OfSubscription settle(
+            String topic, String group, Settlement.Outcome outcome, long delayMillis, List<Handle> handles) {
+        return switch (outcome) {
+            case ACKNOWLEDGED -> new MessagingOperation.Acknowledge(topic, group, handles);
+            case REJECTED -> new MessagingOperation.Reject(topic, group, handles, delayMillis);
+            case GIVEN_BACK -> new MessagingOperation.GiveBack(topic, group, handles);
+            case GIVEN_UP -> new MessagingOperation.GiveUp(topic, group, handles);
+            case UNRECOGNIZED -> throw new IllegalArgumentException("unknown outcome: upgrade the server");
+        };
+    }
+}

@@ -1,0 +1,109 @@
+package io.althing.feature.messaging.service.nativeapi;
+
+import io.althing.feature.messaging.service.MessagingAccess;
+import io.althing.feature.messaging.state.MessagingReader;
+import io.althing.feature.messaging.state.model.ConsumerGroup;
+import io.althing.feature.messaging.state.model.GroupState;
+import io.althing.feature.messaging.state.model.Topic;
+import io.althing.node.Member;
+import io.althing.platform.metrics.MetricsSource;
+import io.althing.platform.metrics.PrometheusText;
+import java.util.List;
+import java.util.Objects;
+
+/// Sizes of topics, and what consumer groups have left of them. All members report the same, as far as
+/// they are current.
+final class MessagingMetrics implements MetricsSource {
+    /// More would cost the monitoring system more than they tell.
+    private static final int TOPICS_MAX = 200;
+
+    private static final int GROUPS_MAX = 500;
+
+    private final Member member;
+
+    MessagingMetrics(Member member) {
+        this.member = member;
+    }
+
+    /// @param quotaShare how much of the quota is in use; negative without one
+    private record Size(String topic, long bytes, long messages, double quotaShare) {
+        static Size of(MessagingReader reader, Topic topic) {
+            var queues = reader.queues(topic);
+            long bytes = queues.stream().mapToLong(each -> each.sizeBytes()).sum();
+            long received = queues.stream().mapToLong(each -> each.nextOffset()).sum();
+            long kept = received
+                    - queues.stream().mapToLong(each -> each.firstOffset()).sum();
+            double share = Math.max(share(kept, topic.quotaMessages()), share(bytes, topic.quotaBytes()));
+            return new Size(topic.name(), bytes, received, share);
+        }
+
+        private static double share(long kept, long quota) {
+            return quota == 0 ? -1 : (double) kept / quota;
+        }
+    }
+
+    private record Backlog(GroupState state, long oldestMillis) {
+        static Backlog of(MessagingReader reader, String topic, String group) {
+            return new Backlog(
+                    Objects.requireNonNull(reader.state(topic, group)), reader.oldestWaitingMillis(topic, group));
+        }
+    }
+
+    private record Found(
+            List<Size> topics, List<Backlog> groups, List<String> names, List<Integer> deadLetters, int scheduled) {
+        static Found of(MessagingReader reader) {
+            var groups = reader.groups("", GROUPS_MAX);
+            return new Found(
+                    reader.topics("", TOPICS_MAX).stream()
+                            .map(each -> Size.of(reader, each))
+                            .toList(),
+                    groups.stream()
+                            .flatMap(group -> reader.topicsOf(group.name()).stream()
+                                    .map(topic -> Backlog.of(reader, topic, group.name())))
+                            .limit(GROUPS_MAX)
+                            .toList(),
+                    groups.stream().map(ConsumerGroup::name).toList(),
+                    groups.stream().map(each -> reader.deadLetters(each.name())).toList(),
+                    reader.scheduled());
+        }
+    }
+
+    @Override
+    public void writeMetrics(PrometheusText out) {
+        var found = MessagingAccess.read(member, Found::of);
+        out.gauge("althing_topic_bytes", "Size of the messages that a topic keeps.");
+        found.topics().forEach(each -> out.sample(each.bytes(), "topic", each.topic()));
+        out.counter("althing_topic_messages_total", "Messages that a topic has received.");
+        found.topics().forEach(each -> out.sample(each.messages(), "topic", each.topic()));
+        out.gauge("althing_topic_quota_used", "Share of its quota that a topic uses, of messages or bytes.");
+        found.topics().stream()
+                .filter(each -> each.quotaShare() >= 0)
+                .forEach(each -> out.sample(each.quotaShare(), "topic", each.topic()));
+        out.gauge("althing_group_waiting_messages", "Messages that no consumer of a group has yet.");
+        found.groups().stream()
+                .map(Backlog::state)
+                .forEach(each -> out.sample(
+                        each.waiting() + each.retries() + each.blocked(),
+                        "topic",
+                        each.topic(),
+                        "group",
+                        each.group()));
+        out.gauge(
+                "althing_group_oldest_message_timestamp_seconds",
+                "When the oldest message was stored that no consumer of a group has yet.");
+        found.groups().stream()
+                .filter(each -> each.oldestMillis() > 0)
+                .forEach(each -> out.sample(
+                        each.oldestMillis() / 1e3,
+                        "topic",
+                        each.state().topic(),
+                        "group",
+                        each.state().group()));
+        out.gauge("althing_group_dead_letters", "Messages that no consumer of a group could process.");
+        for (int i = 0; i < found.names().size(); i++) {
+            out.sample(found.deadLetters().get(i), "group", found.names().get(i));
+        }
+        out.gauge("althing_scheduled_messages", "Messages that wait for their delivery time.")
+                .sample(found.scheduled());
+    }
+}

@@ -1,0 +1,315 @@
+package io.althing.feature.messaging.service.nativeapi;
+
+import io.althing.api.v1.CancelScheduledRequest;
+import io.althing.api.v1.CommitRequest;
+import io.althing.api.v1.CommitResponse;
+import io.althing.api.v1.ConsumeRequest;
+import io.althing.api.v1.ConsumeResponse;
+import io.althing.api.v1.DeleteGroupRequest;
+import io.althing.api.v1.DeleteTopicRequest;
+import io.althing.api.v1.ExtendRequest;
+import io.althing.api.v1.ExtendResponse;
+import io.althing.api.v1.FetchRequest;
+import io.althing.api.v1.FetchResponse;
+import io.althing.api.v1.ListGroupsRequest;
+import io.althing.api.v1.ListGroupsResponse;
+import io.althing.api.v1.ListTopicsRequest;
+import io.althing.api.v1.ListTopicsResponse;
+import io.althing.api.v1.MessagePosition;
+import io.althing.api.v1.MessagingChangeResponse;
+import io.althing.api.v1.MessagingGrpc;
+import io.althing.api.v1.PublishRequest;
+import io.althing.api.v1.PublishResponse;
+import io.althing.api.v1.ReplayDeadLettersRequest;
+import io.althing.api.v1.ReplayDeadLettersResponse;
+import io.althing.api.v1.SaveGroupRequest;
+import io.althing.api.v1.SaveTopicRequest;
+import io.althing.api.v1.SeekRequest;
+import io.althing.api.v1.SettleRequest;
+import io.althing.api.v1.SettleResponse;
+import io.althing.api.v1.Settlement;
+import io.althing.api.v1.TakeRequest;
+import io.althing.api.v1.TakeResponse;
+import io.althing.feature.messaging.service.MessagingAccess;
+import io.althing.feature.messaging.state.MessagingOperation;
+import io.althing.feature.messaging.state.MessagingOperation.Take;
+import io.althing.feature.messaging.state.MessagingResponse.Acknowledged;
+import io.althing.feature.messaging.state.MessagingResponse.Extended;
+import io.althing.feature.messaging.state.MessagingResponse.Published;
+import io.althing.feature.messaging.state.MessagingResponse.Replayed;
+import io.althing.feature.messaging.state.MessagingResponse.Saved;
+import io.althing.feature.messaging.state.model.Handle;
+import io.althing.node.metrics.WaitingCallMetrics;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.grpc.UnaryResponses;
+import io.althing.platform.metrics.MetricsSource;
+import io.althing.platform.metrics.PrometheusText;
+import io.althing.store.auth.Caller;
+import io.grpc.Context;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/// althing.v1.Messaging.
+public final class MessagingService extends MessagingGrpc.MessagingImplBase implements MetricsSource, AutoCloseable {
+    private static final int PROGRESS_SECONDS = 2;
+    private static final int MESSAGES = 32;
+    private static final int BYTES = 4 << 20;
+    private static final long EXPIRES_MILLIS = 30_000;
+    private static final int WAIT_MILLIS_MAX = 60_000;
+    private static final int REPLAYED = 100;
+
+    private final ProtocolContext context;
+    private final MessagingAccess access;
+    private final Set<ConsumerStream> consumers = ConcurrentHashMap.newKeySet();
+    private final WaitingCallMetrics fetches = new WaitingCallMetrics();
+    private final ScheduledFuture<?> progress;
+
+    public MessagingService(ProtocolContext context) {
+        this.context = context;
+        this.access = MessagingAccess.of(context);
+        context.waitingCalls().register("fetch", fetches);
+        this.progress = context.timers()
+                .scheduleAtFixedRate(
+                        () -> consumers.forEach(ConsumerStream::sendProgress),
+                        PROGRESS_SECONDS,
+                        PROGRESS_SECONDS,
+                        TimeUnit.SECONDS);
+    }
+
+    private static <T> void respond(StreamObserver<T> call, Function<Caller, CompletableFuture<T>> request) {
+        Caller caller = AuthenticationInterceptor.currentCaller();
+        UnaryResponses.respond(call, () -> request.apply(caller));
+    }
+
+    /// @param operation makes it from the request, and throws an exception if the request is not valid
+    private void change(StreamObserver<MessagingChangeResponse> call, Supplier<MessagingOperation[]> operation) {
+        respond(
+                call,
+                caller -> access.send(caller, operation.get())
+                        .thenApply(results -> MessagingChangeResponse.newBuilder()
+                                .setCreated(results.contains(new Saved(true)))
+                                .setRevision(context.member().store().revision())
+                                .build()));
+    }
+
+    private static MessagingOperation[] one(MessagingOperation operation) {
+        return new MessagingOperation[] {operation};
+    }
+
+    @Override
+    public void saveTopic(SaveTopicRequest request, StreamObserver<MessagingChangeResponse> call) {
+        change(
+                call,
+                () -> one(new MessagingOperation.SaveTopic(
+                        MessagingMessages.topic(request.getTopic()), request.getOnlyNew())));
+    }
+
+    @Override
+    public void deleteTopic(DeleteTopicRequest request, StreamObserver<MessagingChangeResponse> call) {
+        change(call, () -> one(new MessagingOperation.DeleteTopic(request.getTopic())));
+    }
+
+    @Override
+    public void saveGroup(SaveGroupRequest request, StreamObserver<MessagingChangeResponse> call) {
+        change(
+                call,
+                () -> one(new MessagingOperation.SaveGroup(
+                        MessagingMessages.group(request.getGroup()), request.getOnlyNew())));
+    }
+
+    @Override
+    public void deleteGroup(DeleteGroupRequest request, StreamObserver<MessagingChangeResponse> call) {
+        change(call, () -> one(new MessagingOperation.DeleteGroup(request.getGroup())));
+    }
+
+    @Override
+    public void listTopics(ListTopicsRequest request, StreamObserver<ListTopicsResponse> call) {
+        respond(
+                call,
+                caller -> access.read(caller, reader -> new MessagingListing(access, reader, caller).topics(request)));
+    }
+
+    @Override
+    public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsResponse> call) {
+        respond(
+                call,
+                caller -> access.read(caller, reader -> new MessagingListing(access, reader, caller).groups(request)));
+    }
+
+    @Override
+    public void publish(PublishRequest request, StreamObserver<PublishResponse> call) {
+        respond(call, caller -> {
+            var publish = MessagingMessages.publish(request, System.currentTimeMillis());
+            return access.send(caller, Published.class, publish).thenApply(this::response);
+        });
+    }
+
+    private PublishResponse response(Published published) {
+        return PublishResponse.newBuilder()
+                .setRevision(context.member().store().revision())
+                .addAllPositions(published.positions().stream()
+                        .map(MessagingMessages::wire)
+                        .toList())
+                .setScheduled(published.scheduled())
+                .setRepeated(published.isRepeated())
+                .build();
+    }
+
+    @Override
+    public void cancelScheduled(CancelScheduledRequest request, StreamObserver<MessagingChangeResponse> call) {
+        change(
+                call,
+                () -> one(
+                        new MessagingOperation.CancelScheduled(request.getDeliverAtMillis(), request.getScheduled())));
+    }
+
+    @Override
+    public void commit(CommitRequest request, StreamObserver<CommitResponse> call) {
+        respond(call, caller -> CommitCall.send(context.member(), access, caller, request, System.currentTimeMillis()));
+    }
+
+    @Override
+    public StreamObserver<ConsumeRequest> consume(StreamObserver<ConsumeResponse> call) {
+        var stream = new ConsumerStream(
+                access,
+                context.responseBudget().open(),
+                AuthenticationInterceptor.currentCaller(),
+                (ServerCallStreamObserver<ConsumeResponse>) call,
+                consumers::remove);
+        consumers.add(stream);
+        return stream;
+    }
+
+    @Override
+    public void take(TakeRequest request, StreamObserver<TakeResponse> call) {
+        var abandoned = new CompletableFuture<Void>();
+        Context.current().addListener(_ -> abandoned.complete(null), Runnable::run);
+        respond(call, caller -> {
+            var take = new Take(
+                    request.getTopic(),
+                    request.getGroup(),
+                    request.getFilter(),
+                    request.getMaxMessages() == 0 ? MESSAGES : request.getMaxMessages(),
+                    request.getMaxBytes() == 0 ? BYTES : Math.min(request.getMaxBytes(), BYTES),
+                    MessagingMessages.expiresAfterMillis(request.getExpiresAfterMillis(), EXPIRES_MILLIS),
+                    false,
+                    0,
+                    false);
+            return access.take(caller, take, Math.min(request.getWaitMillis(), WAIT_MILLIS_MAX), abandoned)
+                    .thenApply(delivery -> delivery == null
+                            ? TakeResponse.getDefaultInstance()
+                            : TakeResponse.newBuilder()
+                                    .addAllMessages(MessagingMessages.wire(delivery))
+                                    .build());
+        });
+    }
+
+    @Override
+    public void settle(SettleRequest request, StreamObserver<SettleResponse> call) {
+        respond(call, caller -> {
+            var operations = request.getSettleList().stream()
+                    .map(each -> MessagingMessages.settle(request.getTopic(), request.getGroup(), each))
+                    .toArray(MessagingOperation[]::new);
+            return access.send(caller, operations).thenApply(results -> {
+                var response = SettleResponse.newBuilder()
+                        .setRevision(context.member().store().revision());
+                for (int i = 0; i < results.size(); i++) {
+                    addExpired(response, request.getSettle(i), ((Acknowledged) results.get(i)).known());
+                }
+                return response.build();
+            });
+        });
+    }
+
+    private static void addExpired(SettleResponse.Builder response, Settlement settlement, List<Boolean> known) {
+        for (int i = 0; i < known.size(); i++) {
+            if (!known.get(i)) {
+                response.addExpired(settlement.getHandles(i));
+            }
+        }
+    }
+
+    @Override
+    public void extend(ExtendRequest request, StreamObserver<ExtendResponse> call) {
+        respond(call, caller -> {
+            var extend = new MessagingOperation.Extend(
+                    request.getTopic(),
+                    request.getGroup(),
+                    Handle.parse(request.getHandle()),
+                    MessagingMessages.expiresAfterMillis(request.getExpiresAfterMillis(), EXPIRES_MILLIS));
+            return access.send(caller, Extended.class, extend)
+                    .thenApply(extended -> ExtendResponse.newBuilder()
+                            .setHandle(extended.handle().toString())
+                            .setExpiresMillis(extended.handle().expiresMillis())
+                            .build());
+        });
+    }
+
+    @Override
+    public void fetch(FetchRequest request, StreamObserver<FetchResponse> call) {
+        Caller caller = AuthenticationInterceptor.currentCaller();
+        var waiting = context.waitingCalls().movable(call, fetches);
+        new FetchCall(context, access, caller, request, waiting).start();
+    }
+
+    @Override
+    public void seek(SeekRequest request, StreamObserver<MessagingChangeResponse> call) {
+        change(call, () -> {
+            if (request.getOffsetsCount() == 0) {
+                long millis = request.getTimeMillis() < 0 ? Long.MAX_VALUE : request.getTimeMillis();
+                return one(new MessagingOperation.SeekTime(request.getTopic(), request.getGroup(), millis));
+            }
+            return request.getOffsetsList().stream()
+                    .map(each -> seek(request, each))
+                    .toArray(MessagingOperation[]::new);
+        });
+    }
+
+    private static MessagingOperation seek(SeekRequest request, MessagePosition to) {
+        return new MessagingOperation.SeekOffset(request.getTopic(), request.getGroup(), to.getQueue(), to.getOffset());
+    }
+
+    @Override
+    public void replayDeadLetters(ReplayDeadLettersRequest request, StreamObserver<ReplayDeadLettersResponse> call) {
+        respond(call, caller -> {
+            var replay = new MessagingOperation.ReplayDeadLetters(
+                    request.getTopic(),
+                    request.getGroup(),
+                    request.getFromOffset(),
+                    request.getMaxMessages() == 0 ? REPLAYED : request.getMaxMessages());
+            return access.send(caller, Replayed.class, replay)
+                    .thenApply(replayed -> ReplayDeadLettersResponse.newBuilder()
+                            .setCount(replayed.count())
+                            .setNextOffset(replayed.nextOffset())
+                            .build());
+        });
+    }
+
+    @Override
+    public void writeMetrics(PrometheusText out) {
+        new MessagingMetrics(context.member()).writeMetrics(out);
+        out.gauge("althing_message_consumers", "Consumers that are connected to this member over the native API.")
+                .sample(consumers.size());
+    }
+
+    /// Ends the streams of consumers before a stop: they continue at another member.
+    public void drain() {
+        consumers.forEach(each -> each.fail(GrpcErrors.serverStopped()));
+    }
+
+    @Override
+    public void close() {
+        drain();
+        progress.cancel(false);
+    }
+}

@@ -1,0 +1,6 @@
+/// What protocols share that send or receive messages: access on behalf of callers, requests that
+/// wait, and the work that is due.
+@NullMarked
+package io.althing.feature.messaging.service;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,184 @@
+package io.althing.feature.messaging.state;
+
+import io.althing.feature.messaging.state.MessagingResponse.Reason;
+import io.althing.feature.messaging.state.entry.MessagingKeys;
+import io.althing.feature.messaging.state.entry.RecordCodec;
+import io.althing.feature.messaging.state.entry.StoredDelivery;
+import io.althing.feature.messaging.state.entry.StoredDelivery.Entry;
+import io.althing.feature.messaging.state.model.Handle;
+import io.althing.feature.messaging.state.model.Position;
+import io.althing.store.data.Bytes;
+import io.althing.store.module.Workspace;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Ends deliveries of one group: messages are acknowledged, delivered again, or become dead letters.
+final class DeliveryWriter {
+    private final Workspace keys;
+    private final long nowMillis;
+    private final Dispatcher dispatcher;
+    private final QueueWriter queues;
+    private final MessagingReader reader;
+
+    DeliveryWriter(Workspace keys, long nowMillis, Dispatcher dispatcher) {
+        this.keys = keys;
+        this.nowMillis = nowMillis;
+        this.dispatcher = dispatcher;
+        this.queues = new QueueWriter(keys, nowMillis);
+        this.reader = new MessagingReader(keys);
+    }
+
+    /// Returns for each handle whether its message was still delivered.
+    List<Boolean> acknowledge(List<Handle> handles) {
+        return remove(handles, this::acknowledge);
+    }
+
+    private void acknowledge(Entry entry) {
+        if (entry.position().queue() == Position.DEAD_LETTERS) {
+            queues.deleteDeadLetter(dispatcher.group.name(), entry.position().offset());
+        }
+        dispatcher.finish(entry);
+    }
+
+    /// @param delayMillis negative for the delay of the group
+    List<Boolean> reject(List<Handle> handles, long delayMillis) {
+        return remove(handles, entry -> {
+            long delay = delayMillis < 0 ? dispatcher.group.delayMillis(entry.attempt()) : delayMillis;
+            fail(entry, delay == 0 ? 0 : Delays.end(nowMillis, delay, Delays.RETRY_MAX));
+        });
+    }
+
+    List<Boolean> giveBack(List<Handle> handles) {
+        return remove(handles, this::giveBack);
+    }
+
+    private void giveBack(Entry entry) {
+        dispatcher.retry(new Entry(entry.position(), entry.attempt() - 1, entry.orderKey()), 0);
+    }
+
+    List<Boolean> giveUp(List<Handle> handles) {
+        return remove(handles, this::giveUp);
+    }
+
+    private List<Boolean> remove(List<Handle> handles, Consumer<Entry> each) {
+        var changed = new TreeMap<Long, OpenDelivery>();
+        var known = new ArrayList<Boolean>();
+        for (Handle handle : handles) {
+            var entry = changed.computeIfAbsent(handle.delivery(), this::open).remove(handle);
+            known.add(entry != null);
+            if (entry != null) {
+                each.accept(entry);
+            }
+        }
+        changed.values().forEach(this::save);
+        dispatcher.serve();
+        return known;
+    }
+
+    /// A delivery of which messages are removed.
+    ///
+    /// @param stored as it was; null if there is none
+    private record OpenDelivery(@Nullable StoredDelivery stored, SequencedMap<Position, Entry> rest) {
+        @Nullable
+        Entry remove(Handle handle) {
+            return rest.remove(handle.position());
+        }
+    }
+
+    private OpenDelivery open(long id) {
+        var stored = find(id);
+        var rest = new LinkedHashMap<Position, Entry>();
+        if (stored != null) {
+            stored.entries().forEach(entry -> rest.put(entry.position(), entry));
+        }
+        return new OpenDelivery(stored, rest);
+    }
+
+    private void save(OpenDelivery delivery) {
+        var stored = delivery.stored();
+        if (stored == null) {
+            return;
+        }
+        if (delivery.rest().isEmpty()) {
+            delete(stored);
+        } else {
+            var rest = List.copyOf(delivery.rest().values());
+            keys.put(key(stored.id()), RecordCodec.encode(stored.with(rest)), stored.lease());
+        }
+    }
+
+    private @Nullable StoredDelivery find(long id) {
+        return reader.storedDelivery(dispatcher.topic.name(), dispatcher.group.name(), id);
+    }
+
+    private Bytes key(long id) {
+        return MessagingKeys.numbered(MessagingKeys.DELIVERY, dispatcher.topic.name(), dispatcher.group.name(), id);
+    }
+
+    private void delete(StoredDelivery delivery) {
+        keys.delete(key(delivery.id()));
+        keys.delete(dispatcher.timer(delivery));
+    }
+
+    private void fail(Entry entry, long dueMillis) {
+        if (entry.attempt() >= dispatcher.group.maxAttempts()) {
+            giveUp(entry);
+        } else {
+            dispatcher.retry(entry, dueMillis);
+        }
+    }
+
+    private void giveUp(Entry entry) {
+        var message = reader.message(dispatcher.topic.name(), dispatcher.group.name(), entry.position());
+        // One that was replayed already is a dead letter.
+        if (message != null && entry.position().queue() != Position.DEAD_LETTERS) {
+            queues.addDeadLetter(dispatcher.group.name(), message.message().asDeadLetter(dispatcher.topic.name()));
+        }
+        dispatcher.finish(entry);
+    }
+
+    /// Keeps a message for another time.
+    ///
+    /// @param id of the new delivery
+    Handle extend(Handle handle, long expiresAfterMillis, long id) throws RefusalException {
+        var delivery = open(handle.delivery());
+        var stored = delivery.stored();
+        var entry = delivery.remove(handle);
+        if (stored == null || entry == null) {
+            throw new RefusalException(Reason.HANDLE_EXPIRED, handle.toString());
+        }
+        save(delivery);
+        long expiresMillis = Delays.end(nowMillis, expiresAfterMillis, Delays.ANSWER_MAX);
+        dispatcher.save(new StoredDelivery(id, expiresMillis, stored.lease(), List.of(entry)));
+        return new Handle(id, handle.position(), expiresMillis);
+    }
+
+    /// Ends a delivery whose time is up, or whose consumer has lost its lease.
+    ///
+    /// @return how many messages it has looked at
+    int expire(long id) {
+        var delivery = find(id);
+        if (delivery == null) {
+            return 1;
+        }
+        delete(delivery);
+        delivery.entries().forEach(entry -> fail(entry, 0));
+        return delivery.entries().size() + dispatcher.serve();
+    }
+
+    /// Ends a wait. What came meanwhile was not delivered, so it is no attempt.
+    void stopWaiting(long id) {
+        keys.delete(MessagingKeys.numbered(MessagingKeys.WAITER, dispatcher.topic.name(), dispatcher.group.name(), id));
+        var delivery = find(id);
+        if (delivery != null) {
+            delete(delivery);
+            delivery.entries().forEach(this::giveBack);
+            dispatcher.serve();
+        }
+    }
+}

@@ -1,0 +1,22 @@
+package io.althing.feature.messaging.state;
+
+import io.althing.feature.messaging.state.MessagingResponse.Reason;
+
+/// Refuses an operation.
+final class RefusalException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    private final Reason reason;
+    private final String name;
+
+    RefusalException(Reason reason, String name) {
+        super(reason + " " + name, null, false, false);
+        this.reason = reason;
+        this.name = name;
+    }
+
+    /// @param operation the position of the operation
+    MessagingResponse.Refused response(int operation) {
+        return new MessagingResponse.Refused(reason, operation, name);
+    }
+}

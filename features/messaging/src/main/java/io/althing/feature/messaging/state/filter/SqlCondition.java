@@ -1,0 +1,179 @@
+package io.althing.feature.messaging.state.filter;
+
+import io.althing.feature.messaging.state.filter.SqlTokens.Token;
+import io.althing.feature.messaging.state.model.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/// Reads conditions in a part of SQL 92, such as `price > 10 AND region = 'EU'`: comparisons, `BETWEEN`,
+/// `IN` and `IS NULL`, connected with `AND`, `OR`, `NOT` and parentheses.
+final class SqlCondition {
+    /// Each level is a call on the thread that applies the log.
+    private static final int DEPTH_MAX = 50;
+
+    private static final List<String> KEYWORDS =
+            List.of("AND", "OR", "NOT", "BETWEEN", "IN", "IS", "NULL", "TRUE", "FALSE");
+
+    /// What can follow a condition, besides its end.
+    private static final List<String> CONTINUATIONS = List.of("AND", "OR", ")", "");
+
+    /// A condition that was read.
+    interface Condition {
+        Truth test(Message message);
+    }
+
+    private final SqlTokens tokens;
+    private int depth;
+
+    private SqlCondition(SqlTokens tokens) {
+        this.tokens = tokens;
+    }
+
+    /// @throws IllegalArgumentException that names the part that is wrong
+    static Condition parse(String text) {
+        var parser = new SqlCondition(new SqlTokens(text));
+        var condition = parser.or();
+        if (parser.tokens.peek().kind() != SqlTokens.Kind.END) {
+            throw new IllegalArgumentException("the condition needs AND or OR before " + parser.tokens.peek());
+        }
+        return condition;
+    }
+
+    private Condition or() {
+        var parts = new ArrayList<Condition>();
+        do {
+            parts.add(and());
+        } while (tokens.skip("OR"));
+        return first(parts, Truth.TRUE);
+    }
+
+    private Condition and() {
+        var parts = new ArrayList<Condition>();
+        do {
+            parts.add(not());
+        } while (tokens.skip("AND"));
+        return first(parts, Truth.FALSE);
+    }
+
+    /// Returns a condition with this value if a part has it. Else it is unknown if a part is.
+    private static Condition first(List<Condition> parts, Truth decisive) {
+        return parts.size() == 1
+                ? parts.getFirst()
+                : message -> {
+                    var result = decisive.not();
+                    for (Condition part : parts) {
+                        var value = part.test(message);
+                        if (value == decisive) {
+                            return decisive;
+                        }
+                        result = value == Truth.UNKNOWN ? value : result;
+                    }
+                    return result;
+                };
+    }
+
+    private Condition not() {
+        if (++depth > DEPTH_MAX) {
+            throw new IllegalArgumentException("the condition has more than " + DEPTH_MAX + " levels");
+        }
+        Condition condition;
+        if (tokens.skip("NOT")) {
+            condition = not(not());
+        } else if (tokens.skip("(")) {
+            condition = or();
+            tokens.expect(")");
+        } else {
+            condition = comparison();
+        }
+        depth--;
+        return condition;
+    }
+
+    private static Condition not(Condition condition) {
+        return message -> condition.test(message).not();
+    }
+
+    private Condition comparison() {
+        var left = operand();
+        if (tokens.skip("IS")) {
+            boolean isNot = tokens.skip("NOT");
+            tokens.expect("NULL");
+            return message -> Truth.of((left.of(message) == null) != isNot);
+        }
+        if (tokens.skip("NOT")) {
+            return not(range(left));
+        }
+        if (tokens.peek().is("BETWEEN") || tokens.peek().is("IN")) {
+            return range(left);
+        }
+        if (left.kind() == SqlOperand.Kind.BOOLEAN && CONTINUATIONS.stream().anyMatch(tokens.peek()::is)) {
+            return _ -> Truth.of(left.text().equals("TRUE"));
+        }
+        var sign = tokens.take();
+        return switch (sign.text()) {
+            case "=" -> equal(left, operand());
+            case "<>", "!=" -> not(equal(left, operand()));
+            case "<" -> ordered(left, operand(), sign, order -> order < 0);
+            case "<=" -> ordered(left, operand(), sign, order -> order <= 0);
+            case ">" -> ordered(left, operand(), sign, order -> order > 0);
+            case ">=" -> ordered(left, operand(), sign, order -> order >= 0);
+            default -> throw new IllegalArgumentException("the condition needs a comparison, not " + sign);
+        };
+    }
+
+    /// `BETWEEN` or `IN`.
+    private Condition range(SqlOperand left) {
+        if (tokens.peek().is("BETWEEN")) {
+            var sign = tokens.take();
+            var from = ordered(left, operand(), sign, order -> order >= 0);
+            tokens.expect("AND");
+            var to = ordered(left, operand(), sign, order -> order <= 0);
+            return first(List.of(from, to), Truth.FALSE);
+        }
+        tokens.expect("IN");
+        tokens.expect("(");
+        var values = new ArrayList<Condition>();
+        do {
+            values.add(equal(left, operand()));
+        } while (tokens.skip(","));
+        tokens.expect(")");
+        return first(values, Truth.TRUE);
+    }
+
+    private static Condition equal(SqlOperand left, SqlOperand right) {
+        return message -> left.isEqual(right, message);
+    }
+
+    private static Condition ordered(SqlOperand left, SqlOperand right, Token sign, SqlOperand.Order order) {
+        for (SqlOperand each : List.of(left, right)) {
+            if (each.kind() == SqlOperand.Kind.TEXT || each.kind() == SqlOperand.Kind.BOOLEAN) {
+                throw new IllegalArgumentException(sign + " compares numbers, not \"" + each.text() + "\"");
+            }
+        }
+        return message -> left.compares(right, message, order);
+    }
+
+    private SqlOperand operand() {
+        var token = tokens.take();
+        String upper = token.text().toUpperCase(Locale.ROOT);
+        return switch (token.kind()) {
+            case TEXT -> new SqlOperand(SqlOperand.Kind.TEXT, token.text());
+            case NUMBER -> new SqlOperand(SqlOperand.Kind.NUMBER, token.text());
+            case WORD -> {
+                if (upper.equals("TRUE") || upper.equals("FALSE")) {
+                    yield new SqlOperand(SqlOperand.Kind.BOOLEAN, upper);
+                }
+                if (KEYWORDS.contains(upper)) {
+                    throw expected(token);
+                }
+                yield new SqlOperand(SqlOperand.Kind.PROPERTY, token.text());
+            }
+            case SIGN, END -> throw expected(token);
+        };
+    }
+
+    private static IllegalArgumentException expected(Token token) {
+        return new IllegalArgumentException("the condition needs a property or a value, not " + token);
+    }
+}

@@ -1,0 +1,31 @@
+package io.althing.feature.messaging.state.model;
+
+/// Names a message of one delivery, for its acknowledgement.
+///
+/// @param delivery unique in the cluster
+/// @param expiresMillis since 1970: the message can be delivered again then
+public record Handle(long delivery, Position position, long expiresMillis) {
+    private static final int PARTS = 4;
+
+    /// Reads what [#toString] wrote.
+    ///
+    /// @throws IllegalArgumentException if it is no handle
+    public static Handle parse(String text) {
+        String[] parts = text.split("-", -1);
+        if (parts.length != PARTS) {
+            throw new IllegalArgumentException("not the handle of a received message: \"" + text + "\"");
+        }
+        try {
+            var position = new Position(Integer.parseInt(parts[1], 36), Long.parseLong(parts[2], 36));
+            return new Handle(Long.parseLong(parts[0], 36), position, Long.parseLong(parts[3], 36));
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException("not the handle of a received message: \"" + text + "\"", e);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return Long.toString(delivery, 36) + "-" + Integer.toString(position.queue(), 36) + "-"
+                + Long.toString(position.offset(), 36) + "-" + Long.toString(expiresMillis, 36);
+    }
+}

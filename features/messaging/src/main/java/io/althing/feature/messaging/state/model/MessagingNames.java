@@ -1,0 +1,36 @@
+package io.althing.feature.messaging.state.model;
+
+import java.util.regex.Pattern;
+
+/// Names of topics and consumer groups.
+public final class MessagingNames {
+    public static final int LENGTH_MAX = 200;
+
+    private static final Pattern ALLOWED = Pattern.compile("[A-Za-z0-9._%|-]{1," + LENGTH_MAX + "}");
+
+    private MessagingNames() {}
+
+    /// @param what is named, for the error
+    /// @return the name
+    /// @throws IllegalArgumentException if it cannot be one
+    public static String check(String what, String name) {
+        if (!ALLOWED.matcher(name).matches()) {
+            throw new IllegalArgumentException("the name of the " + what + " must have 1 to " + LENGTH_MAX
+                    + " letters, digits and the characters . _ - % |, not \"" + name + "\"");
+        }
+        return name;
+    }
+
+    /// For texts that are part of a key, such as order keys: none of their characters is a control
+    /// character.
+    ///
+    /// @throws IllegalArgumentException if the text cannot be used
+    public static String checkText(String what, String text, int lengthMax) {
+        if (text.length() > lengthMax || text.chars().anyMatch(Character::isISOControl)) {
+            throw new IllegalArgumentException("the " + what + " must have at most " + lengthMax
+                    + " characters, without control characters, not \""
+                    + text.substring(0, Math.min(text.length(), 40)) + "\"");
+        }
+        return text;
+    }
+}

@@ -1,0 +1,195 @@
+package io.althing.feature.messaging.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.althing.feature.messaging.state.MessagingOperation;
+import io.althing.feature.messaging.state.MessagingOperation.Take;
+import io.althing.feature.messaging.state.MessagingResponse.Published;
+import io.althing.feature.messaging.state.MessagingResponse.Result;
+import io.althing.feature.messaging.state.model.Delivery;
+import io.althing.feature.messaging.state.model.Message;
+import io.althing.feature.messaging.state.model.Topic;
+import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.SoloMember;
+import io.althing.platform.TestOptions;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.store.auth.Caller;
+import io.althing.store.command.Command;
+import io.althing.store.data.Bytes;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class MessagingAccessTest {
+    private static final long LONG_MILLIS = Duration.ofMinutes(5).toMillis();
+
+    private final SoloMember member = new SoloMember();
+    private final ProtocolContext context = new ProtocolContext(member, TestOptions.DEFAULT);
+    private final MessagingAccess messaging = MessagingAccess.of(context);
+    private final CompletableFuture<Void> abandoned = new CompletableFuture<>();
+
+    @BeforeEach
+    void createTopic() throws Exception {
+        send(new MessagingOperation.SaveTopic(Topic.of("orders", TopicType.ANY), true));
+    }
+
+    @AfterEach
+    void close() {
+        context.close();
+        member.close();
+    }
+
+    private static <T> T get(CompletableFuture<T> future) throws Exception {
+        return future.get(60, TimeUnit.SECONDS);
+    }
+
+    private Result send(MessagingOperation operation) throws Exception {
+        return get(messaging.send(Caller.ANONYMOUS, operation)).getFirst();
+    }
+
+    private void publish(String text, long deliverAtMillis) throws Exception {
+        var message = new Message("", "", "", List.of(), Collections.emptySortedMap(), Bytes.utf8(text), 0);
+        var result = send(new MessagingOperation.Publish("orders", List.of(message), "", 0, deliverAtMillis));
+        assertThat(result).isInstanceOf(Published.class);
+    }
+
+    private CompletableFuture<Delivery> take(long expiresMillis, long waitMillis) {
+        var take = new Take("orders", "mail", "", 10, 1 << 20, expiresMillis, false, 0, false);
+        return messaging.take(Caller.ANONYMOUS, take, waitMillis, abandoned);
+    }
+
+    private static String text(Delivery delivery) {
+        return delivery.messages().getFirst().message().message().body().toString();
+    }
+
+    @Test
+    void aRequestWaitsForAMessage() throws Exception {
+        var taken = take(LONG_MILLIS, LONG_MILLIS);
+        publish("a", 0);
+        assertThat(text(get(taken))).isEqualTo("a");
+        assertThat(get(take(LONG_MILLIS, 0))).isNull();
+    }
+
+    @Test
+    void aRequestEndsAfterItsTime() throws Exception {
+        assertThat(get(take(LONG_MILLIS, 50))).isNull();
+        publish("a", 0);
+        assertThat(text(get(take(LONG_MILLIS, LONG_MILLIS)))).isEqualTo("a");
+    }
+
+    @Test
+    void aMessageComesAgainWithoutAcknowledgement() throws Exception {
+        publish("a", 0);
+        var first = get(take(50, 0));
+        var second = get(take(LONG_MILLIS, LONG_MILLIS));
+        assertThat(text(second)).isEqualTo("a");
+        assertThat(second.messages().getFirst().attempt()).isEqualTo(2);
+        assertThat(second.id()).isNotEqualTo(first.id());
+    }
+
+    @Test
+    void aRequestEndsWithItsLease() throws Exception {
+        var lease = get(messaging.newLease().id());
+        var take = new Take("orders", "mail", "", 10, 1 << 20, LONG_MILLIS, false, lease, true);
+        var taken = messaging.take(Caller.ANONYMOUS, take, LONG_MILLIS, abandoned);
+        member.write(new Command.RevokeLease(lease), _ -> {});
+        assertThat(get(taken)).isNull();
+    }
+
+    @Test
+    void aMessageForLaterComesInTime() throws Exception {
+        var taken = take(LONG_MILLIS, LONG_MILLIS);
+        long dueMillis = System.currentTimeMillis() + 100;
+        publish("later", dueMillis);
+        assertThat(text(get(taken))).isEqualTo("later");
+        assertThat(System.currentTimeMillis()).isGreaterThanOrEqualTo(dueMillis);
+    }
+
+    @Test
+    void aClientThatDoesNotWaitAnyMoreLeavesTheMessageToOthers() throws Exception {
+        var taken = take(LONG_MILLIS, LONG_MILLIS);
+        abandoned.complete(null);
+        assertThat(get(taken)).isNull();
+        publish("a", 0);
+        assertThat(text(get(take(LONG_MILLIS, LONG_MILLIS)))).isEqualTo("a");
+    }
+
+    @Test
+    void aConsumerThatLeavesKeepsItsLeaseForATime() throws Exception {
+        var left = messaging.newLease();
+        long first = get(left.id());
+        left.leave();
+        var closed = messaging.newLease();
+        long second = get(closed.id());
+        closed.close();
+        // Requests of a member are executed one after the other.
+        publish("a", 0);
+        assertThat(member.store().lease(first)).isNotNull();
+        assertThat(member.store().lease(second)).isNull();
+    }
+
+    @Test
+    void aRequestOutsideTheLimitsIsAnError() {
+        assertThatThrownBy(() -> publish("a", Long.MAX_VALUE))
+                .cause()
+                .isInstanceOfSatisfying(
+                        StatusRuntimeException.class,
+                        error -> assertThat(error.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT))
+                .hasMessageContaining("at most a year");
+    }
+
+    @Test
+    void anUnknownTopicIsAnErrorWithAReason() {
+        assertThatThrownBy(() -> send(new MessagingOperation.DeleteTopic("other")))
+                .cause()
+                .isInstanceOfSatisfying(
+                        StatusRuntimeException.class,
+                        error -> assertThat(GrpcErrors.reason(error)).isEqualTo("NO_SUCH_TOPIC"))
+                .hasMessageContaining("ctl topic create other");
+    }
+
+    @Test
+    void messagesLeaveAPartOfTheQuotaToOtherData() throws Exception {
+        publish("x".repeat(9_000), 0);
+        try (var small = new ProtocolContext(member, TestOptions.withQuota(10_000))) {
+            var message = new Message("", "", "", List.of(), Collections.emptySortedMap(), Bytes.utf8("b"), 0);
+            var publish = new MessagingOperation.Publish("orders", List.of(message), "", 0, 0);
+            var take = new Take("orders", "mail", "", 10, 1 << 20, LONG_MILLIS, false, 0, false);
+
+            assertThat(MessagingAccess.of(small).send(Caller.ANONYMOUS, publish))
+                    .failsWithin(Duration.ofSeconds(60))
+                    .withThrowableThat()
+                    .withMessageContaining("accepts messages up to 80 % of its quota of 10000 bytes");
+            assertThat(get(MessagingAccess.of(small).take(Caller.ANONYMOUS, take, LONG_MILLIS, abandoned))
+                            .messages())
+                    .hasSize(1);
+        }
+    }
+
+    @Test
+    void aRepeatedRequestIsNotRefusedForTheQuotaThatItHasFilled() throws Exception {
+        var body = Bytes.utf8("x".repeat(9_000));
+        var messages = List.of(new Message("", "", "", List.of(), Collections.emptySortedMap(), body, 0));
+        var first = new MessagingOperation.Publish("orders", messages, "shop", 0, 0);
+        var second = new MessagingOperation.Publish("orders", messages, "shop", 1, 0);
+        send(first);
+
+        try (var small = new ProtocolContext(member, TestOptions.withQuota(10_000))) {
+            assertThat(get(MessagingAccess.of(small).send(Caller.ANONYMOUS, first)))
+                    .containsExactly(new Published(List.of(), 0, true));
+            assertThat(MessagingAccess.of(small).send(Caller.ANONYMOUS, first, second))
+                    .failsWithin(Duration.ofSeconds(60))
+                    .withThrowableThat()
+                    .withMessageContaining("80 % of its quota");
+        }
+    }
+}

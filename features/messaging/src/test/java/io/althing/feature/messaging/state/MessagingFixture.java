@@ -1,0 +1,177 @@
+package io.althing.feature.messaging.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.feature.messaging.state.MessagingOperation.Take;
+import io.althing.feature.messaging.state.MessagingResponse.Result;
+import io.althing.feature.messaging.state.model.ConsumerGroup;
+import io.althing.feature.messaging.state.model.Delivery;
+import io.althing.feature.messaging.state.model.Handle;
+import io.althing.feature.messaging.state.model.Message;
+import io.althing.feature.messaging.state.model.Topic;
+import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.store.Store;
+import io.althing.store.command.Command;
+import io.althing.store.command.CommandResult;
+import io.althing.store.data.Bytes;
+import io.althing.store.engine.MemoryDirectory;
+import io.althing.store.module.StateMachineModules;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// A store in memory with the module, and short methods.
+final class MessagingFixture {
+    static final String TOPIC = "orders";
+    static final String GROUP = "mail";
+    static final int EXPIRES_MILLIS = 30_000;
+
+    final MessagingModule module = new MessagingModule();
+    final Store store = Store.open(new MemoryDirectory().open(), StateMachineModules.of(module));
+    long nowMillis = 1_000_000;
+
+    /// Invariants are checked after every so many requests.
+    int checkEvery = 1;
+
+    private long index;
+
+    /// With a topic.
+    static MessagingFixture of(TopicType type) {
+        var fixture = new MessagingFixture();
+        fixture.done(new MessagingOperation.SaveTopic(Topic.of(TOPIC, type), true));
+        return fixture;
+    }
+
+    CommandResult apply(Command command) {
+        var result = store.apply(1, ++index, List.of(command)).getFirst();
+        store.publish();
+        if (index % checkEvery == 0) {
+            module.checkInvariants(store.keys(MessagingModule.NUMBER));
+        }
+        return result;
+    }
+
+    MessagingResponse send(MessagingOperation... operations) {
+        var command = MessagingRequest.of(nowMillis, operations).command();
+        return (MessagingResponse) ((CommandResult.ModuleResult) apply(command)).response();
+    }
+
+    List<Result> done(MessagingOperation... operations) {
+        var response = send(operations);
+        assertThat(response).isInstanceOf(MessagingResponse.Done.class);
+        return ((MessagingResponse.Done) response).results();
+    }
+
+    MessagingResponse.Reason refusal(MessagingOperation... operations) {
+        return refused(operations).reason();
+    }
+
+    MessagingResponse.Refused refused(MessagingOperation... operations) {
+        long revision = store.revision();
+        var response = send(operations);
+        assertThat(response).isInstanceOf(MessagingResponse.Refused.class);
+        assertThat(store.revision()).isEqualTo(revision);
+        return (MessagingResponse.Refused) response;
+    }
+
+    MessagingReader reader() {
+        return new MessagingReader(store.keys(MessagingModule.NUMBER));
+    }
+
+    static Message message(String text, String orderKey) {
+        return new Message("", orderKey, "", List.of(), Collections.emptySortedMap(), Bytes.utf8(text), 0);
+    }
+
+    static Message tagged(String text, String tag) {
+        return new Message("", "", tag, List.of(), Collections.emptySortedMap(), Bytes.utf8(text), 0);
+    }
+
+    void publish(Message... messages) {
+        done(new MessagingOperation.Publish(TOPIC, List.of(messages), "", 0, 0));
+    }
+
+    void publish(String... texts) {
+        for (String text : texts) {
+            publish(message(text, ""));
+        }
+    }
+
+    void group(boolean isOrdered, int maxAttempts) {
+        done(new MessagingOperation.SaveGroup(new ConsumerGroup(GROUP, isOrdered, maxAttempts, 1_000, 60_000), true));
+    }
+
+    static Take take(int count, String filter, long lease, boolean isWaiting) {
+        return new Take(TOPIC, GROUP, filter, count, 1 << 20, EXPIRES_MILLIS, isWaiting, lease, lease != 0);
+    }
+
+    @Nullable
+    Delivery tryTake(int count) {
+        return ((MessagingResponse.Taken) done(take(count, "", 0, false)).getFirst()).delivery();
+    }
+
+    Delivery take(int count) {
+        return Objects.requireNonNull(tryTake(count));
+    }
+
+    /// Begins to wait, and returns the id of the delivery to come.
+    long await(int count, long lease) {
+        var taken = (MessagingResponse.Taken) done(take(count, "", lease, true)).getFirst();
+        assertThat(taken.delivery()).isNull();
+        return taken.waiting();
+    }
+
+    long lease() {
+        long id = 77 + index;
+        apply(Command.GrantLease.ofSeconds(id, 10));
+        return id;
+    }
+
+    /// Ends a lease in a log entry that has the current time.
+    void revoke(long lease) {
+        store.apply(1, ++index, nowMillis, List.of(new Command.RevokeLease(lease)));
+        store.publish();
+    }
+
+    static List<String> texts(@Nullable Delivery delivery) {
+        return delivery == null
+                ? List.of()
+                : delivery.messages().stream()
+                        .map(each -> each.message().message().body().toString())
+                        .toList();
+    }
+
+    static List<Handle> handles(Delivery delivery) {
+        return delivery.messages().stream().map(delivery::handle).toList();
+    }
+
+    List<Boolean> acknowledge(List<Handle> handles) {
+        return ((MessagingResponse.Acknowledged) done(new MessagingOperation.Acknowledge(TOPIC, GROUP, handles))
+                        .getFirst())
+                .known();
+    }
+
+    /// Takes and acknowledges all messages that a group can get now.
+    List<String> drain() {
+        var all = new ArrayList<String>();
+        for (var delivery = tryTake(10); delivery != null; delivery = tryTake(10)) {
+            all.addAll(texts(delivery));
+            acknowledge(handles(delivery));
+        }
+        return all;
+    }
+
+    /// Lets time pass, and does what is due.
+    void pass(long millis) {
+        nowMillis += millis;
+        runDue();
+    }
+
+    void runDue() {
+        for (int i = 0; reader().nextDueMillis() <= nowMillis; i++) {
+            assertThat(i).isLessThan(10_000);
+            done(new MessagingOperation.RunDue());
+        }
+    }
+}

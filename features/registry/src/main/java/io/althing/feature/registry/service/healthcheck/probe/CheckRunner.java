@@ -1,0 +1,261 @@
+package io.althing.feature.registry.service.healthcheck.probe;
+
+import io.althing.feature.registry.state.model.CheckDefinition;
+import io.althing.feature.registry.state.model.CheckKind;
+import io.althing.platform.TargetNetworks;
+import io.netty.channel.ChannelHandler;
+import io.netty.handler.codec.http.HttpClientCodec;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// Runs health checks, each on a virtual thread. Any thread.
+public final class CheckRunner implements AutoCloseable {
+    /// In each request of an HTTP check, whatever its definition says.
+    public static final String HEADER = "X-Althing-Health-Check";
+
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+
+    /// Longer timeouts count as this one: targets that never respond would keep other checks waiting.
+    static final Duration TIMEOUT_MAX = Duration.ofMinutes(1);
+
+    /// As in Go's client, which Consul uses.
+    private static final int REDIRECTS_MAX = 10;
+
+    /// For the first line and for the headers of a response.
+    private static final int HEAD_BYTES_MAX = 64 << 10;
+
+    private static final int LOOKUPS_MAX = 64;
+    private static final long CLOSE_SECONDS = 5;
+
+    private final TargetNetworks networks;
+    private final Function<String, List<String>> commands;
+    private final Semaphore permits;
+    private final Connections connections = new Connections();
+    private final TlsClients tlsClients = new TlsClients();
+    private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
+            Thread.ofVirtual().name("health-check-", 0).factory());
+
+    /// A look-up of a name keeps the carrier of a virtual thread busy, maybe for seconds.
+    private final ExecutorService lookups = Executors.newFixedThreadPool(
+            LOOKUPS_MAX,
+            Thread.ofPlatform().daemon().name("health-check-dns-", 0).factory());
+
+    private final LongAdder runs = new LongAdder();
+
+    /// A runner that runs no scripts.
+    public CheckRunner(TargetNetworks networks, int runsMax) {
+        this(networks, _ -> List.of(), runsMax);
+    }
+
+    /// @param commands gives the program and the arguments for the target of a script; empty for none.
+    ///     They must not come from the registry, whose clients could then run any program here
+    /// @param runsMax most checks that run at the same time; others wait
+    public CheckRunner(TargetNetworks networks, Function<String, List<String>> commands, int runsMax) {
+        this.networks = networks;
+        this.commands = commands;
+        this.permits = new Semaphore(runsMax, true);
+    }
+
+    /// Runs a check once, of a kind that connects to a target or runs a script.
+    ///
+    /// @param reply called once, on a virtual thread; never after [#close]
+    public void run(CheckDefinition definition, Consumer<CheckResult> reply) {
+        threads.execute(() -> {
+            try {
+                permits.acquire();
+                CheckResult result;
+                runs.increment();
+                try {
+                    result = result(definition).shortened(definition.outputBytesMax());
+                } finally {
+                    permits.release();
+                }
+                reply.accept(result);
+            } catch (InterruptedException _) {
+                // Closed.
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    private CheckResult result(CheckDefinition definition) throws InterruptedException {
+        Duration timeout = timeout(definition);
+        try {
+            return run(definition, timeout);
+        } catch (TimeoutException _) {
+            return CheckResult.critical("no response within " + timeout.toMillis() + " ms");
+        } catch (IOException | IllegalArgumentException e) {
+            return CheckResult.critical(String.valueOf(e.getMessage()));
+        }
+    }
+
+    static Duration timeout(CheckDefinition definition) {
+        Duration timeout = definition.timeout().isPositive() ? definition.timeout() : DEFAULT_TIMEOUT;
+        return timeout.compareTo(TIMEOUT_MAX) > 0 ? TIMEOUT_MAX : timeout;
+    }
+
+    private CheckResult run(CheckDefinition definition, Duration timeout)
+            throws IOException, InterruptedException, TimeoutException {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        return switch (definition.kind()) {
+            case SCRIPT -> {
+                List<String> command = commands.apply(definition.target());
+                if (command.isEmpty()) {
+                    throw new IOException(
+                            "only an agent with --enable-script-checks runs a script, if it was registered there");
+                }
+                yield ScriptProbe.run(command, timeout);
+            }
+            case UDP -> {
+                Target target = Target.parse(definition.target());
+                String body = definition.options().getOrDefault("body", "");
+                yield UdpProbe.run(target, resolve(target, deadlineNanos).getFirst(), body, timeout.toMillis());
+            }
+            case HTTP -> request(definition, deadlineNanos);
+            case TCP, GRPC, H2PING -> {
+                Target target = Target.parse(definition.target());
+                boolean isEncrypted = isEncrypted(definition, target);
+                yield connect(definition, target, deadlineNanos, result -> switch (definition.kind()) {
+                    case GRPC -> new GrpcProbe(target, isEncrypted, result);
+                    case H2PING -> new PingProbe(target, result);
+                    default -> new TcpProbe(target, isEncrypted, result);
+                });
+            }
+            case REPORTED, TTL, ALIAS -> throw new IllegalArgumentException("the check has nothing to run");
+        };
+    }
+
+    /// Follows redirects. The target of each is checked against the allowed networks, as the first is.
+    private CheckResult request(CheckDefinition definition, long deadlineNanos)
+            throws IOException, InterruptedException, TimeoutException {
+        boolean followsRedirects = !"true".equals(definition.options().get("disable-redirects"));
+        HttpCall next = HttpCall.of(definition);
+        String title = "HTTP " + next.method() + " " + definition.targetWithoutPassword();
+        for (int i = 0; i < REDIRECTS_MAX; i++) {
+            HttpCall call = next;
+            List<HttpProbe> probes = new ArrayList<>();
+            try {
+                connect(definition, call.target(), deadlineNanos, result -> {
+                    probes.add(new HttpProbe(call.request(), title, result));
+                    return probes.getLast();
+                });
+            } catch (IOException | TimeoutException e) {
+                // As on Consul, the status decides, also if the body does not end.
+                if (probes.isEmpty() || probes.getLast().response() == null) {
+                    throw e;
+                }
+            }
+            HttpResponse response = Objects.requireNonNull(probes.getLast().response());
+            next = followsRedirects ? call.redirected(response) : null;
+            if (next == null) {
+                return probes.getLast().result(response);
+            }
+        }
+        return CheckResult.critical(title + ": stopped after " + REDIRECTS_MAX + " redirects");
+    }
+
+    private static Duration remaining(long deadlineNanos) throws TimeoutException {
+        long nanos = deadlineNanos - System.nanoTime();
+        if (nanos <= 0) {
+            throw new TimeoutException();
+        }
+        return Duration.ofNanos(nanos);
+    }
+
+    private List<InetAddress> resolve(Target target, long deadlineNanos)
+            throws IOException, InterruptedException, TimeoutException {
+        try {
+            return lookups.submit(() -> networks.resolveAll(target.host()))
+                    .get(remaining(deadlineNanos).toNanos(), TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException _) {
+            throw new InterruptedException("closed");
+        } catch (ExecutionException e) {
+            throw new IOException(
+                    e.getCause() == null ? e.getMessage() : e.getCause().getMessage(), e);
+        }
+    }
+
+    private static boolean isEncrypted(CheckDefinition definition, Target target) {
+        return target.scheme().equals("https")
+                || "true".equals(definition.options().get("tls"));
+    }
+
+    /// Tries the addresses of the target until one accepts the connection: `localhost` often has two,
+    /// and a server listens on one of them.
+    ///
+    /// @param probe makes the handler that completes the result, for each attempt
+    private CheckResult connect(
+            CheckDefinition definition,
+            Target target,
+            long deadlineNanos,
+            Function<CompletableFuture<CheckResult>, ChannelHandler> probe)
+            throws IOException, InterruptedException, TimeoutException {
+        Iterator<InetAddress> addresses = resolve(target, deadlineNanos).iterator();
+        while (true) {
+            var address = new InetSocketAddress(addresses.next(), target.port());
+            var result = new CompletableFuture<CheckResult>();
+            List<ChannelHandler> handlers = codecs(definition, target);
+            handlers.add(probe.apply(result));
+            try {
+                return connections.exchange(address, remaining(deadlineNanos), result, handlers);
+            } catch (ConnectException e) {
+                if (!addresses.hasNext()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private List<ChannelHandler> codecs(CheckDefinition definition, Target target) throws IOException {
+        boolean isHttp2 = definition.kind() == CheckKind.GRPC || definition.kind() == CheckKind.H2PING;
+        List<ChannelHandler> handlers = new ArrayList<>();
+        if (isEncrypted(definition, target)) {
+            handlers.add(tlsClients.handler(definition, target, isHttp2));
+        }
+        if (isHttp2) {
+            handlers.add(Http2FrameCodecBuilder.forClient().build());
+        } else if (definition.kind() == CheckKind.HTTP) {
+            handlers.add(new HttpClientCodec(HEAD_BYTES_MAX, HEAD_BYTES_MAX, CheckResult.OUTPUT_BYTES_MAX));
+        }
+        return handlers;
+    }
+
+    /// How many runs have begun.
+    public long runCount() {
+        return runs.sum();
+    }
+
+    /// Ends all runs without a reply, and waits up to five seconds for that: the process of a script shares the
+    /// sockets of this one while it starts, so a port that is closed meanwhile would not be free.
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        lookups.shutdownNow();
+        connections.close();
+        try {
+            threads.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

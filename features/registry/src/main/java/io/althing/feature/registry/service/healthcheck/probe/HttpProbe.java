@@ -1,0 +1,79 @@
+package io.althing.feature.registry.service.healthcheck.probe;
+
+import io.althing.feature.registry.state.model.Health;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpStatusClass;
+import io.netty.handler.codec.http.LastHttpContent;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// Sends one HTTP request: 2xx is passing, 429 a warning, everything else critical.
+final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
+    private final CompletableFuture<CheckResult> result;
+    private final FullHttpRequest request;
+    private final String title;
+
+    /// Guarded by this, as is [#response]: the thread of the run reads both after a timeout.
+    private final ByteArrayOutputStream body = new ByteArrayOutputStream();
+
+    private @Nullable HttpResponse response;
+
+    /// @param title the beginning of the output
+    HttpProbe(FullHttpRequest request, String title, CompletableFuture<CheckResult> result) {
+        this.request = request;
+        this.title = title;
+        this.result = result;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+        context.writeAndFlush(request);
+    }
+
+    @Override
+    protected synchronized void channelRead0(ChannelHandlerContext context, HttpObject part) throws IOException {
+        if (part.decoderResult().isFailure()) {
+            throw new IOException(
+                    "the response is not valid: " + part.decoderResult().cause().getMessage());
+        }
+        if (part instanceof HttpResponse head) {
+            // 1xx precedes the response.
+            response = head.status().codeClass() == HttpStatusClass.INFORMATIONAL ? null : head;
+        }
+        if (part instanceof HttpContent content) {
+            ByteBuf bytes = content.content();
+            bytes.readBytes(body, Math.min(bytes.readableBytes(), CheckResult.OUTPUT_BYTES_MAX - body.size()));
+        }
+        if (response != null && (part instanceof LastHttpContent || body.size() == CheckResult.OUTPUT_BYTES_MAX)) {
+            result.complete(result(response));
+        }
+    }
+
+    /// The status and the headers; null until they have arrived.
+    synchronized @Nullable HttpResponse response() {
+        return response;
+    }
+
+    /// The result with as much of the body as has arrived.
+    synchronized CheckResult result(HttpResponse head) {
+        String output = title + ": " + head.status() + " Output: " + body.toString(StandardCharsets.UTF_8);
+        return new CheckResult(health(head.status()), output);
+    }
+
+    private static Health health(HttpResponseStatus status) {
+        if (status.codeClass() == HttpStatusClass.SUCCESS) {
+            return Health.PASSING;
+        }
+        return status.equals(HttpResponseStatus.TOO_MANY_REQUESTS) ? Health.WARNING : Health.CRITICAL;
+    }
+}

@@ -1,0 +1,30 @@
+package io.althing.feature.registry.service.healthcheck.probe;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http2.DefaultHttp2PingFrame;
+import io.netty.handler.codec.http2.Http2PingFrame;
+import java.util.concurrent.CompletableFuture;
+
+/// Passing once the server has acknowledged a ping of HTTP/2.
+final class PingProbe extends SimpleChannelInboundHandler<Http2PingFrame> {
+    private final CompletableFuture<CheckResult> result;
+    private final CheckResult success;
+
+    PingProbe(Target target, CompletableFuture<CheckResult> result) {
+        this.result = result;
+        this.success = CheckResult.passing("HTTP/2 ping " + target.authority() + ": Success");
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+        context.writeAndFlush(new DefaultHttp2PingFrame(0));
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, Http2PingFrame ping) {
+        if (ping.ack()) {
+            result.complete(success);
+        }
+    }
+}

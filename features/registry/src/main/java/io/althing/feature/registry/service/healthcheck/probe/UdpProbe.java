@@ -1,0 +1,30 @@
+package io.althing.feature.registry.service.healthcheck.probe;
+
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
+
+/// Sends a datagram. Critical only if the target reports that the port is closed: many services do
+/// not respond to a datagram that they do not know.
+final class UdpProbe {
+    private static final int WAIT_MILLIS_MAX = 1000;
+
+    private UdpProbe() {}
+
+    static CheckResult run(Target target, InetAddress address, String body, long timeoutMillis) throws IOException {
+        // After an empty datagram, Java does not learn that the port is closed.
+        byte[] request = (body.isEmpty() ? "\n" : body).getBytes(StandardCharsets.UTF_8);
+        try (var socket = new DatagramSocket()) {
+            socket.connect(address, target.port());
+            socket.setSoTimeout(Math.clamp(timeoutMillis, 1, WAIT_MILLIS_MAX));
+            socket.send(new DatagramPacket(request, request.length));
+            socket.receive(new DatagramPacket(new byte[1], 1));
+        } catch (SocketTimeoutException _) {
+            // As above.
+        }
+        return CheckResult.passing("UDP connect " + target.authority() + ": Success");
+    }
+}

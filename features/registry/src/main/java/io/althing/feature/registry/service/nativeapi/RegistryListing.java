@@ -1,0 +1,138 @@
+package io.althing.feature.registry.service.nativeapi;
+
+import io.althing.api.v1.FailingCheck;
+import io.althing.api.v1.ListInstancesResponse;
+import io.althing.api.v1.ListNodesResponse;
+import io.althing.api.v1.ListServicesResponse;
+import io.althing.api.v1.ListedNode;
+import io.althing.api.v1.ListedService;
+import io.althing.feature.registry.state.Registered;
+import io.althing.feature.registry.state.RegistryView;
+import io.althing.feature.registry.state.datacenter.RegistryLocation;
+import io.althing.feature.registry.state.model.Check;
+import io.althing.feature.registry.state.model.Health;
+import io.althing.feature.registry.state.model.InstanceId;
+import io.althing.feature.registry.state.model.Node;
+import io.althing.feature.registry.state.model.ServiceInstance;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.store.StoreView;
+import io.althing.store.auth.Caller;
+import io.althing.store.data.KeyRange;
+import io.althing.store.module.KeyspaceView;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/// Lists of services and instances in one state of the store.
+final class RegistryListing {
+    private final StoreView store;
+    private final KeyspaceView keys;
+    private final long staleMillis;
+    private final RegistryView registry;
+    private final Caller caller;
+    private final InstanceMessages messages;
+
+    RegistryListing(StoreView store, RegistryLocation location, Caller caller, InstanceMessages messages) {
+        this.store = store;
+        this.keys = store.keys(location.module());
+        this.registry = location.view(keys);
+        this.staleMillis = location.ageMillis(store, System.currentTimeMillis());
+        this.caller = caller;
+        this.messages = messages;
+    }
+
+    /// Lists leave out what the caller may not read, so an anonymous caller would get an empty one.
+    private void requireLogin() {
+        GrpcErrors.throwIfFailed(store.authorizer().checkAuthenticated(caller));
+    }
+
+    ListServicesResponse services(String prefix) {
+        requireLogin();
+        var response =
+                ListServicesResponse.newBuilder().setRevision(keys.revision()).setStaleMillis(staleMillis);
+        registry.services().tailMap(prefix).forEach((name, tags) -> {
+            KeyRange permission = KeyRange.single(RegistryView.serviceName(name));
+            if (name.startsWith(prefix) && store.authorizer().checkRead(caller, permission) == null) {
+                var instances = registry.instances(name);
+                response.addServices(ListedService.newBuilder()
+                        .setName(name)
+                        .addAllTags(tags)
+                        .setInstances(instances.size())
+                        .setAvailable((int) instances.stream()
+                                .filter(each -> each.value().isAvailable())
+                                .count()));
+            }
+        });
+        return response.build();
+    }
+
+    /// @param label only nodes with this label; empty for all
+    ListNodesResponse nodes(String label) {
+        requireLogin();
+        var response = ListNodesResponse.newBuilder().setRevision(keys.revision());
+        for (Registered<Node> each : registry.nodes()) {
+            Node node = each.value();
+            KeyRange permission = KeyRange.single(RegistryView.nodeName(node.name()));
+            boolean isWanted = label.isEmpty() || node.labels().containsKey(label);
+            if (isWanted && store.authorizer().checkRead(caller, permission) == null) {
+                response.addNodes(node(node));
+            }
+        }
+        return response.build();
+    }
+
+    private ListedNode node(Node node) {
+        var message = ListedNode.newBuilder()
+                .setName(node.name())
+                .setAddress(node.address())
+                .putAllLabels(node.labels())
+                .setInstances(registry.instanceCountOn(node.name()));
+        Health worst = Health.PASSING;
+        for (Registered<Check> each : registry.checksOfNode(node.name())) {
+            Health health = each.value().health();
+            if (health != Health.PASSING) {
+                message.addFailing(failing(each.value()));
+            }
+            worst = health.compareTo(worst) > 0 ? health : worst;
+        }
+        return message.setHealth(InstanceMessages.message(worst)).build();
+    }
+
+    private static FailingCheck failing(Check check) {
+        return FailingCheck.newBuilder()
+                .setNode(check.id().node())
+                .setInstance(check.instance())
+                .setTitle(check.title())
+                .setHealth(InstanceMessages.message(check.health()))
+                .setOutput(check.output())
+                .build();
+    }
+
+    ListInstancesResponse instances(String service) {
+        KeyRange name = KeyRange.single(RegistryView.serviceName(service));
+        GrpcErrors.throwIfFailed(store.authorizer().checkRead(caller, name));
+        List<Registered<ServiceInstance>> instances = registry.instances(service);
+        var response =
+                ListInstancesResponse.newBuilder().setRevision(keys.revision()).setStaleMillis(staleMillis);
+        instances.forEach(each -> response.addInstances(messages.message(each)));
+        // Only nodes with an instance that is not healthy can have a failing check.
+        Set<InstanceId> unhealthy = instances.stream()
+                .map(Registered::value)
+                .filter(each -> each.health() != Health.PASSING)
+                .map(each -> each.definition().id())
+                .collect(Collectors.toSet());
+        Set<String> nodes = unhealthy.stream().map(InstanceId::node).collect(Collectors.toCollection(TreeSet::new));
+        for (String node : nodes) {
+            for (Registered<Check> each : registry.checks(node)) {
+                Check check = each.value();
+                boolean isOfNode = check.instance().isEmpty();
+                if (check.health() != Health.PASSING
+                        && (isOfNode || unhealthy.contains(new InstanceId(node, check.instance())))) {
+                    response.addFailing(failing(check));
+                }
+            }
+        }
+        return response.build();
+    }
+}

@@ -1,0 +1,8 @@
+package io.althing.feature.registry.state;
+
+/// A record with the revisions of its changes.
+///
+/// @param createRevision when it was registered
+/// @param changeRevision when it was last registered with other content, or its health, state or
+///     output changed
+public record Registered<T>(T value, long createRevision, long changeRevision) {}

@@ -1,0 +1,133 @@
+package io.althing.feature.registry.state;
+
+import io.althing.feature.registry.state.RegistryResponse.Reason;
+import io.althing.feature.registry.state.model.Check;
+import io.althing.feature.registry.state.model.CheckDefinition;
+import io.althing.feature.registry.state.model.CheckId;
+import io.althing.feature.registry.state.model.CheckKind;
+import io.althing.feature.registry.state.model.Instance;
+import io.althing.feature.registry.state.model.InstanceId;
+import io.althing.feature.registry.state.model.TaggedAddress;
+
+/// Refuses operations with names and sizes that could not be stored. All members must refuse the same:
+/// change a limit only together with a new feature level.
+final class RequestLimits {
+    private static final int NAME_LENGTH_MAX = 512;
+    private static final int RECORD_BYTES_MAX = 64 << 10;
+    private static final int PORT_MAX = 0xFFFF;
+    private static final int WEIGHT_MAX = 0xFFFF;
+
+    private RequestLimits() {}
+
+    /// Refuses an operation before it has changed anything.
+    static final class RefusedException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        private final Reason reason;
+        private final String name;
+
+        RefusedException(Reason reason, String name) {
+            super(name, null, false, false);
+            this.reason = reason;
+            this.name = name;
+        }
+
+        /// @param operation the position of the operation
+        RegistryResponse.Refused response(int operation) {
+            return new RegistryResponse.Refused(reason, operation, name);
+        }
+    }
+
+    static void check(RegistryOperation operation) throws RefusedException {
+        switch (operation) {
+            case RegistryOperation.PutNode(var node, var _) -> {
+                checkName(node.name());
+                checkSize(NodeRecord.encode(node).length(), node.name());
+            }
+            case RegistryOperation.DeleteNode(var node, var _) -> checkName(node);
+            case RegistryOperation.PutInstance put -> checkInstance(put.instance());
+            case RegistryOperation.DeleteInstance(var id, var _) -> checkId(id);
+            case RegistryOperation.DeleteOwnInstance(var id, var _) -> checkId(id);
+            case RegistryOperation.SetState(var id, var _) -> checkId(id);
+            case RegistryOperation.OverrideState(var id, var _) -> checkId(id);
+            case RegistryOperation.PutCheck(var check, var _) -> checkCheck(check);
+            case RegistryOperation.DeleteCheck(var id, var _) -> checkId(id);
+            case RegistryOperation.ReportHealth(var id, var _, var output) -> {
+                checkId(id);
+                checkSize(output.length(), id.name());
+            }
+            case RegistryOperation.LinkLease link -> {
+                checkName(link.node());
+                for (String name : link.checks()) {
+                    checkName(name);
+                }
+            }
+            case RegistryOperation.ConfirmDrain(var id, var _) -> checkId(id);
+            case RegistryOperation.RunChecks _, RegistryOperation.LoseOwner _ -> {
+                // Any member and lease will do.
+            }
+        }
+    }
+
+    private static void checkInstance(Instance instance) throws RefusedException {
+        var id = instance.id();
+        checkId(id);
+        checkName(instance.service());
+        checkRange(instance.port(), PORT_MAX, id.name());
+        checkRange(instance.passingWeight(), WEIGHT_MAX, id.name());
+        checkRange(instance.warningWeight(), WEIGHT_MAX, id.name());
+        for (TaggedAddress address : instance.taggedAddresses().values()) {
+            checkRange(address.port(), PORT_MAX, id.name());
+        }
+        for (String tag : instance.tags()) {
+            // Tags are parts of keys. They may be empty and have line breaks.
+            require(tag.indexOf(0) < 0, tag);
+        }
+        checkSize(InstanceRecord.bytes(instance), id.name());
+    }
+
+    private static void checkCheck(Check check) throws RefusedException {
+        var id = check.id();
+        checkId(id);
+        if (!check.instance().isEmpty()) {
+            checkName(check.instance());
+        }
+        CheckDefinition definition = check.definition();
+        require(definition.kind() != CheckKind.TTL || !definition.interval().isZero(), id.name());
+        checkSize(new CheckRecord(check, check.health(), 0).encode().length(), id.name());
+    }
+
+    private static void checkId(InstanceId id) throws RefusedException {
+        checkName(id.node());
+        checkName(id.name());
+    }
+
+    private static void checkId(CheckId id) throws RefusedException {
+        checkName(id.node());
+        checkName(id.name());
+    }
+
+    private static void checkName(String name) throws RefusedException {
+        require(
+                !name.isEmpty()
+                        && name.length() <= NAME_LENGTH_MAX
+                        && name.chars().noneMatch(Character::isISOControl),
+                name);
+    }
+
+    private static void checkRange(int number, int max, String name) throws RefusedException {
+        require(number >= 0 && number <= max, name);
+    }
+
+    private static void require(boolean isValid, String name) throws RefusedException {
+        if (!isValid) {
+            throw new RefusedException(Reason.INVALID, name);
+        }
+    }
+
+    private static void checkSize(int bytes, String name) throws RefusedException {
+        if (bytes > RECORD_BYTES_MAX) {
+            throw new RefusedException(Reason.TOO_LARGE, name);
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.althing.feature.registry.state.datacenter;
+
+import io.althing.feature.registry.state.Registered;
+import io.althing.store.StoreView;
+import io.althing.store.data.ByteReader;
+import io.althing.store.data.KeyValue;
+import io.althing.store.module.KeyspaceView;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Reads which other data centres are known here. [RegistryLocation] reads their registries.
+public final class DatacentersView {
+    private final KeyspaceView keys;
+
+    public DatacentersView(KeyspaceView keys) {
+        this.keys = keys;
+    }
+
+    public DatacentersView(StoreView store) {
+        this(store.keys(DatacentersModule.NUMBER));
+    }
+
+    /// Sorted by name; also those that have not responded yet.
+    public List<Registered<Datacenter>> all() {
+        return keys.range(DatacenterKeys.DATACENTERS, Integer.MAX_VALUE).stream()
+                .map(DatacentersView::registered)
+                .toList();
+    }
+
+    /// Those with a copy, the nearest first.
+    public List<Datacenter> nearestFirst() {
+        return all().stream()
+                .map(Registered::value)
+                .filter(Datacenter::hasCopy)
+                .sorted(Comparator.comparingLong(Datacenter::roundTripMicros).thenComparing(Datacenter::name))
+                .toList();
+    }
+
+    public @Nullable Registered<Datacenter> find(String name) {
+        var pair = keys.get(DatacenterKeys.datacenter(name));
+        return pair == null ? null : registered(pair);
+    }
+
+    private static Registered<Datacenter> registered(KeyValue pair) {
+        var datacenter = DatacenterKeys.read(
+                DatacenterKeys.name(pair.key()), new ByteReader(pair.value().array()));
+        return new Registered<>(datacenter, pair.createRevision(), pair.modRevision());
+    }
+}

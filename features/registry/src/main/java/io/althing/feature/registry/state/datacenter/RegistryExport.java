@@ -1,0 +1,150 @@
+package io.althing.feature.registry.state.datacenter;
+
+import io.althing.feature.registry.state.Registered;
+import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.RegistryRequest;
+import io.althing.feature.registry.state.RegistryView;
+import io.althing.feature.registry.state.RegistryView.Changed;
+import io.althing.feature.registry.state.model.Check;
+import io.althing.feature.registry.state.model.InstanceId;
+import io.althing.feature.registry.state.model.Node;
+import io.althing.feature.registry.state.model.ServiceInstance;
+import io.althing.store.data.Bytes;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Describes this cluster's registry to a cluster that copies it, by the operations that would create
+/// it. Each node comes with all of its own checks, each instance with its node and all of its checks.
+public final class RegistryExport {
+    /// A longer list has several pages.
+    private static final int PAGE_BYTES = 2 << 20;
+
+    private final RegistryView registry;
+    private final int bytesMax;
+    private final Predicate<Bytes> mayRead;
+    private final List<RegistryOperation> operations = new ArrayList<>();
+    private final TreeSet<String> nodes = new TreeSet<>();
+    private final TreeSet<InstanceId> instances = new TreeSet<>(CopyComparison.BY_NAME);
+    private int bytes;
+
+    /// @param mayRead whether the other cluster may read the key of a service or node
+    private RegistryExport(RegistryView registry, Predicate<Bytes> mayRead, int bytesMax) {
+        this.registry = registry;
+        this.bytesMax = bytesMax;
+        this.mayRead = mayRead;
+    }
+
+    /// @param next the last instance or node of the page, from which the next one continues; null after
+    ///     the last page
+    public record Page(
+            List<RegistryOperation> operations, @Nullable InstanceId next) {}
+
+    /// Lists nodes and instances, ordered by node.
+    ///
+    /// @param after the end of the page before; null for the first page
+    public static Page list(RegistryView registry, Predicate<Bytes> mayRead, @Nullable InstanceId after) {
+        return list(registry, mayRead, after, PAGE_BYTES);
+    }
+
+    static Page list(RegistryView registry, Predicate<Bytes> mayRead, @Nullable InstanceId after, int bytesMax) {
+        var export = new RegistryExport(registry, mayRead, bytesMax);
+        for (Registered<Node> node : registry.nodes()) {
+            String name = node.value().name();
+            int order = after == null ? 1 : name.compareTo(after.node());
+            if (order < 0) {
+                continue;
+            }
+            if (order > 0 && mayRead.test(RegistryView.nodeName(name))) {
+                export.add(node.value());
+            }
+            for (Registered<ServiceInstance> instance : registry.instancesOn(name)) {
+                var id = instance.value().definition().id();
+                if (order > 0 || after != null && id.name().compareTo(after.name()) > 0) {
+                    export.add(instance.value(), node.value());
+                    if (export.isFull()) {
+                        return new Page(export.operations, id);
+                    }
+                }
+            }
+            if (export.isFull()) {
+                // No name of an instance comes after it.
+                return new Page(export.operations, new InstanceId(name, "\uffff"));
+            }
+        }
+        return new Page(export.operations, null);
+    }
+
+    /// Describes the present state of what has changed. What does not exist any more is deleted.
+    ///
+    /// @return null if it is so much that a list is better
+    public static @Nullable List<RegistryOperation> changes(
+            RegistryView registry, Predicate<Bytes> mayRead, Collection<Changed> changes) {
+        var export = new RegistryExport(registry, mayRead, PAGE_BYTES);
+        for (Changed changed : changes) {
+            export.add(changed);
+            if (export.isFull()) {
+                return null;
+            }
+        }
+        return export.operations;
+    }
+
+    private boolean isFull() {
+        return bytes > bytesMax;
+    }
+
+    private void add(Changed changed) {
+        var id = changed.instance();
+        var node = registry.node(id.node());
+        if (id.name().isEmpty()) {
+            if (mayRead.test(RegistryView.nodeName(id.node()))) {
+                if (node == null) {
+                    add(new RegistryOperation.DeleteNode(id.node(), RegistryOperation.ANY));
+                } else {
+                    add(node.value());
+                }
+            }
+            return;
+        }
+        var instance = registry.instance(id);
+        if (instance != null && node != null && mayRead(instance.value())) {
+            add(instance.value(), node.value());
+        } else if (!changed.service().isEmpty() && mayRead.test(RegistryView.serviceName(changed.service()))) {
+            // It does not exist any more, or belongs to a service now that the other cluster may not read.
+            add(new RegistryOperation.DeleteInstance(id, RegistryOperation.ANY));
+        }
+    }
+
+    private boolean mayRead(ServiceInstance instance) {
+        return mayRead.test(RegistryView.serviceName(instance.definition().service()));
+    }
+
+    private void add(ServiceInstance instance, Node node) {
+        var definition = instance.definition();
+        if (mayRead(instance) && instances.add(definition.id())) {
+            add(node);
+            add(new RegistryOperation.PutInstance(definition, instance.state(), 0, RegistryOperation.ANY));
+            registry.checks(definition.id()).forEach(this::add);
+        }
+    }
+
+    private void add(Node node) {
+        if (nodes.add(node.name())) {
+            add(new RegistryOperation.PutNode(node, RegistryOperation.ANY));
+            registry.checksOfNode(node.name()).forEach(this::add);
+        }
+    }
+
+    private void add(Registered<Check> check) {
+        add(new RegistryOperation.PutCheck(check.value(), RegistryOperation.ANY));
+    }
+
+    private void add(RegistryOperation operation) {
+        operations.add(operation);
+        bytes += RegistryRequest.of(operation).command().request().length();
+    }
+}

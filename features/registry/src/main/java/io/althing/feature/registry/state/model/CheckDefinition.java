@@ -1,0 +1,62 @@
+package io.althing.feature.registry.state.model;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.SortedMap;
+
+/// How and how often a check finds out the health.
+///
+/// @param target URL, `host:port`, `host:port/service` for gRPC, `node/instance` for an alias,
+///     the ID of the check for a script, whose command only its agent has; empty for others
+/// @param options of the kind: `method`, `body`, `tls-server-name`, `tls-skip-verify`, `tls`,
+///     `disable-redirects`, `output-bytes-max`, and `header.NAME`
+/// @param interval from one run to the next; for [CheckKind#TTL] the time after which it is critical
+/// @param timeout of one run
+/// @param successesBeforePassing how many runs in a row must succeed before it is passing; at least 1
+/// @param failuresBeforeWarning how many must fail before it is warning; at least 1
+/// @param failuresBeforeCritical how many must fail before it is critical; at least 1
+/// @param deregisterAfter removes the instance once the check has been critical for this time; zero
+///     for never
+/// @param agent the node whose agent runs the check; empty if the members of the cluster do
+public record CheckDefinition(
+        CheckKind kind,
+        String target,
+        SortedMap<String, String> options,
+        Duration interval,
+        Duration timeout,
+        int successesBeforePassing,
+        int failuresBeforeWarning,
+        int failuresBeforeCritical,
+        Duration deregisterAfter,
+        String agent) {
+    /// The longest output of any check.
+    public static final int OUTPUT_BYTES_MAX = 4_096;
+
+    /// Changes only when it is reported.
+    public static final CheckDefinition REPORTED = new CheckDefinition(
+            CheckKind.REPORTED,
+            "",
+            Collections.emptySortedMap(),
+            Duration.ZERO,
+            Duration.ZERO,
+            1,
+            1,
+            1,
+            Duration.ZERO,
+            "");
+
+    public CheckDefinition {
+        options = Copies.of(options);
+    }
+
+    /// The target for people to read: `***` stands for the password of a URL.
+    public String targetWithoutPassword() {
+        return target.replaceFirst("^((?:[^:/]*://)?+[^:/?#]*):[^/?#]*@", "$1:***@");
+    }
+
+    /// The longest output that the check keeps, in bytes: 4,096 unless an option names fewer.
+    public int outputBytesMax() {
+        String given = options.getOrDefault("output-bytes-max", "");
+        return given.matches("[1-9]\\d{0,3}") ? Math.min(Integer.parseInt(given), OUTPUT_BYTES_MAX) : OUTPUT_BYTES_MAX;
+    }
+}

@@ -1,0 +1,14 @@
+package io.althing.feature.registry.state.model;
+
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Immutable copies of maps. Their order is part of the replicated state.
+final class Copies {
+    private Copies() {}
+
+    static <V> SortedMap<String, V> of(SortedMap<String, V> map) {
+        return Collections.unmodifiableSortedMap(new TreeMap<>(map));
+    }
+}

@@ -1,0 +1,51 @@
+package io.althing.feature.registry.state.model;
+
+import java.time.Duration;
+import java.util.Collections;
+
+/// The check of a member's node that says whether the member runs. The member renews it, so it
+/// becomes critical without any action of the other members.
+///
+/// Unlike other checks of a node, it counts only for the instance [#INSTANCE], which stands for the
+/// member. The other instances on the node run on other machines, and outlive the member.
+public final class MemberCheck {
+    /// Consul's clients know this name, and link their sessions to it by default.
+    public static final String NAME = "serfHealth";
+
+    /// The name of the member's own instance, and of its service.
+    public static final String INSTANCE = "consul";
+
+    /// About the time in which Consul's gossip declares a server failed.
+    public static final Duration TTL = Duration.ofSeconds(10);
+
+    private static final CheckDefinition DEFINITION = new CheckDefinition(
+            CheckKind.TTL, "", Collections.emptySortedMap(), TTL, Duration.ZERO, 1, 1, 1, Duration.ZERO, "");
+
+    private MemberCheck() {}
+
+    /// Returns the check of a member that runs.
+    public static Check passing(String node) {
+        return new Check(
+                new CheckId(node, NAME),
+                "Serf Health Status",
+                "",
+                Health.PASSING,
+                "Agent alive and reachable",
+                "",
+                DEFINITION);
+    }
+
+    /// Agents have a check of the same name, which other agents report, and which counts for all
+    /// instances of its node.
+    public static boolean is(Check check) {
+        return check.id().name().equals(NAME)
+                && check.instance().isEmpty()
+                && check.definition().kind() == CheckKind.TTL;
+    }
+
+    /// Returns whether a check of a node is the failure of a member that does not count for this
+    /// instance on the node.
+    public static boolean isIgnoredBy(InstanceId instance, Check check) {
+        return is(check) && check.health() != Health.PASSING && !instance.name().equals(INSTANCE);
+    }
+}

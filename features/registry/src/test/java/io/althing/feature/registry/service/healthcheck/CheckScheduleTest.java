@@ -1,0 +1,155 @@
+package io.althing.feature.registry.service.healthcheck;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.feature.registry.service.healthcheck.probe.CheckResult;
+import io.althing.feature.registry.service.healthcheck.probe.CheckRunner;
+import io.althing.feature.registry.state.model.Check;
+import io.althing.feature.registry.state.model.CheckDefinition;
+import io.althing.feature.registry.state.model.CheckId;
+import io.althing.feature.registry.state.model.CheckKind;
+import io.althing.feature.registry.state.model.Health;
+import io.althing.platform.TargetNetworks;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class CheckScheduleTest {
+    /// Runs tasks when the test says so.
+    private static final class ManualTimers extends ScheduledThreadPoolExecutor {
+        private final List<Runnable> tasks = new ArrayList<>();
+        private final List<Duration> delays = new ArrayList<>();
+
+        private ManualTimers() {
+            super(0);
+        }
+
+        @Override
+        public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+            tasks.add(task);
+            delays.add(Duration.of(delay, unit.toChronoUnit()));
+            return null;
+        }
+
+        private void runAll() {
+            List<Runnable> due = List.copyOf(tasks);
+            tasks.clear();
+            delays.clear();
+            due.forEach(Runnable::run);
+        }
+    }
+
+    /// The health of all aliases, and the reports.
+    private static final class Registry implements CheckRegistry {
+        private final Map<String, Check> checks = new TreeMap<>();
+        private final List<String> reports = new ArrayList<>();
+        private Health health = Health.PASSING;
+        private String output = "a";
+
+        @Override
+        public Check check(CheckId id) {
+            return checks.get(id.name());
+        }
+
+        @Override
+        public CheckResult alias(Check check) {
+            return new CheckResult(health, output);
+        }
+
+        @Override
+        public void report(CheckId id, Health reported, String text) {
+            reports.add(id.name() + " " + reported + " " + text);
+            Check old = checks.get(id.name());
+            checks.put(id.name(), new Check(id, "", "", reported, text, "", old.definition()));
+        }
+    }
+
+    private final ManualTimers timers = new ManualTimers();
+    private final Registry registry = new Registry();
+    private final CheckRunner runner = new CheckRunner(TargetNetworks.NONE, 1);
+    private final CheckSchedule schedule = new CheckSchedule(registry, runner, timers);
+
+    @AfterEach
+    void close() {
+        schedule.close();
+        runner.close();
+        timers.shutdownNow();
+    }
+
+    private void add(String name) {
+        var definition = new CheckDefinition(
+                CheckKind.ALIAS,
+                "n/i",
+                Collections.emptySortedMap(),
+                Duration.ofSeconds(8),
+                Duration.ZERO,
+                1,
+                1,
+                1,
+                Duration.ZERO,
+                "");
+        registry.checks.put(name, new Check(new CheckId("n", name), "", "", Health.CRITICAL, "", "", definition));
+    }
+
+    @Test
+    void oneCheckBeginsAtOnceAndManyAreSpreadOverTheInterval() {
+        add("a");
+        schedule.setChecks(registry.checks.values());
+        assertThat(timers.delays).allMatch(delay -> delay.toMillis() <= 1);
+        for (int i = 0; i < 10_000; i++) {
+            add("b" + i);
+        }
+        schedule.setChecks(registry.checks.values());
+        assertThat(timers.delays).hasSize(10_001).allMatch(delay -> delay.toSeconds() < 8);
+        assertThat(timers.delays.stream().filter(delay -> delay.toSeconds() == 3))
+                .hasSizeBetween(1000, 1500);
+    }
+
+    @Test
+    void reportsChangesOfTheHealthAndTheFirstOutput() {
+        add("a");
+        schedule.setChecks(registry.checks.values());
+        timers.runAll();
+        registry.output = "b";
+        timers.runAll();
+        registry.health = Health.CRITICAL;
+        timers.runAll();
+        timers.runAll();
+        assertThat(registry.reports).containsExactly("a PASSING a", "a CRITICAL b");
+        assertThat(timers.delays).hasSize(1).allMatch(delay -> delay.toSeconds() >= 7);
+    }
+
+    @Test
+    void aCheckThatIsRemovedAndRegisteredAgainKeepsRunning() {
+        add("a");
+        schedule.setChecks(registry.checks.values());
+        registry.checks.remove("a");
+        timers.runAll();
+        add("a");
+        schedule.setChecks(registry.checks.values());
+        assertThat(timers.tasks).hasSize(1);
+    }
+
+    @Test
+    void removedChecksEnd() {
+        add("a");
+        add("b");
+        schedule.setChecks(registry.checks.values());
+        registry.checks.remove("a");
+        schedule.setChecks(registry.checks.values());
+        timers.runAll();
+        assertThat(timers.tasks).hasSize(1);
+        schedule.close();
+        timers.runAll();
+        assertThat(timers.tasks).isEmpty();
+        assertThat(registry.reports).containsExactly("b PASSING a");
+    }
+}

@@ -1,0 +1,164 @@
+package io.althing.feature.registry.service.healthcheck;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.althing.feature.registry.state.RegistryModule;
+import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.RegistryRequest;
+import io.althing.feature.registry.state.RegistryView;
+import io.althing.feature.registry.state.model.Check;
+import io.althing.feature.registry.state.model.CheckDefinition;
+import io.althing.feature.registry.state.model.CheckId;
+import io.althing.feature.registry.state.model.CheckKind;
+import io.althing.feature.registry.state.model.Health;
+import io.althing.feature.registry.state.model.Node;
+import io.althing.node.Outcome;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.SoloMember;
+import io.althing.platform.TargetNetworks;
+import io.althing.platform.TestOptions;
+import io.althing.platform.metrics.PrometheusText;
+import io.althing.store.command.Command;
+import io.althing.store.command.CommandResult;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class MemberChecksTest {
+    private static final long OTHER_MEMBER = 8;
+
+    private final SoloMember member = new SoloMember();
+    private final ProtocolContext context = new ProtocolContext(member, TestOptions.DEFAULT);
+    private final MemberChecks memberChecks = new MemberChecks(context, TargetNetworks.parse("127.0.0.1"));
+    private final AtomicInteger requests = new AtomicInteger();
+    private volatile int status = 200;
+    private HttpServer server;
+
+    @BeforeEach
+    void start() throws Exception {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> {
+            requests.incrementAndGet();
+            exchange.sendResponseHeaders(status, -1);
+            exchange.close();
+        });
+        server.start();
+        var node = new Node("n", "", "127.0.0.1", Collections.emptySortedMap(), Collections.emptySortedMap());
+        write(new RegistryOperation.PutNode(node, RegistryOperation.ANY));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        memberChecks.close();
+        server.stop(0);
+        context.close();
+        member.close();
+    }
+
+    private void write(Command command) throws Exception {
+        var written = new CompletableFuture<Outcome<CommandResult>>();
+        member.write(command, written::complete);
+        assertThat(written.get(10, TimeUnit.SECONDS)).isInstanceOf(Outcome.Answered.class);
+    }
+
+    private void write(RegistryOperation operation) throws Exception {
+        write(RegistryRequest.of(operation).command());
+    }
+
+    private void register(String name, CheckKind kind, String target) throws Exception {
+        var definition = new CheckDefinition(
+                kind,
+                target,
+                Collections.emptySortedMap(),
+                Duration.ofSeconds(1),
+                Duration.ofSeconds(5),
+                1,
+                1,
+                1,
+                Duration.ZERO,
+                "");
+        var check = new Check(new CheckId("n", name), name, "", Health.CRITICAL, "", "", definition);
+        write(new RegistryOperation.PutCheck(check, RegistryOperation.ANY));
+    }
+
+    private String url() {
+        return "http://127.0.0.1:" + server.getAddress().getPort() + "/";
+    }
+
+    private Check check(String name) {
+        var view = new RegistryView(member.store().keys(RegistryModule.NUMBER));
+        return Objects.requireNonNull(view.check(new CheckId("n", name))).value();
+    }
+
+    private static void await(BooleanSupplier condition) {
+        long end = System.nanoTime() + Duration.ofSeconds(20).toNanos();
+        while (!condition.getAsBoolean()) {
+            assertThat(System.nanoTime()).isLessThan(end);
+            LockSupport.parkNanos(Duration.ofMillis(5).toNanos());
+        }
+    }
+
+    private boolean runs(int checks) {
+        var metrics = new PrometheusText();
+        memberChecks.writeMetrics(metrics);
+        return metrics.toString().contains("\nalthing_health_checks " + checks + "\n");
+    }
+
+    @Test
+    void theRegistryLearnsOfChangesOnly() throws Exception {
+        register("web", CheckKind.HTTP, url());
+        register("forbidden", CheckKind.TCP, "127.0.0.2:1");
+        await(() -> check("web").health() == Health.PASSING);
+        await(() -> check("forbidden").output().contains("may not connect"));
+        long logged = member.logged.get();
+        int before = requests.get();
+        await(() -> requests.get() >= before + 2);
+        assertThat(member.logged.get()).isEqualTo(logged);
+        status = 500;
+        await(() -> check("web").health() == Health.CRITICAL);
+        assertThat(check("web").output()).contains("500");
+    }
+
+    @Test
+    void aMemberWhoseRegistrationWasLostRegistersAgain() throws Exception {
+        long self = member.status().memberId();
+        register("web", CheckKind.ALIAS, "n/");
+        await(() -> runs(1));
+        write(Command.GrantLease.ofSeconds(5, 10));
+        write(new RegistryOperation.RunChecks(self, 5));
+        write(new Command.RevokeLease(5));
+        await(() -> new RegistryView(member.store().keys(RegistryModule.NUMBER))
+                .checkRunners()
+                .contains(self));
+    }
+
+    @Test
+    void membersShareTheChecksAndTakeOverThoseOfAFailedOne() throws Exception {
+        for (int i = 0; i < 20; i++) {
+            register("web" + i, CheckKind.ALIAS, "n/");
+        }
+        await(() -> runs(20));
+        write(Command.GrantLease.ofSeconds(5, 10));
+        write(new RegistryOperation.RunChecks(OTHER_MEMBER, 5));
+        await(() -> !runs(20));
+        assertThat(runs(0)).isFalse();
+        write(new Command.RevokeLease(5));
+        await(() -> runs(20));
+        for (int i = 0; i < 20; i++) {
+            write(new RegistryOperation.DeleteCheck(new CheckId("n", "web" + i), RegistryOperation.ANY));
+        }
+        await(() -> member.store().leaseCount() == 0);
+    }
+}

@@ -1,0 +1,171 @@
+package io.althing.feature.registry.state;
+
+import static io.althing.feature.registry.state.RegistryFixture.definition;
+import static io.althing.feature.registry.state.RegistryFixture.put;
+import static io.althing.feature.registry.state.RegistryFixture.putNode;
+import static io.althing.feature.registry.state.RegistryFixture.report;
+import static io.althing.feature.registry.state.RegistryOperation.ANY;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.feature.registry.state.model.CheckId;
+import io.althing.feature.registry.state.model.CheckKind;
+import io.althing.feature.registry.state.model.Health;
+import io.althing.feature.registry.state.model.InstanceId;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class ChecksTest {
+    private static final InstanceId WEB = new InstanceId("n1", "web-1");
+    private static final CheckId CHECK = new CheckId("n1", "web-1-ttl");
+
+    private final RegistryFixture registry = new RegistryFixture();
+
+    @BeforeEach
+    void registerInstance() {
+        registry.done(putNode("n1"), put("web", WEB, 0));
+    }
+
+    @AfterEach
+    void invariantsHold() {
+        registry.checkInvariants();
+    }
+
+    private void putTtl(Health health, Duration deregisterAfter) {
+        registry.done(put(CHECK, "web-1", health, definition(CheckKind.TTL, deregisterAfter)));
+    }
+
+    private void expireTtl() {
+        registry.expire(registry.view().ttlLease(CHECK));
+    }
+
+    @Test
+    void aTtlCheckIsCriticalWhenNothingIsReportedInTime() {
+        putTtl(Health.PASSING, Duration.ZERO);
+
+        expireTtl();
+        assertThat(registry.check(CHECK).health()).isEqualTo(Health.CRITICAL);
+        assertThat(registry.check(CHECK).output()).isEqualTo("nothing was reported in time");
+        assertThat(registry.instance(WEB).health()).isEqualTo(Health.CRITICAL);
+        assertThat(registry.view().ttlLease(CHECK)).isZero();
+
+        registry.done(report(CHECK, Health.PASSING));
+        assertThat(registry.instance(WEB).health()).isEqualTo(Health.PASSING);
+        assertThat(registry.view().ttlLease(CHECK)).isNotZero();
+    }
+
+    @Test
+    void aReportRestartsTheTimeWithoutAChangeOfTheCheck() {
+        putTtl(Health.PASSING, Duration.ZERO);
+        registry.done(report(CHECK, Health.PASSING));
+        long lease = registry.view().ttlLease(CHECK);
+        long revision = registry.view().revisionOfChecks();
+
+        registry.done(report(CHECK, Health.PASSING));
+
+        assertThat(registry.view().ttlLease(CHECK)).isNotIn(0L, lease);
+        assertThat(registry.hasLease(lease)).isFalse();
+        assertThat(registry.view().revisionOfChecks()).isEqualTo(revision);
+        assertThat(registry.view().check(CHECK))
+                .extracting(Registered::changeRevision)
+                .isEqualTo(revision);
+    }
+
+    @Test
+    void anInstanceIsRemovedWhenItsCheckStaysCritical() {
+        putTtl(Health.PASSING, Duration.ofMinutes(1));
+        expireTtl();
+        long timer = timer();
+        registry.done(report(CHECK, Health.CRITICAL));
+        assertThat(timer()).isEqualTo(timer);
+
+        registry.done(report(CHECK, Health.WARNING));
+        assertThat(registry.hasLease(timer)).isFalse();
+        registry.done(report(CHECK, Health.CRITICAL));
+        registry.expire(timer());
+
+        assertThat(registry.find(WEB)).isNull();
+        assertThat(registry.view().checks()).isEmpty();
+    }
+
+    @Test
+    void anInstanceCannotBeAttachedToATimer() {
+        putTtl(Health.PASSING, Duration.ZERO);
+        long timer = timer();
+
+        assertThat(registry.refusal(put("web", WEB, timer))).isEqualTo(RegistryResponse.Reason.NO_SUCH_LEASE);
+
+        registry.expire(timer);
+        assertThat(registry.instance(WEB).health()).isEqualTo(Health.CRITICAL);
+    }
+
+    /// The lease that the check is attached to.
+    private long timer() {
+        var pair = CheckRecord.find(CHECK, registry.store.keys(RegistryModule.NUMBER));
+        assertThat(pair).isNotNull();
+        return pair.lease();
+    }
+
+    @Test
+    void aFlappingCheckStaysCriticalUntilItIsStable() {
+        registry.done(put(CHECK, "web-1", Health.PASSING));
+        for (int i = 1; i < FlapDamping.FAILURES_MAX; i++) {
+            registry.done(report(CHECK, Health.CRITICAL));
+            registry.done(report(CHECK, Health.PASSING));
+            assertThat(registry.instance(WEB).health()).isEqualTo(Health.PASSING);
+        }
+        registry.done(report(CHECK, Health.CRITICAL));
+        registry.done(report(CHECK, Health.PASSING));
+        assertThat(registry.view().isFlapping(CHECK)).isTrue();
+        assertThat(registry.instance(WEB).health()).isEqualTo(Health.CRITICAL);
+
+        long timer = failuresTimer();
+        registry.done(report(CHECK, Health.CRITICAL));
+        registry.done(report(CHECK, Health.WARNING));
+        assertThat(registry.hasLease(timer)).isFalse();
+
+        registry.expire(failuresTimer());
+        assertThat(registry.view().isFlapping(CHECK)).isFalse();
+        assertThat(registry.instance(WEB).health()).isEqualTo(Health.WARNING);
+    }
+
+    private long failuresTimer() {
+        var range = RegistryKeys.range(RegistryKeys.FAILURES);
+        return registry.store
+                .keys(RegistryModule.NUMBER)
+                .range(range, 1)
+                .getFirst()
+                .lease();
+    }
+
+    @Test
+    void aCheckCanMoveToAnotherInstance() {
+        registry.done(put("db", new InstanceId("n1", "db"), 0), put(CHECK, "web-1", Health.CRITICAL));
+        registry.done(put(CHECK, "db", Health.WARNING));
+
+        assertThat(registry.instance(WEB).health()).isEqualTo(Health.PASSING);
+        assertThat(registry.instance(new InstanceId("n1", "db")).health()).isEqualTo(Health.WARNING);
+        assertThat(registry.view().checks("n1")).hasSize(1);
+    }
+
+    @Test
+    void membersFindTheChecksThatTheyRun() {
+        var http = put(CHECK, "web-1", Health.CRITICAL, definition(CheckKind.HTTP, Duration.ZERO));
+        long revision = registry.done(http);
+        registry.done(put(new CheckId("n1", "other"), "", Health.PASSING), report(CHECK, Health.PASSING));
+        assertThat(registry.view().revisionOfChecksToRun()).isEqualTo(revision);
+        assertThat(registry.view().checksToRun()).containsExactly(registry.check(CHECK));
+
+        long lease = registry.grantLease(7);
+        registry.done(new RegistryOperation.RunChecks(3, lease), new RegistryOperation.RunChecks(2, lease));
+        assertThat(registry.view().checkRunners()).containsExactly(2L, 3L);
+        registry.expire(lease);
+        assertThat(registry.view().checkRunners()).isEmpty();
+
+        revision = registry.done(new RegistryOperation.DeleteCheck(CHECK, ANY));
+        assertThat(registry.view().revisionOfChecksToRun()).isEqualTo(revision);
+        assertThat(registry.view().checksToRun()).isEqualTo(List.of());
+    }
+}

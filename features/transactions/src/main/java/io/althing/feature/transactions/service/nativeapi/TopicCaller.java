@@ -1,0 +1,72 @@
+package io.althing.feature.transactions.service.nativeapi;
+
+import io.althing.feature.messaging.service.MessagingAccess;
+import io.althing.feature.messaging.state.MessagingOperation;
+import io.althing.feature.messaging.state.MessagingResponse.Published;
+import io.althing.feature.messaging.state.model.Message;
+import io.althing.feature.transactions.service.CallOutcomes;
+import io.althing.feature.transactions.service.ParticipantCaller;
+import io.althing.feature.transactions.state.model.BranchCall;
+import io.althing.feature.transactions.state.model.CallOutcome;
+import io.althing.feature.transactions.state.model.DueCall;
+import io.althing.feature.transactions.state.model.TransactionKind;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.User;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+
+/// Sends the inputs of transactions to topics. So a message of an outbox, or one whose sender is asked,
+/// can go to a topic.
+///
+/// The permission was checked when the branch was added. A repeated call has no effect: the cluster
+/// knows the id of the branch as that of the request.
+final class TopicCaller implements ParticipantCaller {
+    private final MessagingAccess access;
+
+    TopicCaller(MessagingAccess access) {
+        this.access = access;
+    }
+
+    @Override
+    public String scheme() {
+        return BranchCall.TOPIC;
+    }
+
+    @Override
+    public CompletableFuture<CallOutcome> call(DueCall due) {
+        if (due.direction() != DueCall.Direction.FORWARD) {
+            return CompletableFuture.completedFuture(
+                    CallOutcomes.refused("a message that was sent cannot be undone: send another one"));
+        }
+        String topic = due.call().target().substring(BranchCall.TOPIC.length());
+        var message = new Message(
+                id(due),
+                due.call().orderKey(),
+                due.call().action(),
+                List.of(),
+                Collections.emptySortedMap(),
+                due.input(),
+                System.currentTimeMillis());
+        String request = due.transaction() + "/" + due.branch();
+        var publish = new MessagingOperation.Publish(topic, List.of(message), request, 0, 0);
+        return access.send(Caller.of(User.ROOT), Published.class, publish)
+                .thenApply(_ -> CallOutcomes.succeeded(due, "", new byte[0]))
+                .exceptionally(failure -> CallOutcomes.failed(
+                        String.valueOf(GrpcErrors.of(failure).getStatus().getDescription())));
+    }
+
+    /// Consumers recognise repetitions by the id, so each step of a saga needs its own.
+    private static String id(DueCall due) {
+        if (due.kind() == TransactionKind.MESSAGE) {
+            return due.transaction();
+        }
+        String id = due.transaction() + "/" + due.branch();
+        return id.length() <= Message.TEXT_LENGTH_MAX
+                ? id
+                : UUID.nameUUIDFromBytes(id.getBytes(StandardCharsets.UTF_8)).toString();
+    }
+}

@@ -1,0 +1,55 @@
+package io.althing.feature.transactions.service.nativeapi;
+
+import io.althing.feature.messaging.service.MessagingAccess;
+import io.althing.feature.messaging.state.MessagingReader;
+import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.feature.transactions.state.model.BranchCall;
+import io.althing.feature.transactions.state.model.BranchSpec;
+import io.althing.store.auth.Caller;
+import io.grpc.Status;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/// Refuses a branch whose topic does not accept its message. A stored branch cannot be corrected,
+/// so its call would be repeated for ever. A topic that is missing or full is no reason: the call
+/// succeeds once an operator has changed that.
+final class TopicTargets {
+    private final MessagingAccess access;
+
+    TopicTargets(MessagingAccess access) {
+        this.access = access;
+    }
+
+    /// Fails with `INVALID_ARGUMENT`. Reads nothing if no branch goes to a topic.
+    CompletableFuture<?> check(Caller caller, List<BranchSpec> branches) {
+        List<BranchCall> calls = branches.stream()
+                .map(BranchSpec::forward)
+                .filter(Objects::nonNull)
+                .filter(call -> call.target().startsWith(BranchCall.TOPIC))
+                .toList();
+        if (calls.isEmpty()) {
+            return CompletableFuture.completedFuture(calls);
+        }
+        return access.read(caller, reader -> {
+            calls.forEach(call -> check(caller, reader, call));
+            return calls;
+        });
+    }
+
+    private void check(Caller caller, MessagingReader reader, BranchCall call) {
+        String name = call.target().substring(BranchCall.TOPIC.length());
+        var topic = reader.topic(name);
+        boolean hasKey = !call.orderKey().isEmpty();
+        // A caller without permission learns nothing here: its write is refused.
+        if (topic != null
+                && access.mayWrite(caller, name)
+                && !topic.accepts(hasKey ? TopicType.ORDERED : TopicType.NORMAL)) {
+            throw Status.INVALID_ARGUMENT
+                    .withDescription(
+                            "the topic " + name + " does not accept this message " + (hasKey ? "with" : "without")
+                                    + " an order key: change the key or the target; ctl topic list shows its type")
+                    .asRuntimeException();
+        }
+    }
+}

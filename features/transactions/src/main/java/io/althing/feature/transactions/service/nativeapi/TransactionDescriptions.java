@@ -1,0 +1,128 @@
+package io.althing.feature.transactions.service.nativeapi;
+
+import io.althing.api.v1.BranchDescription;
+import io.althing.api.v1.BranchSpec;
+import io.althing.api.v1.ListTransactionsRequest;
+import io.althing.api.v1.ListTransactionsResponse;
+import io.althing.api.v1.TransactionDescription;
+import io.althing.feature.transactions.service.TransactionAccess;
+import io.althing.feature.transactions.state.TransactionReader;
+import io.althing.feature.transactions.state.model.Branch;
+import io.althing.feature.transactions.state.model.RetryPolicy;
+import io.althing.feature.transactions.state.model.Transaction;
+import io.althing.platform.grpc.ByteStrings;
+import io.althing.store.auth.Caller;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Describes transactions at one state for a caller.
+final class TransactionDescriptions {
+    private static final int LIST_DEFAULT = 100;
+    private static final int LIST_MAX = 1_000;
+
+    /// How many transactions a request looks at: the caller may be allowed to read few of them.
+    private static final int SCAN_MAX = 10_000;
+
+    private static final int LOCKS_SHOWN = 100;
+
+    /// Clients accept responses of 4 MiB.
+    private static final int DATA_BYTES_MAX = 2 << 20;
+
+    private final TransactionAccess access;
+    private final TransactionReader reader;
+    private final Caller caller;
+
+    TransactionDescriptions(TransactionAccess access, TransactionReader reader, Caller caller) {
+        this.access = access;
+        this.reader = reader;
+        this.caller = caller;
+    }
+
+    TransactionDescription describe(String id) {
+        var transaction = access.find(reader, caller, id);
+        var branches = new ArrayList<BranchDescription>();
+        var dataBytes = new AtomicLong();
+        reader.forEachBranch(id, each -> {
+            boolean withData = dataBytes.addAndGet(dataBytes(each)) <= DATA_BYTES_MAX;
+            branches.add(describe(each, transaction.retry(), withData));
+        });
+        if (dataBytes.get() > DATA_BYTES_MAX) {
+            branches.replaceAll(TransactionDescriptions::withoutData);
+        }
+        return TransactionDescription.newBuilder()
+                .setRevision(reader.revision())
+                .setSummary(TransactionMessages.summary(transaction))
+                .addAllBranches(branches)
+                .build();
+    }
+
+    private static BranchDescription withoutData(BranchDescription description) {
+        return description.toBuilder()
+                .setSpec(description.getSpec().toBuilder().clearInput())
+                .clearResult()
+                .clearLocks()
+                .setShortened(true)
+                .build();
+    }
+
+    private static long dataBytes(Branch branch) {
+        return (long) branch.spec().input().length()
+                + branch.result().length()
+                + shownLocks(branch).stream().mapToInt(String::length).sum();
+    }
+
+    private static List<String> shownLocks(Branch branch) {
+        var locks = branch.spec().locks();
+        return locks.subList(0, Math.min(locks.size(), LOCKS_SHOWN));
+    }
+
+    private static BranchDescription describe(Branch branch, RetryPolicy retry, boolean withData) {
+        var source = branch.spec();
+        var spec = BranchSpec.newBuilder().setName(source.name()).addAllAfter(source.after());
+        var forward = source.forward();
+        if (forward != null) {
+            spec.setForward(TransactionMessages.message(forward));
+        }
+        var backward = source.backward();
+        if (backward != null) {
+            spec.setBackward(TransactionMessages.message(backward));
+        }
+        var description = BranchDescription.newBuilder()
+                .setState(TransactionMessages.message(branch.state()))
+                .setTried(TransactionMessages.message(branch.tried()))
+                .setFailures(branch.failures())
+                .setDueMillis(branch.dueMillis())
+                .setAnswer(branch.answer())
+                .setStuck(branch.dueMillis() > 0 && branch.failures() >= retry.stuckAfter())
+                .setShortened(!withData);
+        if (withData) {
+            spec.setInput(ByteStrings.toByteString(source.input()));
+            description.setResult(ByteStrings.toByteString(branch.result())).addAllLocks(shownLocks(branch));
+        }
+        return description.setSpec(spec).build();
+    }
+
+    ListTransactionsResponse list(ListTransactionsRequest request) {
+        int limit = request.getLimit() <= 0 ? LIST_DEFAULT : Math.min(request.getLimit(), LIST_MAX);
+        var state = TransactionMessages.state(request.getState());
+        var response = ListTransactionsResponse.newBuilder().setRevision(reader.revision());
+        String last = request.getPage();
+        for (int scanned = 0; scanned < SCAN_MAX; scanned += limit) {
+            List<Transaction> page = reader.list(state, request.getOnlyStuck(), last, limit);
+            for (Transaction each : page) {
+                if (response.getTransactionsCount() == limit) {
+                    return response.setNextPage(last).build();
+                }
+                last = each.id();
+                if (access.mayRead(caller, each)) {
+                    response.addTransactions(TransactionMessages.summary(each));
+                }
+            }
+            if (page.size() < limit) {
+                return response.build();
+            }
+        }
+        return response.setNextPage(last).build();
+    }
+}

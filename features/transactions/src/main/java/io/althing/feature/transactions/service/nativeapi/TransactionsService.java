@@ -1,0 +1,247 @@
+package io.althing.feature.transactions.service.nativeapi;
+
+import io.althing.api.v1.AddBranchRequest;
+import io.althing.api.v1.BeginTransactionRequest;
+import io.althing.api.v1.DecideTransactionRequest;
+import io.althing.api.v1.EnterBarrierRequest;
+import io.althing.api.v1.GetTransactionRequest;
+import io.althing.api.v1.ListTransactionsRequest;
+import io.althing.api.v1.ListTransactionsResponse;
+import io.althing.api.v1.ParticipateRequest;
+import io.althing.api.v1.ParticipateResponse;
+import io.althing.api.v1.ReportTryRequest;
+import io.althing.api.v1.ResolveBranchRequest;
+import io.althing.api.v1.RetryBranchRequest;
+import io.althing.api.v1.TransactionChangeResponse;
+import io.althing.api.v1.TransactionDescription;
+import io.althing.api.v1.TransactionsGrpc;
+import io.althing.feature.messaging.service.MessagingAccess;
+import io.althing.feature.transactions.service.ParticipantAddresses;
+import io.althing.feature.transactions.service.TransactionAccess;
+import io.althing.feature.transactions.service.TransactionCoordinator;
+import io.althing.feature.transactions.service.http.HttpCaller;
+import io.althing.feature.transactions.service.http.HttpConnections;
+import io.althing.feature.transactions.state.TransactionOperation;
+import io.althing.feature.transactions.state.TransactionReader;
+import io.althing.feature.transactions.state.TransactionsModule;
+import io.althing.feature.transactions.state.model.BranchSpec;
+import io.althing.node.metrics.WaitingCallMetrics;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.TargetNetworks;
+import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.grpc.UnaryResponses;
+import io.althing.platform.metrics.MetricsSource;
+import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.waiting.WaitingCall;
+import io.althing.store.auth.Caller;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/// althing.v1.Transactions.
+public final class TransactionsService extends TransactionsGrpc.TransactionsImplBase
+        implements MetricsSource, AutoCloseable {
+    private static final int WAIT_MILLIS_MAX = 60_000;
+
+    private final ProtocolContext context;
+    private final TransactionAccess access;
+    private final TransactionCoordinator coordinator;
+    private final Workers workers;
+    private final TopicTargets topics;
+    private final List<Runnable> connections;
+    private final WaitingCallMetrics waitingCallMetrics = new WaitingCallMetrics();
+
+    /// Makes participants available to the coordinator: those of HTTP and gRPC, and connected programs.
+    ///
+    /// @param participantNetworks where HTTP and gRPC participants may be
+    /// @param keepEnded how long transactions that are over can be read
+    public TransactionsService(ProtocolContext context, TargetNetworks participantNetworks, Duration keepEnded) {
+        this.context = context;
+        this.access = new TransactionAccess(context, InstantSource.system());
+        this.workers = new Workers(context);
+        this.topics = new TopicTargets(MessagingAccess.of(context));
+        context.waitingCalls().register("transaction", waitingCallMetrics);
+        var addresses = new ParticipantAddresses(participantNetworks);
+        var http = new HttpConnections(addresses);
+        var grpc = new GrpcCaller(addresses, false);
+        var encryptedGrpc = new GrpcCaller(addresses, true);
+        this.connections = List.of(http::close, grpc::close, encryptedGrpc::close, addresses::close);
+        this.coordinator = TransactionCoordinator.of(context);
+        coordinator.keepEnded(keepEnded);
+        List.of(new HttpCaller(http, false), new HttpCaller(http, true), grpc, encryptedGrpc, workers)
+                .forEach(coordinator::register);
+        coordinator.register(new TopicCaller(MessagingAccess.of(context)));
+    }
+
+    private static <T> void respond(StreamObserver<T> call, Function<Caller, CompletableFuture<T>> request) {
+        Caller caller = AuthenticationInterceptor.currentCaller();
+        UnaryResponses.respond(call, () -> request.apply(caller));
+    }
+
+    private static CompletableFuture<TransactionChangeResponse> response(String id, CompletableFuture<Long> revision) {
+        return revision.thenApply(value -> TransactionChangeResponse.newBuilder()
+                .setId(id)
+                .setRevision(value)
+                .build());
+    }
+
+    /// @param operation makes it from the request, and throws an exception if the request is not valid
+    private void change(StreamObserver<TransactionChangeResponse> call, Supplier<TransactionOperation> operation) {
+        respond(call, caller -> {
+            var change = operation.get();
+            return response(change.transaction(), access.write(caller, change));
+        });
+    }
+
+    @Override
+    public void begin(BeginTransactionRequest request, StreamObserver<TransactionChangeResponse> call) {
+        respond(call, caller -> {
+            var begin = TransactionMessages.begin(request, UUID.randomUUID().toString());
+            return write(caller, begin, begin.branches());
+        });
+    }
+
+    @Override
+    public void addBranch(AddBranchRequest request, StreamObserver<TransactionChangeResponse> call) {
+        respond(call, caller -> {
+            var branch = TransactionMessages.spec(request.getBranch());
+            return write(caller, new TransactionOperation.AddBranch(request.getId(), branch, true), List.of(branch));
+        });
+    }
+
+    private CompletableFuture<TransactionChangeResponse> write(
+            Caller caller, TransactionOperation operation, List<BranchSpec> branches) {
+        return response(
+                operation.transaction(),
+                topics.check(caller, branches).thenCompose(_ -> access.write(caller, operation)));
+    }
+
+    @Override
+    public void reportTry(ReportTryRequest request, StreamObserver<TransactionChangeResponse> call) {
+        change(
+                call,
+                () -> new TransactionOperation.ReportTry(
+                        request.getId(), request.getBranch(), request.getDone(), request.getAnswer()));
+    }
+
+    @Override
+    public void decide(DecideTransactionRequest request, StreamObserver<TransactionChangeResponse> call) {
+        respond(call, caller -> {
+            var decide = new TransactionOperation.Decide(request.getId(), request.getCommit(), request.getReason());
+            return response(
+                    request.getId(),
+                    request.getByHand() ? access.writeByHand(caller, decide) : access.write(caller, decide));
+        });
+    }
+
+    @Override
+    public void retry(RetryBranchRequest request, StreamObserver<TransactionChangeResponse> call) {
+        change(call, () -> new TransactionOperation.RetryNow(request.getId(), request.getBranch()));
+    }
+
+    @Override
+    public void resolve(ResolveBranchRequest request, StreamObserver<TransactionChangeResponse> call) {
+        change(call, () -> {
+            if (request.getReason().isBlank()) {
+                throw new IllegalArgumentException("say in `reason` what was done by hand: the audit log records it");
+            }
+            return new TransactionOperation.Resolve(request.getId(), request.getBranch(), request.getReason());
+        });
+    }
+
+    @Override
+    public void enterBarrier(EnterBarrierRequest request, StreamObserver<TransactionChangeResponse> call) {
+        change(
+                call,
+                () -> new TransactionOperation.EnterBarrier(
+                        request.getId(), request.getBranch(), request.getAction(), request.getUndo()));
+    }
+
+    @Override
+    public void list(ListTransactionsRequest request, StreamObserver<ListTransactionsResponse> call) {
+        respond(
+                call,
+                caller -> access.read(
+                        caller, reader -> new TransactionDescriptions(access, reader, caller).list(request)));
+    }
+
+    private CompletableFuture<TransactionDescription> describe(Caller caller, String id) {
+        return access.read(caller, reader -> new TransactionDescriptions(access, reader, caller).describe(id));
+    }
+
+    @Override
+    public void get(GetTransactionRequest request, StreamObserver<TransactionDescription> call) {
+        String id = request.getId();
+        if (request.getWaitMillis() <= 0) {
+            respond(call, caller -> describe(caller, id));
+            return;
+        }
+        Caller caller = AuthenticationInterceptor.currentCaller();
+        var waiting = context.waitingCalls().movable(call, waitingCallMetrics);
+        Runnable respond = () -> describe(caller, id).whenComplete((description, failure) -> {
+            if (failure == null) {
+                waiting.onNext(description);
+            } else {
+                waiting.onError(GrpcErrors.of(failure));
+            }
+        });
+        waiting.setTimeout(Math.min(request.getWaitMillis(), WAIT_MILLIS_MAX), respond);
+        access.read(caller, reader -> access.find(reader, caller, id).state().isOver() ? -1 : reader.revision())
+                .whenComplete((revision, failure) -> {
+                    if (failure != null || revision < 0) {
+                        respond.run();
+                    } else {
+                        await(waiting, id, revision, respond);
+                    }
+                });
+    }
+
+    /// @param over responds
+    private void await(WaitingCall<TransactionDescription> waiting, String id, long revision, Runnable over) {
+        var hub = context.member().store().watches(TransactionsModule.NUMBER);
+        waiting.follow(
+                hub,
+                TransactionReader.changesOf(id),
+                revision + 1,
+                _ -> access.readOwnState(reader -> {
+                            var transaction = reader.find(id);
+                            return transaction == null || transaction.state().isOver();
+                        })
+                        .thenAccept(isOver -> {
+                            if (isOver) {
+                                over.run();
+                            }
+                        }));
+    }
+
+    @Override
+    public StreamObserver<ParticipateRequest> participate(StreamObserver<ParticipateResponse> call) {
+        return workers.connect(
+                AuthenticationInterceptor.currentCaller(), (ServerCallStreamObserver<ParticipateResponse>) call);
+    }
+
+    @Override
+    public void writeMetrics(PrometheusText out) {
+        coordinator.writeMetrics(out);
+        out.gauge("althing_transactions_workers", "Programs that are connected to this member as participants.")
+                .sample(workers.count());
+    }
+
+    /// Ends the streams of programs before a stop: they continue at another member.
+    public void drain() {
+        workers.drain();
+    }
+
+    @Override
+    public void close() {
+        workers.close();
+        connections.forEach(Runnable::run);
+    }
+}

@@ -1,0 +1,161 @@
+package io.althing.feature.transactions.service.nativeapi;
+
+import io.althing.api.v1.ParticipantAnswer;
+import io.althing.api.v1.ParticipateRequest;
+import io.althing.api.v1.ParticipateResponse;
+import io.althing.feature.transactions.service.CallOutcomes;
+import io.althing.feature.transactions.service.nativeapi.Workers.WorkerCall;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.store.auth.Caller;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// One call of `Transactions.Participate`: a program that executes calls. A call counts against its
+/// concurrency until it responds, even after the timeout: it is still busy.
+///
+/// [Workers] calls it with its own lock held, so nothing here calls [Workers] with this lock.
+final class WorkerStream implements StreamObserver<ParticipateRequest> {
+    private static final int CONCURRENCY = 16;
+
+    /// A program that never responds keeps so many calls in this member's memory.
+    private static final int CONCURRENCY_MAX = 256;
+
+    private final Workers workers;
+    private final Caller caller;
+    private final ServerCallStreamObserver<ParticipateResponse> out;
+    private volatile String name = "";
+
+    // Guarded by this, as all fields below.
+    private final Map<Long, WorkerCall> running = new HashMap<>();
+    private long lastCall;
+    private int concurrency = CONCURRENCY;
+    private boolean isIdle;
+    private boolean isOver;
+
+    WorkerStream(Workers workers, Caller caller, ServerCallStreamObserver<ParticipateResponse> out) {
+        this.workers = workers;
+        this.caller = caller;
+        this.out = out;
+        out.setOnCancelHandler(this::end);
+        // An interceptor can end the call, too: when this member has lost its leader.
+        out.setOnCloseHandler(this::end);
+    }
+
+    String name() {
+        return name;
+    }
+
+    boolean isNamed(String wanted) {
+        return name.equals(wanted);
+    }
+
+    synchronized boolean hasCapacity() {
+        return !isOver && running.size() < concurrency;
+    }
+
+    synchronized int running() {
+        return running.size();
+    }
+
+    synchronized boolean isOver() {
+        return isOver;
+    }
+
+    /// Returns false if the stream has ended.
+    synchronized boolean send(WorkerCall call) {
+        if (isOver) {
+            return false;
+        }
+        lastCall++;
+        running.put(lastCall, call);
+        isIdle = false;
+        out.onNext(ParticipateResponse.newBuilder()
+                .addCalls(TransactionMessages.message(call.due(), lastCall, call.remainingMillis()))
+                .build());
+        return true;
+    }
+
+    /// Sends an empty response if nothing was sent since the last call.
+    synchronized void sendProgress() {
+        if (isIdle && !isOver) {
+            out.onNext(ParticipateResponse.getDefaultInstance());
+        }
+        isIdle = true;
+    }
+
+    @Override
+    public void onNext(ParticipateRequest request) {
+        try {
+            if (name.isEmpty()) {
+                workers.check(caller, request.getParticipant());
+                name = request.getParticipant();
+                confirm();
+            }
+        } catch (IllegalArgumentException | StatusRuntimeException e) {
+            fail(GrpcErrors.of(e));
+            return;
+        }
+        if (request.getConcurrency() != 0) {
+            synchronized (this) {
+                concurrency = Math.min(request.getConcurrency(), CONCURRENCY_MAX);
+            }
+        }
+        request.getAnswersList().forEach(this::accept);
+        workers.ready(this);
+    }
+
+    private synchronized void confirm() {
+        if (!isOver) {
+            out.onNext(ParticipateResponse.getDefaultInstance());
+        }
+    }
+
+    private void accept(ParticipantAnswer answer) {
+        WorkerCall call;
+        synchronized (this) {
+            call = running.remove(answer.getCall());
+        }
+        if (call != null) {
+            call.outcome().complete(TransactionMessages.outcome(call.due(), answer));
+        }
+    }
+
+    @Override
+    public void onError(Throwable cause) {
+        end();
+    }
+
+    @Override
+    public void onCompleted() {
+        if (end()) {
+            out.onCompleted();
+        }
+    }
+
+    void fail(StatusRuntimeException error) {
+        if (end()) {
+            out.onError(error);
+        }
+    }
+
+    /// Returns whether the stream had not ended before.
+    private boolean end() {
+        List<WorkerCall> lost;
+        synchronized (this) {
+            if (isOver) {
+                return false;
+            }
+            isOver = true;
+            lost = List.copyOf(running.values());
+            running.clear();
+        }
+        workers.remove(this);
+        lost.forEach(
+                each -> each.outcome().complete(CallOutcomes.failed("the program disconnected before it responded")));
+        return true;
+    }
+}

@@ -1,0 +1,163 @@
+package io.althing.feature.transactions.state;
+
+import io.althing.feature.transactions.state.BranchEntry.Stage;
+import io.althing.feature.transactions.state.TransactionResponse.Reason;
+import io.althing.feature.transactions.state.model.BranchState;
+import io.althing.feature.transactions.state.model.CallOutcome;
+import io.althing.feature.transactions.state.model.DueCall;
+import io.althing.feature.transactions.state.model.TransactionState;
+import io.althing.feature.transactions.state.model.TryState;
+import io.althing.store.data.Bytes;
+import io.althing.store.module.Workspace;
+
+/// What the outcome of a call changes, and what operators do with calls.
+final class CallReports {
+    /// How many calls an operator repeats at once.
+    private static final int RETRIES_MAX = 100;
+
+    private final Workspace keys;
+    private final TransactionLog log;
+    private final BranchScheduler scheduler;
+
+    CallReports(Workspace keys, TransactionLog log, BranchScheduler scheduler) {
+        this.keys = keys;
+        this.log = log;
+        this.scheduler = scheduler;
+    }
+
+    /// Reports that fit the state no more have no effect: the leader changed and both have made the
+    /// call, or a decision came in between.
+    void report(TransactionOperation.ReportCall report) {
+        var transaction = log.reader.entry(report.transaction());
+        if (transaction == null) {
+            return;
+        }
+        if (report.direction() == DueCall.Direction.CHECK) {
+            if (transaction.checkMillis != 0 && report.attempt() == transaction.checks + 1) {
+                reportCheck(transaction, report.outcome());
+            }
+            return;
+        }
+        var branch = log.reader.branch(transaction, report.branch());
+        var stage = report.direction() == DueCall.Direction.FORWARD ? Stage.FORWARD : Stage.BACKWARD;
+        if (branch != null
+                && branch.stage == stage
+                && isDue(transaction, branch)
+                && report.attempt() == branch.failures + 1) {
+            report(transaction, branch, report.outcome());
+        }
+    }
+
+    /// A forward call stays due for a moment after a rollback has begun, but is not made any more.
+    private static boolean isDue(TransactionEntry transaction, BranchEntry branch) {
+        return branch.dueMillis != 0 && branch.isBackward() == (transaction.state == TransactionState.ROLLING_BACK);
+    }
+
+    private void reportCheck(TransactionEntry transaction, CallOutcome outcome) {
+        switch (outcome.kind()) {
+            case SUCCEEDED -> scheduler.decide(transaction, true, "the sender has committed");
+            case REFUSED -> scheduler.decide(transaction, false, reason("the sender has rolled back", outcome));
+            case FAILED -> {
+                transaction.checks++;
+                transaction.checkMillis =
+                        log.nowMillis() + transaction.stored().retry().delayMillis(transaction.checks);
+                transaction.reason = outcome.answer();
+                log.save(transaction);
+            }
+        }
+    }
+
+    private static String reason(String reason, CallOutcome outcome) {
+        return outcome.answer().isEmpty() ? reason : reason + ": " + outcome.answer();
+    }
+
+    private void report(TransactionEntry transaction, BranchEntry branch, CallOutcome outcome) {
+        branch.answer = outcome.answer();
+        boolean isStep = transaction.isSaga() && branch.stage == Stage.FORWARD;
+        if (outcome.kind() == CallOutcome.Kind.SUCCEEDED) {
+            succeed(transaction, branch, isStep ? outcome.result() : Bytes.EMPTY);
+            return;
+        }
+        if (isStep && outcome.kind() == CallOutcome.Kind.REFUSED) {
+            // An earlier call without an answer may have taken effect.
+            branch.tried = branch.failures == 0 ? TryState.FAILED : TryState.UNKNOWN;
+            branch.state = BranchState.REFUSED;
+            branch.dueMillis = 0;
+            log.save(transaction, branch);
+            scheduler.decide(transaction, false, reason("step " + branch.name + " was refused", outcome));
+            return;
+        }
+        branch.failures++;
+        var retry = transaction.stored().retry();
+        branch.dueMillis = log.nowMillis() + retry.delayMillis(branch.failures);
+        log.save(transaction, branch);
+        if (isStep && retry.forwardAttempts() != 0 && branch.failures >= retry.forwardAttempts()) {
+            String failure = "step " + branch.name + " has failed " + branch.failures + " times";
+            scheduler.decide(transaction, false, reason(failure, outcome));
+        } else {
+            log.save(transaction);
+        }
+    }
+
+    private void succeed(TransactionEntry transaction, BranchEntry branch, Bytes result) {
+        if (!result.isEmpty()) {
+            keys.put(TransactionKeys.part(transaction.id(), TransactionKeys.RESULT, branch.number), result);
+        }
+        if (transaction.isSaga() && branch.stage == Stage.FORWARD) {
+            branch.tried = TryState.DONE;
+        }
+        scheduler.finish(transaction, branch, branch.stage == Stage.FORWARD ? BranchState.DONE : BranchState.UNDONE);
+        scheduler.proceed(transaction);
+    }
+
+    /// @param name empty for all calls
+    void retryNow(TransactionEntry transaction, String name) throws RefusalException {
+        if (!name.isEmpty()) {
+            var branch = log.branch(transaction, name);
+            requireDue(transaction, branch);
+            retryNow(transaction, branch);
+            return;
+        }
+        if (transaction.state.isOver()) {
+            throw new RefusalException(Reason.OVER, transaction.id());
+        }
+        if (transaction.checkMillis != 0) {
+            transaction.checkMillis = log.atOnce();
+            log.save(transaction);
+        }
+        int retries = 0;
+        for (int number = 1; number <= transaction.branches && retries < RETRIES_MAX; number++) {
+            var branch = log.reader.branch(transaction, number);
+            if (isDue(transaction, branch) && branch.dueMillis > log.nowMillis()) {
+                retryNow(transaction, branch);
+                retries++;
+            }
+        }
+    }
+
+    private void retryNow(TransactionEntry transaction, BranchEntry branch) {
+        if (branch.dueMillis > log.atOnce()) {
+            branch.dueMillis = log.atOnce();
+            log.save(transaction, branch);
+        }
+    }
+
+    private static void requireDue(TransactionEntry transaction, BranchEntry branch) throws RefusalException {
+        if (!isDue(transaction, branch)) {
+            boolean isOver = transaction.state.isOver()
+                    || transaction.state == TransactionState.COMMITTING && branch.stage == Stage.FORWARD_OVER
+                    || branch.stage == Stage.BACKWARD_OVER;
+            throw new RefusalException(isOver ? Reason.OVER : Reason.NOT_DUE, branch.name);
+        }
+    }
+
+    void resolve(TransactionEntry transaction, BranchEntry branch, String user, String reason) throws RefusalException {
+        if (branch.state == BranchState.RESOLVED && !isDue(transaction, branch)) {
+            return;
+        }
+        requireDue(transaction, branch);
+        branch.answer = "finished by hand" + (user.isEmpty() ? "" : " by " + user) + ": " + reason;
+        scheduler.finish(transaction, branch, BranchState.RESOLVED);
+        scheduler.proceed(transaction);
+    }
+}

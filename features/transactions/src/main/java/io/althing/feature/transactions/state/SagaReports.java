@@ -1,0 +1,81 @@
+package io.althing.feature.transactions.state;
+
+import io.althing.feature.transactions.state.BranchEntry.Stage;
+import io.althing.feature.transactions.state.TransactionResponse.Reason;
+import io.althing.feature.transactions.state.model.BranchState;
+import io.althing.feature.transactions.state.model.TransactionState;
+import io.althing.feature.transactions.state.model.TryState;
+
+/// Follows a saga that Seata's engine runs in the application. The engine knows which steps have
+/// taken effect, so it chooses the direction, and the log only makes sure that the saga ends.
+///
+/// The branch has [TryState#UNKNOWN] until the first report. A rollback with that state is the one
+/// after the timeout, which the engine may answer by going forward.
+final class SagaReports {
+    private final TransactionLog log;
+    private final BranchScheduler scheduler;
+
+    SagaReports(TransactionLog log, BranchScheduler scheduler) {
+        this.log = log;
+        this.scheduler = scheduler;
+    }
+
+    void report(TransactionEntry transaction, TransactionState state, String reason) throws RefusalException {
+        if (!transaction.isSeataSaga()) {
+            throw new RefusalException(Reason.WRONG_KIND, "the report of a saga");
+        }
+        if (transaction.state.isOver()) {
+            correctEnd(transaction, state, reason);
+            return;
+        }
+        var branch = log.reader.branch(transaction, 1);
+        boolean isRollbackFinal =
+                transaction.state == TransactionState.ROLLING_BACK && branch.tried != TryState.UNKNOWN;
+        if (isRollbackFinal && state == TransactionState.COMMITTING) {
+            return;
+        }
+        branch.tried = TryState.DONE;
+        // The engine also reports during each call that fails. That must not reset the delays.
+        if (state != transaction.state) {
+            turn(transaction, branch, state == TransactionState.COMMITTING || state == TransactionState.COMMITTED);
+            transaction.reason = reason;
+        }
+        if (state.isOver()) {
+            scheduler.finish(transaction, branch, branchState(state));
+        } else {
+            log.save(transaction, branch);
+        }
+        scheduler.proceed(transaction);
+    }
+
+    /// The first call waits, because applications often continue or compensate a failed saga themselves.
+    private void turn(TransactionEntry transaction, BranchEntry branch, boolean isForward) {
+        transaction.state = isForward ? TransactionState.COMMITTING : TransactionState.ROLLING_BACK;
+        transaction.open = 1;
+        transaction.next = 0;
+        branch.stage = isForward ? Stage.FORWARD : Stage.BACKWARD;
+        branch.failures = 0;
+        branch.dueMillis = log.nowMillis() + transaction.stored().retry().firstDelayMillis();
+    }
+
+    /// An application can continue or compensate a saga that has ended. Calls never begin again: after
+    /// a late report, they would repeat steps that were compensated.
+    private void correctEnd(TransactionEntry transaction, TransactionState state, String reason) {
+        if (!state.isOver() || state == transaction.state) {
+            return;
+        }
+        transaction.state = state;
+        transaction.reason = reason;
+        // The branch is missing if the deletion of the transaction has begun.
+        if (log.reader.hasBranch(transaction, 1)) {
+            var branch = log.reader.branch(transaction, 1);
+            branch.state = branchState(state);
+            log.save(transaction, branch);
+        }
+        log.save(transaction);
+    }
+
+    private static BranchState branchState(TransactionState end) {
+        return end == TransactionState.COMMITTED ? BranchState.DONE : BranchState.UNDONE;
+    }
+}

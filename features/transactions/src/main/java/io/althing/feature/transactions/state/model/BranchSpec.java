@@ -1,0 +1,61 @@
+package io.althing.feature.transactions.state.model;
+
+import io.althing.store.data.Bytes;
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// A branch as an application adds it.
+///
+/// @param name unique in the transaction; 1 to 128 characters. To add a branch again with the same
+///     content has no effect
+/// @param after names of the branches of a saga that must be done before, at most [#LINKS_MAX].
+///     They have been added earlier, so there are no cycles. Empty to run at once
+/// @param forward the step of a saga, `confirm`, `commit`, or the delivery of a message; null if there
+///     is nothing to do
+/// @param backward the compensation, `cancel` or `rollback`; null if there is nothing to undo
+/// @param input sent with each call; at most [#INPUT_BYTES_MAX] bytes
+/// @param locks of [TransactionKind#AT]: names of rows that no other transaction may change, at most
+///     [#LOCKS_MAX] of at most [#LOCK_LENGTH_MAX] characters. All are acquired, or the branch is
+///     refused
+public record BranchSpec(
+        String name,
+        List<String> after,
+        @Nullable BranchCall forward,
+        @Nullable BranchCall backward,
+        Bytes input,
+        List<String> locks) {
+    public static final int INPUT_BYTES_MAX = 65_536;
+
+    /// How many steps a step can directly follow, and how many can directly follow it.
+    public static final int LINKS_MAX = 100;
+
+    public static final int LOCKS_MAX = 1_000;
+
+    public static final int LOCK_LENGTH_MAX = 1_024;
+
+    /// @throws IllegalArgumentException if a parameter is outside its limits
+    public BranchSpec {
+        after = List.copyOf(after);
+        locks = List.copyOf(locks);
+        Names.check("branch", name);
+        if (after.size() > LINKS_MAX || new TreeSet<>(after).size() < after.size()) {
+            throw new IllegalArgumentException("branch \"" + name + "\" must follow at most " + LINKS_MAX
+                    + " others, each named once: let a step without a call join more of them");
+        }
+        checkInput(name, input);
+        if (locks.size() > LOCKS_MAX
+                || locks.stream().anyMatch(each -> each.isEmpty() || each.length() > LOCK_LENGTH_MAX)) {
+            throw new IllegalArgumentException("branch \"" + name + "\" must have at most " + LOCKS_MAX
+                    + " row locks of 1 to " + LOCK_LENGTH_MAX + " characters: change fewer rows at once");
+        }
+    }
+
+    /// @throws IllegalArgumentException if the input of a branch is too long
+    public static void checkInput(String branch, Bytes input) {
+        if (input.length() > INPUT_BYTES_MAX) {
+            throw new IllegalArgumentException("the input of branch \"" + branch + "\" has " + input.length()
+                    + " bytes, and at most " + INPUT_BYTES_MAX + " are possible: send a reference");
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package io.althing.feature.transactions.state.model;
+
+/// How a transaction reaches its end. All kinds share their states and their calls.
+///
+/// Ordinals are on disk: constants are only ever added at the end.
+public enum TransactionKind {
+    /// The coordinator runs the steps. If one is refused, it runs the compensations of the others, in
+    /// reverse order.
+    SAGA,
+    /// The application calls `try` of each participant. The coordinator calls `confirm` or `cancel`.
+    TCC,
+    /// The application prepares the branches of XA resources. The coordinator has them committed or
+    /// rolled back.
+    XA,
+    /// The calls are messages that are delivered if the sender's own transaction was committed. If the
+    /// sender does not report that, it is asked.
+    MESSAGE,
+    /// Seata's automatic mode: participants keep undo logs, and the cluster keeps their row locks.
+    AT,
+    /// Seata's saga mode: an engine in the application runs the steps and reports how they have ended.
+    /// The coordinator asks it to continue or to compensate. The only branch stands for the engine.
+    SEATA_SAGA
+}

@@ -1,0 +1,20 @@
+package io.althing.feature.transactions.state.model;
+
+/// Where a transaction is. A single log entry changes [#ACTIVE] to [#COMMITTING] or
+/// [#ROLLING_BACK].
+///
+/// Ordinals are on disk: constants are only ever added at the end.
+public enum TransactionState {
+    /// The application works, and can add branches. A saga has this state only until it is submitted.
+    ACTIVE,
+    /// The forward call of each branch is made until it succeeds. Only a saga can still be rolled back.
+    COMMITTING,
+    /// The backward call of each branch is made until it succeeds.
+    ROLLING_BACK,
+    COMMITTED,
+    ROLLED_BACK;
+
+    public boolean isOver() {
+        return this == COMMITTED || this == ROLLED_BACK;
+    }
+}

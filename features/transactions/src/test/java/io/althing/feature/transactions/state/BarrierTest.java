@@ -1,0 +1,54 @@
+package io.althing.feature.transactions.state;
+
+import static io.althing.feature.transactions.state.TransactionFixture.commit;
+import static io.althing.feature.transactions.state.TransactionFixture.rollBack;
+import static io.althing.feature.transactions.state.TransactionFixture.spec;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.feature.transactions.state.TransactionResponse.Reason;
+import io.althing.feature.transactions.state.model.TransactionKind;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class BarrierTest {
+    private static final TransactionOperation TRY = enter("try", false);
+    private static final TransactionOperation CONFIRM = enter("confirm", false);
+    private static final TransactionOperation CANCEL = enter("cancel", true);
+
+    private final TransactionFixture log = new TransactionFixture();
+
+    private static TransactionOperation enter(String action, boolean isUndo) {
+        return new TransactionOperation.EnterBarrier("t", "stock", action, isUndo);
+    }
+
+    @BeforeEach
+    void begin() {
+        log.done(TransactionFixture.begin("t", TransactionKind.TCC, spec("stock"), spec("order")));
+    }
+
+    @Test
+    void eachActionIsDoneOnce() {
+        log.done(TRY);
+        assertThat(log.refusal(TRY)).isEqualTo(Reason.ALREADY_DONE);
+        log.done(commit("t"), CONFIRM);
+        assertThat(log.refusal(CONFIRM)).isEqualTo(Reason.ALREADY_DONE);
+        assertThat(log.refusal(CANCEL)).isEqualTo(Reason.TOO_LATE);
+    }
+
+    @Test
+    void whatWasDoneIsUndoneOnce() {
+        log.done(TRY);
+        assertThat(log.refusal(CANCEL)).isEqualTo(Reason.NOT_DUE);
+        log.done(rollBack("t"), CANCEL);
+        assertThat(log.refusal(CANCEL)).isEqualTo(Reason.ALREADY_DONE);
+    }
+
+    @Test
+    void nothingIsDoneAfterItWasUndone() {
+        log.done(rollBack("t"));
+        assertThat(log.refusal(CANCEL)).isEqualTo(Reason.NOTHING_TO_UNDO);
+        assertThat(log.refusal(TRY)).isEqualTo(Reason.TOO_LATE);
+        log.run();
+        assertThat(log.refusal(TRY)).isEqualTo(Reason.TOO_LATE);
+    }
+}

@@ -1,0 +1,148 @@
+package io.althing.feature.zookeeper.service;
+
+import com.google.protobuf.ByteString;
+import io.althing.api.v1.CreateZnode;
+import io.althing.api.v1.Znode;
+import io.althing.api.v1.ZnodeAcl;
+import io.althing.api.v1.ZnodeKind;
+import io.althing.api.v1.ZnodeOperation;
+import io.althing.api.v1.ZnodeStat;
+import io.althing.feature.zookeeper.state.AclEntry;
+import io.althing.feature.zookeeper.state.NodeKind;
+import io.althing.feature.zookeeper.state.NodeStat;
+import io.althing.feature.zookeeper.state.TreeOperation;
+import io.althing.feature.zookeeper.state.ZooKeeperRequest.ImportedNode;
+import io.althing.platform.grpc.ByteStrings;
+import io.althing.store.data.Bytes;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Conversion between messages and the state machine's types of ZooKeeper's tree.
+final class ZnodeMessages {
+    private ZnodeMessages() {}
+
+    static Znode node(String path, io.althing.feature.zookeeper.state.Znode node, boolean isStatOnly) {
+        var message =
+                Znode.newBuilder().setPath(path).setKind(kind(node.kind())).setStat(stat(node.stat()));
+        if (isStatOnly) {
+            return message.build();
+        }
+        Bytes data = node.data();
+        if (data != null) {
+            message.setData(ByteStrings.toByteString(data));
+        }
+        for (AclEntry each : node.acl()) {
+            message.addAcl(ZnodeAcl.newBuilder()
+                    .setPermissions(each.permissions())
+                    .setScheme(each.scheme())
+                    .setId(each.id()));
+        }
+        return message.build();
+    }
+
+    static ZnodeStat stat(NodeStat stat) {
+        return ZnodeStat.newBuilder()
+                .setCzxid(stat.czxid())
+                .setMzxid(stat.mzxid())
+                .setCtime(stat.ctimeMillis())
+                .setMtime(stat.mtimeMillis())
+                .setVersion(stat.version())
+                .setCversion(stat.cversion())
+                .setAversion(stat.aversion())
+                .setEphemeralOwner(stat.ephemeralOwner())
+                .setDataLength(stat.dataLength())
+                .setNumChildren(stat.childCount())
+                .setPzxid(stat.pzxid())
+                .build();
+    }
+
+    static TreeOperation operation(ZnodeOperation message) {
+        return switch (message.getOperationCase()) {
+            case CREATE -> create(message.getCreate());
+            case SET -> {
+                var set = message.getSet();
+                yield new TreeOperation.SetData(set.getPath(), data(set.hasData(), set.getData()), set.getVersion());
+            }
+            case DELETE ->
+                new TreeOperation.Delete(
+                        message.getDelete().getPath(), message.getDelete().getVersion());
+            case OPERATION_NOT_SET -> throw invalid("an operation is missing or unknown: upgrade the server");
+        };
+    }
+
+    private static TreeOperation create(CreateZnode message) {
+        NodeKind kind = kind(message.getKind());
+        if (kind == NodeKind.EPHEMERAL) {
+            throw invalid("ephemeral nodes need a session: create them with a ZooKeeper client");
+        }
+        return new TreeOperation.Create(
+                message.getPath(),
+                data(message.hasData(), message.getData()),
+                message.getAclCount() == 0 ? List.of(AclEntry.ANYONE) : acl(message.getAclList()),
+                kind,
+                message.getSequential(),
+                message.getTtlMillis());
+    }
+
+    static ImportedNode imported(Znode node) {
+        ZnodeStat stat = node.getStat();
+        NodeKind kind = kind(node.getKind());
+        if (kind == NodeKind.EPHEMERAL) {
+            throw invalid("ephemeral nodes cannot be imported: leave out " + node.getPath());
+        }
+        return new ImportedNode(
+                node.getPath(),
+                data(node.hasData(), node.getData()),
+                acl(node.getAclList()),
+                kind,
+                node.getTtlMillis(),
+                stat.getCzxid(),
+                stat.getMzxid(),
+                stat.getCtime(),
+                stat.getMtime(),
+                stat.getVersion(),
+                stat.getAversion(),
+                createdChildren(stat),
+                stat.getPzxid());
+    }
+
+    /// ZooKeeper shows twice this number less the present children, so that deletions count, too.
+    private static int createdChildren(ZnodeStat stat) {
+        return (stat.getCversion() + stat.getNumChildren()) >>> 1;
+    }
+
+    private static @Nullable Bytes data(boolean isPresent, ByteString data) {
+        return isPresent ? ByteStrings.toBytes(data) : null;
+    }
+
+    private static List<AclEntry> acl(List<ZnodeAcl> entries) {
+        return entries.stream()
+                .map(each -> new AclEntry(each.getPermissions(), each.getScheme(), each.getId()))
+                .toList();
+    }
+
+    private static ZnodeKind kind(NodeKind kind) {
+        return switch (kind) {
+            case PERSISTENT -> ZnodeKind.PERSISTENT;
+            case EPHEMERAL -> ZnodeKind.EPHEMERAL;
+            case CONTAINER -> ZnodeKind.CONTAINER;
+            case TTL -> ZnodeKind.TTL;
+        };
+    }
+
+    private static NodeKind kind(ZnodeKind kind) {
+        return switch (kind) {
+            case PERSISTENT -> NodeKind.PERSISTENT;
+            case EPHEMERAL -> NodeKind.EPHEMERAL;
+            case CONTAINER -> NodeKind.CONTAINER;
+            case TTL -> NodeKind.TTL;
+            case UNRECOGNIZED -> throw invalid("unknown kind of node: upgrade the server");
+        };
+    }
+
+    static StatusRuntimeException invalid(String text) {
+        return Status.INVALID_ARGUMENT.withDescription(text).asRuntimeException();
+    }
+}

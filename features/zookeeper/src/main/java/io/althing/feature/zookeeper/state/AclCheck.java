@@ -1,0 +1,128 @@
+package io.althing.feature.zookeeper.state;
+
+import io.althing.store.auth.Caller;
+import io.althing.store.command.Authorizer;
+import io.althing.store.command.CommandResult.Failure;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Judges what a client may do with a node.
+public final class AclCheck {
+    private static final String WORLD = "world";
+    private static final String ANYONE = "anyone";
+    private static final String AUTH = "auth";
+    private static final String IP = "ip";
+    private static final String DIGEST = "digest";
+    private static final String X509 = "x509";
+    private static final String SASL = "sasl";
+    private static final String SUPER = "super";
+
+    /// A longer ACL would cost much at each access, and `auth` multiplies it by the identities of
+    /// the client.
+    private static final int ENTRIES_MAX = 1_000;
+
+    private AclCheck() {}
+
+    /// @param permission one of the constants of [AclEntry]
+    public static boolean isAllowed(List<AclEntry> acl, int permission, List<Identity> identities) {
+        for (AclEntry entry : acl) {
+            if ((entry.permissions() & permission) != 0 && matches(entry, identities)) {
+                return true;
+            }
+        }
+        return isSuper(identities);
+    }
+
+    /// Returns why the roles of a caller do not let it read a node; null if they do. A role covers a
+    /// node if it covers the key with its path, or all keys below it. So a role for the prefix `/app/`
+    /// covers `/app`, which clients with that namespace read and create, but not `/apple`.
+    public static @Nullable Failure checkRoleToRead(Authorizer authorizer, Caller caller, String path) {
+        return authorizer.checkRead(caller, KeyRange.single(Bytes.utf8(path))) == null
+                ? null
+                : authorizer.checkRead(caller, keysBelow(path));
+    }
+
+    static KeyRange keysBelow(String path) {
+        return KeyRange.prefix(Bytes.utf8(path.equals(TreeKeys.ROOT) ? path : path + "/"));
+    }
+
+    private static boolean isSuper(List<Identity> identities) {
+        for (Identity identity : identities) {
+            if (identity.scheme().equals(SUPER)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean matches(AclEntry entry, List<Identity> identities) {
+        if (isWorld(entry)) {
+            return true;
+        }
+        for (Identity identity : identities) {
+            if (identity.scheme().equals(entry.scheme())
+                    && (identity.id().equals(entry.id())
+                            || entry.scheme().equals(IP) && IpNetwork.contains(entry.id(), identity.id()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isWorld(AclEntry entry) {
+        return entry.scheme().equals(WORLD) && entry.id().equals(ANYONE);
+    }
+
+    /// Returns the ACL as it is stored: without duplicates, and with the identities of the client in
+    /// place of `auth`.
+    ///
+    /// @return null if the ACL is invalid or too long
+    static @Nullable List<AclEntry> resolve(List<AclEntry> acl, List<Identity> identities) {
+        if (acl.size() > ENTRIES_MAX) {
+            return null;
+        }
+        var resolved = new ArrayList<AclEntry>(acl.size());
+        for (int i = 0; i < acl.size(); i++) {
+            var entry = acl.get(i);
+            if (acl.indexOf(entry) < i) {
+                continue;
+            }
+            int before = resolved.size();
+            if (entry.scheme().equals(AUTH)) {
+                addIdentities(entry.permissions(), identities, resolved);
+            } else if (isValid(entry)) {
+                resolved.add(entry);
+            }
+            if (resolved.size() == before || resolved.size() > ENTRIES_MAX) {
+                return null;
+            }
+        }
+        return resolved.isEmpty() ? null : resolved;
+    }
+
+    private static void addIdentities(int permissions, List<Identity> identities, List<AclEntry> to) {
+        for (Identity identity : identities) {
+            switch (identity.scheme()) {
+                case DIGEST, X509, SASL -> to.add(new AclEntry(permissions, identity.scheme(), identity.id()));
+                default -> {
+                    // An address proves nothing about the client.
+                }
+            }
+        }
+    }
+
+    private static boolean isValid(AclEntry entry) {
+        String id = entry.id();
+        return switch (entry.scheme()) {
+            case WORLD -> id.equals(ANYONE);
+            case DIGEST -> id.indexOf(':') >= 0 && id.indexOf(':') == id.lastIndexOf(':') && !id.endsWith(":");
+            case IP -> IpNetwork.isValid(id);
+            case X509 -> id.indexOf('=') > 0;
+            case SASL -> !id.isEmpty();
+            default -> false;
+        };
+    }
+}

@@ -1,0 +1,38 @@
+package io.althing.feature.zookeeper.state;
+
+import io.althing.store.data.ByteReader;
+import io.althing.store.data.ByteWriter;
+import io.althing.store.data.Bytes;
+
+/// What is stored of a node about its children, apart from the node: it changes with each of them,
+/// and the data of the node may be large. A node that never had a child has no such record.
+///
+/// @param created how many children were ever created, and the number of the next sequential one
+/// @param pzxid the last change of the list of children
+record ChildCounts(int created, int current, long pzxid) {
+    ChildCounts afterCreation(long zxid) {
+        return new ChildCounts(created + 1, current + 1, zxid);
+    }
+
+    ChildCounts afterDeletion(long zxid) {
+        return new ChildCounts(created, current - 1, zxid);
+    }
+
+    /// Each creation and each deletion counts.
+    int cversion() {
+        return 2 * created - current;
+    }
+
+    Bytes encode() {
+        return Bytes.wrap(new ByteWriter(16)
+                .writeVarint(Integer.toUnsignedLong(created))
+                .writeVarint(current)
+                .writeVarint(pzxid)
+                .toByteArray());
+    }
+
+    static ChildCounts decode(Bytes value) {
+        var in = new ByteReader(value.array());
+        return new ChildCounts((int) in.readVarint(), (int) in.readVarint(), in.readVarint());
+    }
+}

@@ -1,0 +1,114 @@
+package io.althing.feature.zookeeper.state;
+
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import io.althing.store.data.KeyValue;
+import io.althing.store.module.Workspace;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Limits of subtrees, as `setquota` of ZooKeeper's command line stores them: the quota of `/a` is in
+/// the data of `/zookeeper/quota/a/zookeeper_limits`, and what the subtree takes is in
+/// `zookeeper_stats` beside it. The nearest quota above a node applies, and only hard limits refuse
+/// changes. Without quotas, each method costs one read.
+final class Quotas {
+    private static final String LIMITS = "/zookeeper_limits";
+    private static final String STATS = "/zookeeper_stats";
+    private static final Bytes QUOTA_CHILD_COUNTS = TreeKeys.childCounts(TreeKeys.QUOTA);
+
+    private final Workspace keys;
+    private final ZnodeTree tree;
+
+    Quotas(Workspace keys, ZnodeTree tree) {
+        this.keys = keys;
+        this.tree = tree;
+    }
+
+    /// @throws TreeWriter.RefusedException if the change would exceed a hard limit
+    void check(String path, long addedBytes, long addedNodes) {
+        String subtree = subtreeOf(path, addedBytes, addedNodes);
+        if (subtree == null) {
+            return;
+        }
+        String limits = text(subtree + LIMITS);
+        String stats = text(subtree + STATS);
+        TreeWriter.require(
+                isWithin(field(limits, "countHardLimit"), field(stats, "count"), addedNodes)
+                        && isWithin(field(limits, "byteHardLimit"), field(stats, "bytes"), addedBytes),
+                ZooKeeperError.QUOTA_EXCEEDED);
+    }
+
+    private static boolean isWithin(long limit, long current, long added) {
+        return limit < 0 || added == 0 || current + added <= limit;
+    }
+
+    /// Records a change that was made.
+    void add(String path, long addedBytes, long addedNodes) {
+        if (addedNodes > 0 && path.startsWith(TreeKeys.QUOTA + "/") && path.endsWith(STATS)) {
+            measure(path);
+        }
+        String subtree = subtreeOf(path, addedBytes, addedNodes);
+        if (subtree != null) {
+            String stats = text(subtree + STATS);
+            write(subtree + STATS, field(stats, "count") + addedNodes, field(stats, "bytes") + addedBytes);
+        }
+    }
+
+    /// Counts what a subtree takes when its quota is set.
+    private void measure(String statsPath) {
+        String root = statsPath.substring(TreeKeys.QUOTA.length(), statsPath.length() - STATS.length());
+        var node = root.isEmpty() ? null : tree.node(root);
+        long count = node == null ? 0 : 1;
+        long bytes = node == null ? 0 : node.dataLength();
+        for (KeyRange range : List.of(TreeKeys.children(root), TreeKeys.grandchildren(root))) {
+            for (KeyValue pair : keys.range(range, Integer.MAX_VALUE)) {
+                count++;
+                bytes += NodeRecord.decode(pair).dataLength();
+            }
+        }
+        write(statsPath, count, bytes);
+    }
+
+    /// Changes only the data: it is no change that a client made.
+    private void write(String path, long count, long bytes) {
+        var node = tree.node(path);
+        if (node != null) {
+            var data = Bytes.utf8("count=" + count + ",bytes=" + bytes);
+            var changed = node.withData(node.mzxid(), node.mtimeMillis(), node.version(), data);
+            keys.put(TreeKeys.node(path), changed.encode(), node.owner());
+        }
+    }
+
+    /// Returns the node that has the limits for a path as a child; null if there are none, or if the
+    /// change takes no space.
+    private @Nullable String subtreeOf(String path, long addedBytes, long addedNodes) {
+        boolean isSameSize = addedBytes == 0 && addedNodes == 0;
+        if (isSameSize || keys.get(QUOTA_CHILD_COUNTS) == null) {
+            return null;
+        }
+        for (int end = path.length(); end > 0; end = path.lastIndexOf('/', end - 1)) {
+            String subtree = TreeKeys.QUOTA + path.substring(0, end);
+            if (keys.get(TreeKeys.node(subtree + LIMITS)) != null) {
+                return subtree;
+            }
+        }
+        return null;
+    }
+
+    private String text(String path) {
+        var node = tree.node(path);
+        var data = node == null ? null : node.data();
+        return data == null ? "" : data.toString();
+    }
+
+    /// Reads a number of a text such as `count=5,bytes=100=;countHardLimit=10`; -1 for none.
+    private static long field(String text, String name) {
+        for (String field : text.split("[,;]", -1)) {
+            String[] parts = field.split("=", -1);
+            if (parts[0].equals(name) && parts.length > 1 && parts[1].matches("-?[0-9]{1,18}")) {
+                return Long.parseLong(parts[1]);
+            }
+        }
+        return -1;
+    }
+}

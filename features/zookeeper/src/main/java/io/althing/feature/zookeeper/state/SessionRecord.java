@@ -1,0 +1,34 @@
+package io.althing.feature.zookeeper.state;
+
+import io.althing.store.data.ByteReader;
+import io.althing.store.data.ByteWriter;
+import io.althing.store.data.Bytes;
+
+/// What is stored of a session. The key is attached to its lease, which has the same id.
+///
+/// @param attachment counts its connections
+/// @param client address of the last one
+record SessionRecord(long attachment, long timeoutMillis, Bytes password, String client) {
+    SessionRecord attached(String newClient) {
+        return new SessionRecord(attachment + 1, timeoutMillis, password, newClient);
+    }
+
+    Bytes encode() {
+        return Bytes.wrap(new ByteWriter(48)
+                .writeVarint(attachment)
+                .writeVarint(timeoutMillis)
+                .writeBytes(password)
+                .writeText(client)
+                .toByteArray());
+    }
+
+    static SessionRecord decode(Bytes value) {
+        var in = new ByteReader(value.array());
+        return new SessionRecord(in.readVarint(), in.readVarint(), in.readBytes(), in.readText());
+    }
+
+    /// Reads the only field that each request needs.
+    static long attachment(Bytes value) {
+        return new ByteReader(value.array()).readVarint();
+    }
+}

@@ -1,0 +1,365 @@
+package io.althing.feature.zookeeper.state;
+
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyValue;
+import io.althing.store.module.Workspace;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Changes the tree within one request. Each operation makes all its checks, in ZooKeeper's order,
+/// before it changes anything.
+final class TreeWriter {
+    private static final long TTL_MILLIS_MAX = (1L << 40) - 1;
+
+    /// Limits what one request writes. A new ACL writes the node again with its data, so a short
+    /// transaction could otherwise need more memory than any member has.
+    private static final long WRITTEN_BYTES_MAX = 16 << 20;
+
+    /// For [#dueMillis].
+    static final long NEVER = -1;
+
+    private final Workspace keys;
+    private final ZnodeTree tree;
+    private final Quotas quotas;
+    private final long timeMillis;
+    private final @Nullable KeyValue last;
+    private final long zxid;
+    private final List<TreeEvent> events = new ArrayList<>(1);
+    private boolean hasChanges;
+    private long writtenBytes;
+
+    /// @param timeMillis of the changes
+    TreeWriter(Workspace keys, long timeMillis) {
+        this(keys, timeMillis, 0);
+    }
+
+    /// @param lastZxid of an imported tree: the changes get a greater one
+    TreeWriter(Workspace keys, long timeMillis, long lastZxid) {
+        this.keys = keys;
+        this.tree = new ZnodeTree(keys);
+        this.quotas = new Quotas(keys, tree);
+        this.timeMillis = timeMillis;
+        this.last = keys.get(TreeEvents.KEY);
+        // The revision, plus what an imported tree needs so that its clients never see a smaller zxid
+        // than before.
+        long offset = last == null ? 0 : TreeEvents.zxid(last.value()) - last.modRevision();
+        this.zxid = Math.max(offset, lastZxid) + keys.nextRevision();
+        this.hasChanges = lastZxid > offset;
+    }
+
+    /// Writes the events of all operations, if the tree has changed.
+    ///
+    /// @return the zxid of the last change
+    long end() {
+        if (!hasChanges) {
+            return tree.zxid();
+        }
+        if (last != null && last.modRevision() == keys.nextRevision()) {
+            // Another request of the same batch has changed the tree, or a lease ended with it.
+            events.addAll(0, TreeEvents.decode(last.value()).events());
+        }
+        keys.put(TreeEvents.KEY, new TreeEvents(zxid, events).encode());
+        return zxid;
+    }
+
+    /// @throws RefusedException if the operation fails; it has not changed anything
+    ZooKeeperResponse.OperationResult execute(TreeOperation operation, long session, List<Identity> identities) {
+        return switch (operation) {
+            case TreeOperation.Create create -> create(create, session, identities);
+            case TreeOperation.Delete delete -> delete(delete, identities);
+            case TreeOperation.SetData setData -> setData(setData, identities);
+            case TreeOperation.SetAcl setAcl -> setAcl(setAcl, identities);
+            case TreeOperation.CheckVersion check -> {
+                var node = existing(validPath(check.path()));
+                requirePermission(node, AclEntry.READ, identities);
+                nextVersion(node.version(), check.version());
+                yield new ZooKeeperResponse.OperationResult(check.path(), null);
+            }
+        };
+    }
+
+    private ZooKeeperResponse.OperationResult create(
+            TreeOperation.Create create, long session, List<Identity> identities) {
+        require(create.kind() != NodeKind.EPHEMERAL || session != 0, ZooKeeperError.SESSION_EXPIRED);
+        boolean hasTtl = create.kind() == NodeKind.TTL;
+        require(
+                !hasTtl || create.ttlMillis() > 0 && create.ttlMillis() <= TTL_MILLIS_MAX,
+                ZooKeeperError.BAD_ARGUMENTS);
+        String parentPath = parent(create.path());
+        var acl = AclCheck.resolve(create.acl(), identities);
+        if (acl == null) {
+            throw new RefusedException(ZooKeeperError.INVALID_ACL);
+        }
+        var parent = existing(parentPath);
+        requirePermission(parent, AclEntry.CREATE, identities);
+        var siblings = tree.childCounts(parentPath, parent);
+        String path = create.isSequential() ? create.path() + sequenceNumber(siblings.created()) : create.path();
+        validPath(path);
+        var key = TreeKeys.node(path);
+        require(!TreeKeys.isReserved(path) && keys.get(key) == null, ZooKeeperError.NODE_EXISTS);
+        require(parent.kind() != NodeKind.EPHEMERAL, ZooKeeperError.NO_CHILDREN_FOR_EPHEMERALS);
+        var node = NodeRecord.created(zxid, timeMillis, create, acl, session);
+        quotas.check(path, node.dataLength(), 1);
+
+        var childCounts = new ChildCounts(0, 0, zxid);
+        put(key, node);
+        schedule(path, NEVER, dueMillis(node, childCounts));
+        putChildCounts(parentPath, parent, siblings, siblings.afterCreation(zxid));
+        events.add(new TreeEvent(TreeEvent.Type.CREATED, path));
+        quotas.add(path, node.dataLength(), 1);
+        return new ZooKeeperResponse.OperationResult(path, node.stat(childCounts));
+    }
+
+    /// Ten digits with leading zeros. After an overflow the first one is a minus sign.
+    private static String sequenceNumber(int number) {
+        String digits = Long.toString(Math.abs((long) number));
+        String sign = number < 0 ? "-" : "";
+        return sign + "0".repeat(Math.max(0, 10 - sign.length() - digits.length())) + digits;
+    }
+
+    private ZooKeeperResponse.OperationResult delete(TreeOperation.Delete delete, List<Identity> identities) {
+        String path = delete.path();
+        String parentPath = parent(path);
+        require(!TreeKeys.isReserved(path), ZooKeeperError.BAD_ARGUMENTS);
+        var parent = existing(parentPath);
+        requirePermission(parent, AclEntry.DELETE, identities);
+        var node = existing(path);
+        nextVersion(node.version(), delete.version());
+        var childCounts = tree.childCounts(path, node);
+        require(childCounts.current() == 0, ZooKeeperError.NOT_EMPTY);
+        remove(path, node, childCounts, parentPath, parent);
+        return new ZooKeeperResponse.OperationResult(path, null);
+    }
+
+    private void remove(String path, NodeRecord node, ChildCounts childCounts, String parentPath, NodeRecord parent) {
+        hasChanges = true;
+        keys.delete(TreeKeys.node(path));
+        keys.delete(TreeKeys.childCounts(path));
+        schedule(path, dueMillis(node, childCounts), NEVER);
+        var siblings = tree.childCounts(parentPath, parent);
+        putChildCounts(parentPath, parent, siblings, siblings.afterDeletion(zxid));
+        events.add(new TreeEvent(TreeEvent.Type.DELETED, path));
+        quotas.add(path, -node.dataLength(), -1);
+    }
+
+    private ZooKeeperResponse.OperationResult setData(TreeOperation.SetData setData, List<Identity> identities) {
+        String path = validPath(setData.path());
+        var node = existing(path);
+        requirePermission(node, AclEntry.WRITE, identities);
+        var data = setData.data();
+        int addedBytes = (data == null ? 0 : data.length()) - node.dataLength();
+        quotas.check(path, addedBytes, 0);
+        int version = nextVersion(node.version(), setData.version());
+
+        var changed = node.withData(zxid, timeMillis, version, data);
+        var childCounts = tree.childCounts(path, node);
+        put(TreeKeys.node(path), changed);
+        schedule(path, dueMillis(node, childCounts), dueMillis(changed, childCounts));
+        events.add(new TreeEvent(TreeEvent.Type.DATA_CHANGED, path));
+        quotas.add(path, addedBytes, 0);
+        return new ZooKeeperResponse.OperationResult(path, changed.stat(childCounts));
+    }
+
+    private ZooKeeperResponse.OperationResult setAcl(TreeOperation.SetAcl setAcl, List<Identity> identities) {
+        String path = validPath(setAcl.path());
+        var acl = AclCheck.resolve(setAcl.acl(), identities);
+        if (acl == null) {
+            throw new RefusedException(ZooKeeperError.INVALID_ACL);
+        }
+        var node = existing(path);
+        requirePermission(node, AclEntry.ADMIN, identities);
+        var changed = node.withAcl(nextVersion(node.aversion(), setAcl.version()), acl);
+        put(TreeKeys.node(path), changed);
+        return new ZooKeeperResponse.OperationResult(path, changed.stat(tree.childCounts(path, node)));
+    }
+
+    /// Deletes the ephemeral nodes of a session that ends.
+    void deleteEphemerals(long session) {
+        for (String path : tree.ephemerals(session)) {
+            delete(path);
+        }
+    }
+
+    /// Deletes a container or TTL node if it is due.
+    ///
+    /// @return whether it was
+    boolean deleteDue(String path) {
+        var node = tree.node(path);
+        long dueMillis = node == null ? NEVER : dueMillis(node, tree.childCounts(path, node));
+        if (dueMillis == NEVER || dueMillis >= timeMillis) {
+            return false;
+        }
+        delete(path);
+        return true;
+    }
+
+    /// Deletes a node that exists and has no child.
+    private void delete(String path) {
+        String parentPath = parent(path);
+        var node = existing(path);
+        remove(path, node, tree.childCounts(path, node), parentPath, existing(parentPath));
+    }
+
+    /// Deletes nodes, leaves first, but not those of `/zookeeper`.
+    ///
+    /// @return the paths of at most `limit` nodes that were deleted
+    List<String> clear(int limit) {
+        var deleted = new ArrayList<String>();
+        while (deleted.size() < limit) {
+            String path = TreeKeys.ROOT;
+            for (var child = firstChild(path); child != null; child = firstChild(path)) {
+                path = child;
+            }
+            if (path.equals(TreeKeys.ROOT)) {
+                break;
+            }
+            delete(path);
+            deleted.add(path);
+        }
+        return deleted;
+    }
+
+    private @Nullable String firstChild(String path) {
+        var pairs = keys.range(TreeKeys.children(path), 1);
+        return pairs.isEmpty() ? null : TreeKeys.path(pairs.getFirst().key());
+    }
+
+    /// Creates or replaces a node as it was in another tree.
+    ///
+    /// @throws RefusedException if it has no parent yet, or is newer than the import allows
+    ZooKeeperResponse.OperationResult restore(ZooKeeperRequest.ImportedNode imported) {
+        String path = validPath(imported.path());
+        long latest = Math.max(Math.max(imported.czxid(), imported.mzxid()), imported.pzxid());
+        require(latest < zxid, ZooKeeperError.BAD_ARGUMENTS);
+        var before = tree.node(path);
+        var node = NodeRecord.imported(imported);
+        if (before == null) {
+            String parentPath = parent(path);
+            var parent = existing(parentPath);
+            require(parent.kind() != NodeKind.EPHEMERAL, ZooKeeperError.NO_CHILDREN_FOR_EPHEMERALS);
+            var siblings = tree.childCounts(parentPath, parent);
+            var after = new ChildCounts(siblings.created(), siblings.current() + 1, siblings.pzxid());
+            putChildCounts(parentPath, parent, siblings, after);
+        }
+        var children = before == null ? new ChildCounts(0, 0, node.czxid()) : tree.childCounts(path, before);
+        var newChildren = new ChildCounts(imported.createdChildren(), children.current(), imported.pzxid());
+        put(TreeKeys.node(path), node);
+        keys.put(TreeKeys.childCounts(path), newChildren.encode());
+        schedule(path, before == null ? NEVER : dueMillis(before, children), dueMillis(node, newChildren));
+        events.add(new TreeEvent(before == null ? TreeEvent.Type.CREATED : TreeEvent.Type.DATA_CHANGED, path));
+        quotas.add(path, node.dataLength() - (before == null ? 0 : before.dataLength()), before == null ? 1 : 0);
+        return new ZooKeeperResponse.OperationResult(path, node.stat(newChildren));
+    }
+
+    /// Deletes a node that does not exist in another tree any more. The Stat of its parent is imported,
+    /// too, so it does not change here.
+    ///
+    /// @throws RefusedException if it has children
+    ZooKeeperResponse.OperationResult deleteImported(String path) {
+        var node = tree.node(path);
+        if (node != null) {
+            require(!TreeKeys.isReserved(path), ZooKeeperError.BAD_ARGUMENTS);
+            require(tree.childCounts(path, node).current() == 0, ZooKeeperError.NOT_EMPTY);
+            String parentPath = parent(path);
+            var parent = existing(parentPath);
+            var before = tree.childCounts(parentPath, parent);
+            delete(path);
+            var after = tree.childCounts(parentPath, parent);
+            putChildCounts(
+                    parentPath, parent, after, new ChildCounts(after.created(), after.current(), before.pzxid()));
+        }
+        return new ZooKeeperResponse.OperationResult(path, null);
+    }
+
+    /// Fails only after other operations of the same transaction, which is then taken back.
+    private void put(Bytes key, NodeRecord node) {
+        var value = node.encode();
+        writtenBytes += value.length();
+        require(writtenBytes <= WRITTEN_BYTES_MAX, ZooKeeperError.BAD_ARGUMENTS);
+        hasChanges = true;
+        keys.put(key, value, node.owner());
+    }
+
+    private void putChildCounts(String path, NodeRecord node, ChildCounts before, ChildCounts after) {
+        keys.put(TreeKeys.childCounts(path), after.encode());
+        schedule(path, dueMillis(node, before), dueMillis(node, after));
+    }
+
+    /// When a container or TTL node is to be deleted if it does not change any more. A container that
+    /// never had a child stays: its creator is about to add the first one.
+    static long dueMillis(NodeRecord node, ChildCounts childCounts) {
+        if (childCounts.current() > 0) {
+            return NEVER;
+        }
+        return switch (node.kind()) {
+            case PERSISTENT, EPHEMERAL -> NEVER;
+            case CONTAINER -> childCounts.created() == 0 ? NEVER : 0;
+            case TTL -> Math.max(0, node.mtimeMillis() + node.ttlMillis());
+        };
+    }
+
+    private void schedule(String path, long beforeMillis, long afterMillis) {
+        if (beforeMillis == afterMillis) {
+            return;
+        }
+        if (beforeMillis != NEVER) {
+            keys.delete(TreeKeys.due(beforeMillis, path));
+        }
+        if (afterMillis != NEVER) {
+            keys.put(TreeKeys.due(afterMillis, path), Bytes.EMPTY);
+        }
+    }
+
+    /// The syntax of the last name is not checked yet: ZooKeeper looks for the parent before.
+    private static String parent(String path) {
+        int slash = path.lastIndexOf('/');
+        require(slash >= 0 && path.indexOf('\0') < 0, ZooKeeperError.BAD_ARGUMENTS);
+        return slash == 0 ? TreeKeys.ROOT : path.substring(0, slash);
+    }
+
+    private static String validPath(String path) {
+        require(TreeKeys.isValidPath(path), ZooKeeperError.BAD_ARGUMENTS);
+        return path;
+    }
+
+    private NodeRecord existing(String path) {
+        @Nullable NodeRecord node = tree.node(path);
+        if (node == null) {
+            throw new RefusedException(ZooKeeperError.NO_NODE);
+        }
+        return node;
+    }
+
+    private static void requirePermission(NodeRecord node, int permission, List<Identity> identities) {
+        require(AclCheck.isAllowed(node.acl(), permission, identities), ZooKeeperError.NO_AUTH);
+    }
+
+    /// Skips -1, which clients could not expect: it matches every version.
+    private static int nextVersion(int version, int expected) {
+        require(expected == TreeOperation.ANY_VERSION || expected == version, ZooKeeperError.BAD_VERSION);
+        return version + 1 == TreeOperation.ANY_VERSION ? 0 : version + 1;
+    }
+
+    static void require(boolean holds, ZooKeeperError otherwise) {
+        if (!holds) {
+            throw new RefusedException(otherwise);
+        }
+    }
+
+    /// An operation fails.
+    static final class RefusedException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private final ZooKeeperError error;
+
+        RefusedException(ZooKeeperError error) {
+            super(error.name(), null, false, false);
+            this.error = error;
+        }
+
+        ZooKeeperError error() {
+            return error;
+        }
+    }
+}

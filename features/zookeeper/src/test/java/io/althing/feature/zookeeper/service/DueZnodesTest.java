@@ -1,0 +1,53 @@
+package io.althing.feature.zookeeper.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.feature.zookeeper.state.AclEntry;
+import io.althing.feature.zookeeper.state.NodeKind;
+import io.althing.feature.zookeeper.state.SessionAttachment;
+import io.althing.feature.zookeeper.state.TreeOperation;
+import io.althing.feature.zookeeper.state.ZnodeTree;
+import io.althing.feature.zookeeper.state.ZooKeeperModule;
+import io.althing.feature.zookeeper.state.ZooKeeperRequest;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.SoloMember;
+import io.althing.platform.TestOptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class DueZnodesTest {
+    @Test
+    void oneRunDeletesMoreNodesThanFitIntoALogEntry() throws Exception {
+        var acl = List.of(new AclEntry(AclEntry.READ, "world", "anyone"));
+        List<TreeOperation> creations = IntStream.range(0, 2_500)
+                .<TreeOperation>mapToObj(i -> new TreeOperation.Create("/" + i, null, acl, NodeKind.TTL, false, 1))
+                .toList();
+        try (var member = new SoloMember();
+                var context = new ProtocolContext(member, TestOptions.DEFAULT);
+                var dueZnodes = new DueZnodes(context, Duration.ofDays(1))) {
+            var created = new CompletableFuture<Object>();
+            var longAgo = new ZooKeeperRequest.Write(SessionAttachment.NONE, List.of(), 1, true, creations);
+            member.write(longAgo.command(), created::complete);
+            created.get();
+            assertThat(children(member)).hasSize(2_501);
+
+            dueZnodes.delete();
+
+            while (children(member).size() > 1 && !Thread.currentThread().isInterrupted()) {
+                LockSupport.parkNanos(1_000_000);
+            }
+            assertThat(children(member)).containsExactly("zookeeper");
+            assertThat(member.logged).as("the creation and three deletions").hasValue(4);
+        }
+    }
+
+    private static List<String> children(SoloMember member) {
+        return new ZnodeTree(member.store().keys(ZooKeeperModule.NUMBER)).children("/");
+    }
+}

@@ -1,0 +1,61 @@
+package io.althing.platform;
+
+import io.althing.platform.endpoint.GrpcEndpoint;
+import io.althing.platform.endpoint.HttpEndpoint;
+import io.althing.platform.endpoint.HttpRoute;
+import io.althing.platform.endpoint.TcpEndpoint;
+import io.althing.platform.endpoint.UdpEndpoint;
+import io.althing.platform.grpc.JsonRoute;
+import io.althing.platform.metrics.MetricsSource;
+import io.althing.platform.metrics.PrometheusText;
+import io.grpc.ServerServiceDefinition;
+import java.util.List;
+
+/// A protocol that is on. It translates requests into commands, reads and watches of the member,
+/// and keeps nothing that must survive it.
+///
+/// The server calls the methods for services, routes and endpoints once, after the start. At a stop
+/// it calls [#drain], closes the ports, and then calls [#close].
+public interface Protocol extends MetricsSource, AutoCloseable {
+    /// gRPC services on the client port. Pass them through [ProtocolContext#intercept], which
+    /// authenticates callers. Handlers run on the event loop of all clients and must not block.
+    default List<ServerServiceDefinition> services() {
+        return List.of();
+    }
+
+    /// Methods of [#services] that are served as JSON over HTTP/1.1, too.
+    default List<JsonRoute> jsonRoutes() {
+        return List.of();
+    }
+
+    default List<HttpRoute> httpRoutes() {
+        return List.of();
+    }
+
+    default List<HttpEndpoint> httpEndpoints() {
+        return List.of();
+    }
+
+    default List<GrpcEndpoint> grpcEndpoints() {
+        return List.of();
+    }
+
+    default List<TcpEndpoint> tcpEndpoints() {
+        return List.of();
+    }
+
+    default List<UdpEndpoint> udpEndpoints() {
+        return List.of();
+    }
+
+    @Override
+    default void writeMetrics(PrometheusText out) {}
+
+    /// Prepares for a stop while connections are still open: refers clients to another member.
+    /// Calls in [ProtocolContext#waitingCalls] have ended before. Does not block.
+    default void drain() {}
+
+    /// Releases what the protocol holds. Its connections are closed, the member still runs.
+    @Override
+    default void close() {}
+}

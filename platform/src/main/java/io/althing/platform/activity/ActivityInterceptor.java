@@ -1,0 +1,97 @@
+package io.althing.platform.activity;
+
+import com.google.protobuf.ByteString;
+import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.grpc.GrpcMethodPolicy;
+import io.althing.platform.grpc.GrpcMethodPolicy.RequestKey;
+import io.althing.store.data.Bytes;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import java.time.InstantSource;
+import org.jspecify.annotations.Nullable;
+
+/// Measures how long requests take and counts their keys. Stores keys, never values, and only until
+/// the request has ended. Calls that wait on purpose are left out.
+public final class ActivityInterceptor implements ServerInterceptor {
+    private final GrpcMethodPolicy policy;
+    private final SlowRequests slow;
+    private final HotKeys hot;
+    private final InstantSource clock;
+
+    public ActivityInterceptor(GrpcMethodPolicy policy, SlowRequests slow, HotKeys hot, InstantSource clock) {
+        this.policy = policy;
+        this.slow = slow;
+        this.hot = hot;
+        this.clock = clock;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        var method = call.getMethodDescriptor();
+        if (method.getType() != MethodType.UNARY || policy.isBlocking(method.getFullMethodName())) {
+            return next.startCall(call, headers);
+        }
+        var timedCall = new TimedCall<>(call);
+        return new SimpleForwardingServerCallListener<>(next.startCall(timedCall, headers)) {
+            @Override
+            public void onMessage(Q message) {
+                timedCall.received(message);
+                super.onMessage(message);
+            }
+        };
+    }
+
+    private final class TimedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+        private final long beganNanos = System.nanoTime();
+        private final @Nullable String user =
+                AuthenticationInterceptor.currentCaller().user();
+        private ByteString key = ByteString.EMPTY;
+        private boolean isPrefix;
+
+        TimedCall(ServerCall<Q, A> call) {
+            super(call);
+        }
+
+        void received(Q message) {
+            RequestKey request = policy.keyOf(message);
+            if (request == null) {
+                return;
+            }
+            key = request.key();
+            isPrefix = request.isPrefix();
+            if (HotKeys.isSampled() && !key.isEmpty()) {
+                hot.count(key.toByteArray(), request.isWrite(), beganNanos);
+            }
+        }
+
+        @Override
+        public void close(Status status, Metadata trailers) {
+            super.close(status, trailers);
+            long tookNanos = System.nanoTime() - beganNanos;
+            if (tookNanos >= slow.slowNanos()) {
+                slow.add(slow(status, tookNanos));
+            }
+        }
+
+        private SlowRequests.Entry slow(Status status, long tookNanos) {
+            boolean isCut = key.size() > SlowRequests.KEY_BYTES_MAX;
+            ByteString shown = isCut ? key.substring(0, SlowRequests.KEY_BYTES_MAX) : key;
+            return new SlowRequests.Entry(
+                    getMethodDescriptor().getFullMethodName(),
+                    Bytes.wrap(shown.toByteArray()),
+                    isPrefix || isCut,
+                    user == null ? "" : user,
+                    clock.millis(),
+                    beganNanos,
+                    tookNanos,
+                    status.getCode().name());
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.althing.platform.activity;
+
+import io.althing.store.data.Bytes;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.ReentrantLock;
+
+/// The keys with the most requests. Counts the key of one request in [#SAMPLED], and reports the
+/// current minute and the one before.
+///
+/// A request that arrives while another one is counted is skipped, so that no request waits.
+public final class HotKeys {
+    /// Longer keys are truncated.
+    public static final int KEY_BYTES_MAX = 128;
+
+    /// A reported key has at least one in so many of the sampled requests.
+    static final int CAPACITY = 128;
+
+    /// A power of two.
+    static final int SAMPLED = 32;
+
+    static final long PERIOD_NANOS = 60_000_000_000L;
+    private static final int TOLD_MAX = 64;
+
+    /// @param requests estimated number of requests, at most
+    /// @param error the number is smaller by at most this
+    /// @param writesPercent share of writes in the counted requests
+    public record Entry(Bytes key, long requests, long error, int writesPercent) {}
+
+    /// @param requests that the counts stand for
+    public record Report(List<Entry> keys, long requests, long seconds) {}
+
+    /// Guards the fields below.
+    private final ReentrantLock lock = new ReentrantLock();
+
+    private HeavyHitters<Bytes> before = new HeavyHitters<>(CAPACITY);
+    private HeavyHitters<Bytes> present = new HeavyHitters<>(CAPACITY);
+    private long presentNanos;
+    private long beforeNanos;
+
+    public HotKeys(long nowNanos) {
+        presentNanos = nowNanos;
+        beforeNanos = nowNanos;
+    }
+
+    /// Whether the next request is sampled. Any thread; takes a few nanoseconds.
+    public static boolean isSampled() {
+        return (ThreadLocalRandom.current().nextInt() & SAMPLED - 1) == 0;
+    }
+
+    /// Counts the key of a sampled request.
+    public void count(byte[] key, boolean isWrite, long nowNanos) {
+        if (lock.tryLock()) {
+            try {
+                rotate(nowNanos);
+                present.add(Bytes.wrap(key.length > KEY_BYTES_MAX ? Arrays.copyOf(key, KEY_BYTES_MAX) : key), isWrite);
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+
+    private void rotate(long nowNanos) {
+        if (nowNanos - presentNanos < PERIOD_NANOS) {
+            return;
+        }
+        boolean isLongAgo = nowNanos - presentNanos >= 2 * PERIOD_NANOS;
+        before = isLongAgo ? new HeavyHitters<>(CAPACITY) : present;
+        beforeNanos = isLongAgo ? nowNanos : presentNanos;
+        present = new HeavyHitters<>(CAPACITY);
+        presentNanos = nowNanos;
+    }
+
+    /// Ordered by requests, the most first.
+    public Report report(long nowNanos) {
+        lock.lock();
+        try {
+            rotate(nowNanos);
+            var together = new HeavyHitters.Sum<Bytes>();
+            together.add(before);
+            together.add(present);
+            List<Entry> hot = together.hitters().stream()
+                    .limit(TOLD_MAX)
+                    .map(each -> new Entry(each.item(), each.count() * SAMPLED, each.error() * SAMPLED, (int)
+                            (100 * each.marked() / Math.max(1, each.count() - each.error()))))
+                    .toList();
+            long seconds = (nowNanos - beforeNanos) / 1_000_000_000L;
+            return new Report(hot, (before.total() + present.total()) * SAMPLED, seconds);
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package io.althing.platform.authentication;
+
+import io.althing.node.Member;
+import io.althing.platform.grpc.GrpcMethodPolicy;
+import io.althing.store.auth.AuthState;
+import io.althing.store.auth.Caller;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.cluster.RequestOrigin;
+import io.grpc.Attributes;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.StatusRuntimeException;
+import io.grpc.inprocess.InProcessSocketAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.time.InstantSource;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the caller of a gRPC call: by its token, in the metadata `token` or `authorization`, else
+/// by the certificate of its connection.
+///
+/// While authentication is off all callers are anonymous. The store decides what a caller may do.
+public final class AuthenticationInterceptor implements ServerInterceptor {
+    private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+    private static final String BEARER = "Bearer ";
+    private static final Context.Key<Identity> IDENTITY = Context.keyWithDefault("althing-caller", Identity.ANONYMOUS);
+
+    /// @param tokenError the error if the token is not valid
+    private record Identity(Caller caller, @Nullable StatusRuntimeException tokenError) {
+        static final Identity ANONYMOUS = new Identity(Caller.ANONYMOUS, null);
+    }
+
+    /// The client's address, which logins need.
+    private static final Context.Key<String> ADDRESS = Context.keyWithDefault("althing-address", "");
+
+    /// On a connection: the user that its certificate names, if certificates are accepted as
+    /// logins. The listener sets it. A token in the metadata of a call takes precedence.
+    public static final Attributes.Key<String> CERTIFICATE_USER = Attributes.Key.create("certificate-user");
+
+    /// With each call that a gateway makes within the process: the address of its client. Ignored
+    /// on calls from outside.
+    public static final Metadata.Key<String> FORWARDED_FOR =
+            Metadata.Key.of("althing-forwarded-for", Metadata.ASCII_STRING_MARSHALLER);
+
+    private final GrpcMethodPolicy policy;
+    private final Member member;
+    private final TokenProvider tokenProvider;
+    private final InstantSource clock;
+
+    public AuthenticationInterceptor(
+            GrpcMethodPolicy policy, Member member, TokenProvider tokenProvider, InstantSource clock) {
+        this.policy = policy;
+        this.member = member;
+        this.tokenProvider = tokenProvider;
+        this.clock = clock;
+    }
+
+    /// Returns the caller of the call that the current thread handles. To be called within the
+    /// handler itself, not in its callbacks.
+    public static Caller currentCaller() {
+        return IDENTITY.get().caller;
+    }
+
+    /// Returns the client's address; empty if it is not known.
+    public static String clientAddress() {
+        return ADDRESS.get();
+    }
+
+    /// Returns the error of an invalid token, for methods that report it within their stream.
+    public static @Nullable StatusRuntimeException tokenError() {
+        return IDENTITY.get().tokenError;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        AuthState authState = member.store().auth();
+        String method = call.getMethodDescriptor().getFullMethodName();
+        if (policy.isLogin(method)) {
+            return Contexts.interceptCall(
+                    Context.current().withValue(ADDRESS, clientAddress(call, headers)), call, headers, next);
+        }
+        boolean isNoted = policy.isAudited(method);
+        if (!authState.isEnabled() || policy.isAllowedWithoutLogin(method)) {
+            return isNoted
+                    ? start(audited(Identity.ANONYMOUS, call, headers), call, headers, next)
+                    : next.startCall(call, headers);
+        }
+        Identity identity = identify(authState, headers, call.getAttributes().get(CERTIFICATE_USER));
+        if (identity.tokenError != null && !policy.reportsTokenError(method)) {
+            call.close(identity.tokenError.getStatus(), new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
+        return start(isNoted ? audited(identity, call, headers) : identity, call, headers, next);
+    }
+
+    private static <Q, A> ServerCall.Listener<Q> start(
+            Identity identity, ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        return Contexts.interceptCall(Context.current().withValue(IDENTITY, identity), call, headers, next);
+    }
+
+    /// Members of an older version do not understand audit records yet.
+    private Identity audited(Identity identity, ServerCall<?, ?> call, Metadata headers) {
+        if (member.store().membership().featureLevel() < FeatureLevel.AUDIT) {
+            return identity;
+        }
+        String address = clientAddress(call, headers);
+        RequestOrigin requestOrigin = new RequestOrigin(
+                clock.millis(), member.status().memberId(), address.substring(address.lastIndexOf('/') + 1));
+        return new Identity(identity.caller.withOrigin(requestOrigin), identity.tokenError);
+    }
+
+    /// Without the port. The gateway calls within the process and passes its client's address on.
+    private static String clientAddress(ServerCall<?, ?> call, Metadata headers) {
+        SocketAddress remote = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+        if (remote instanceof InetSocketAddress tcp) {
+            return String.valueOf(tcp.getAddress());
+        }
+        // Clients on a Unix socket have no address, and must not claim one.
+        String told = remote instanceof InProcessSocketAddress ? headers.get(FORWARDED_FOR) : null;
+        return told == null ? "" : told;
+    }
+
+    private Identity identify(AuthState authState, Metadata headers, @Nullable String certificateUser) {
+        String token = token(headers);
+        if (token == null) {
+            return new Identity(certificateUser == null ? Caller.ANONYMOUS : Caller.of(certificateUser), null);
+        }
+        return switch (tokenProvider.verify(authState, token)) {
+            case TokenProvider.Verification.Valid(String user) -> new Identity(Caller.of(user), null);
+            case TokenProvider.Verification.Invalid(StatusRuntimeException problem) ->
+                new Identity(Caller.ANONYMOUS, problem);
+        };
+    }
+
+    private static @Nullable String token(Metadata headers) {
+        String token = headers.get(TOKEN);
+        if (token != null) {
+            return token;
+        }
+        String authorization = headers.get(AUTHORIZATION);
+        return authorization != null && authorization.startsWith(BEARER)
+                ? authorization.substring(BEARER.length())
+                : authorization;
+    }
+}

@@ -1,0 +1,98 @@
+package io.althing.platform.authentication;
+
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.store.auth.AuthState;
+import io.althing.store.auth.User;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.InvalidKeyException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.Base64;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
+
+/// Tokens that are signed with a key of the cluster. A token has its user, the password it was
+/// issued for, and its expiry; every member can verify it.
+///
+/// Unlike etcd's simple tokens these need no memory and remain valid after restarts; like its JWTs
+/// they are not extended by use. A token becomes invalid when the password changes, the user is
+/// deleted, or authentication is disabled.
+public final class HmacTokenProvider implements TokenProvider {
+    private static final String ALGORITHM = "HmacSHA256";
+    private static final int SIGNATURE_BYTES = 32;
+
+    /// The part in front of the signature: expiry, and a fingerprint of the password's hash.
+    private static final int NAME_AT = 2 * Long.BYTES;
+
+    private final InstantSource clock;
+    private final Duration life;
+
+    public HmacTokenProvider(InstantSource clock, Duration life) {
+        this.clock = clock;
+        this.life = life;
+    }
+
+    @Override
+    public String issue(AuthState authState, User user) {
+        long until = clock.instant().plus(life).getEpochSecond();
+        byte[] name = user.name().getBytes(StandardCharsets.UTF_8);
+        byte[] claims = ByteBuffer.allocate(NAME_AT + name.length)
+                .putLong(until)
+                .putLong(user.passwordRevision())
+                .put(name)
+                .array();
+        byte[] token = Arrays.copyOf(claims, claims.length + SIGNATURE_BYTES);
+        System.arraycopy(sign(authState, claims), 0, token, claims.length, SIGNATURE_BYTES);
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(token);
+    }
+
+    @Override
+    public Verification verify(AuthState authState, String token) {
+        String user = userOf(authState, token);
+        return user == null ? new Verification.Invalid(GrpcErrors.invalidToken()) : new Verification.Valid(user);
+    }
+
+    private @Nullable String userOf(AuthState authState, String token) {
+        byte[] bytes;
+        try {
+            bytes = Base64.getUrlDecoder().decode(token);
+        } catch (IllegalArgumentException _) {
+            return null;
+        }
+        int length = bytes.length - SIGNATURE_BYTES;
+        if (length < NAME_AT || authState.tokenKey().isEmpty()) {
+            return null;
+        }
+        byte[] claims = Arrays.copyOf(bytes, length);
+        byte[] signature = Arrays.copyOfRange(bytes, length, bytes.length);
+        return MessageDigest.isEqual(sign(authState, claims), signature)
+                ? userOf(authState, ByteBuffer.wrap(claims))
+                : null;
+    }
+
+    private @Nullable String userOf(AuthState authState, ByteBuffer claims) {
+        long until = claims.getLong();
+        long passwordRevision = claims.getLong();
+        String name = StandardCharsets.UTF_8.decode(claims).toString();
+        User user = authState.user(name);
+        boolean isValid = user != null
+                && user.passwordRevision() == passwordRevision
+                && clock.instant().getEpochSecond() < until;
+        return isValid ? name : null;
+    }
+
+    private static byte[] sign(AuthState authState, byte[] claims) {
+        try {
+            Mac mac = Mac.getInstance(ALGORITHM);
+            mac.init(new SecretKeySpec(authState.tokenKey().array(), ALGORITHM));
+            return mac.doFinal(claims);
+        } catch (NoSuchAlgorithmException | InvalidKeyException e) {
+            throw new IllegalStateException("every Java has " + ALGORITHM, e);
+        }
+    }
+}

@@ -1,0 +1,167 @@
+package io.althing.platform.authentication;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.store.auth.AuthState;
+import io.althing.store.auth.User;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.InvalidAlgorithmParameterException;
+import java.security.Key;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.spec.MGF1ParameterSpec;
+import java.security.spec.PSSParameterSpec;
+import java.time.InstantSource;
+import java.util.Base64;
+import javax.crypto.Mac;
+import org.jspecify.annotations.Nullable;
+
+/// JSON Web Tokens with etcd's claims: `username`, `revision` (of users and roles at that time) and
+/// `exp`. As in etcd, any change of users or roles invalidates older tokens.
+///
+/// Only the configured algorithm is accepted. A token's own statement is compared with it, never
+/// used: otherwise a public key could serve as a secret, or a token could do without a signature.
+public final class JwtTokenProvider implements TokenProvider {
+    private static final Base64.Encoder ENCODER = Base64.getUrlEncoder().withoutPadding();
+    private static final Base64.Decoder DECODER = Base64.getUrlDecoder();
+    private static final int PARTS = 3;
+
+    private final InstantSource clock;
+    private final JwtOptions options;
+    private final String header;
+
+    public JwtTokenProvider(InstantSource clock, JwtOptions options) {
+        this.clock = clock;
+        this.options = options;
+        JsonObject described = new JsonObject();
+        described.addProperty("alg", options.method().name());
+        described.addProperty("typ", "JWT");
+        this.header = encoded(described);
+    }
+
+    private static String encoded(JsonObject object) {
+        return ENCODER.encodeToString(object.toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Override
+    public String issue(AuthState authState, User user) {
+        if (options.signing() == null) {
+            throw GrpcErrors.tokenSigningDisabled();
+        }
+        JsonObject claims = new JsonObject();
+        claims.addProperty("exp", clock.instant().plus(options.life()).getEpochSecond());
+        claims.addProperty("revision", authState.revision());
+        claims.addProperty("username", user.name());
+        String signed = header + "." + encoded(claims);
+        try {
+            return signed + "."
+                    + ENCODER.encodeToString(sign(options.signing(), signed.getBytes(StandardCharsets.US_ASCII)));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("the key has worked at the start and cannot sign any more", e);
+        }
+    }
+
+    @Override
+    public Verification verify(AuthState authState, String token) {
+        JsonObject claims = claims(token);
+        String user = claims == null ? null : text(claims, "username");
+        if (claims == null || user == null || !isNow(claims) || !isNumber(claims, "revision")) {
+            return new Verification.Invalid(GrpcErrors.invalidToken());
+        }
+        return claims.get("revision").getAsLong() < authState.revision()
+                ? new Verification.Invalid(GrpcErrors.authRevisionIsOld())
+                : new Verification.Valid(user);
+    }
+
+    /// Returns the claims of a token, or null if its signature is not valid.
+    private @Nullable JsonObject claims(String token) {
+        String[] parts = token.split("\\.", -1);
+        if (parts.length != PARTS) {
+            return null;
+        }
+        try {
+            JsonObject described = object(parts[0]);
+            if (described == null || !options.method().name().equals(text(described, "alg")) || described.has("crit")) {
+                return null;
+            }
+            byte[] signed = (parts[0] + "." + parts[1]).getBytes(StandardCharsets.US_ASCII);
+            return isSignature(signed, DECODER.decode(parts[2])) ? object(parts[1]) : null;
+        } catch (IllegalArgumentException | JsonParseException _) {
+            return null;
+        } catch (GeneralSecurityException _) {
+            // Some algorithms report a malformed signature like this.
+            return null;
+        }
+    }
+
+    private static @Nullable JsonObject object(String part) {
+        JsonElement parsed = JsonParser.parseString(new String(DECODER.decode(part), StandardCharsets.UTF_8));
+        return parsed instanceof JsonObject object ? object : null;
+    }
+
+    private static @Nullable String text(JsonObject object, String name) {
+        JsonElement value = object.get(name);
+        return value != null
+                        && value.isJsonPrimitive()
+                        && value.getAsJsonPrimitive().isString()
+                ? value.getAsString()
+                : null;
+    }
+
+    private static boolean isNumber(JsonObject object, String name) {
+        JsonElement value = object.get(name);
+        return value != null
+                && value.isJsonPrimitive()
+                && value.getAsJsonPrimitive().isNumber();
+    }
+
+    /// A token without an expiry is not valid.
+    private boolean isNow(JsonObject claims) {
+        double now = clock.instant().getEpochSecond();
+        return isNumber(claims, "exp")
+                && now < claims.get("exp").getAsDouble()
+                && (!claims.has("nbf")
+                        || isNumber(claims, "nbf") && now >= claims.get("nbf").getAsDouble());
+    }
+
+    private byte[] sign(Key key, byte[] content) throws GeneralSecurityException {
+        if (!(key instanceof PrivateKey own)) {
+            Mac mac = Mac.getInstance(options.method().algorithm);
+            mac.init(key);
+            return mac.doFinal(content);
+        }
+        Signature signature = signature();
+        signature.initSign(own);
+        signature.update(content);
+        return signature.sign();
+    }
+
+    private boolean isSignature(byte[] content, byte[] given) throws GeneralSecurityException {
+        if (!(options.verifying() instanceof PublicKey known)) {
+            return MessageDigest.isEqual(sign(options.verifying(), content), given);
+        }
+        Signature signature = signature();
+        signature.initVerify(known);
+        signature.update(content);
+        return signature.verify(given);
+    }
+
+    private Signature signature() throws NoSuchAlgorithmException, InvalidAlgorithmParameterException {
+        String algorithm = options.method().algorithm;
+        if (!options.method().name().startsWith("PS")) {
+            return Signature.getInstance(algorithm);
+        }
+        // RFC 7518 §3.5: the salt is as long as the hash, and the mask made with the same hash.
+        Signature signature = Signature.getInstance("RSASSA-PSS");
+        int saltBytes = MessageDigest.getInstance(algorithm).getDigestLength();
+        signature.setParameter(new PSSParameterSpec(algorithm, "MGF1", new MGF1ParameterSpec(algorithm), saltBytes, 1));
+        return signature;
+    }
+}

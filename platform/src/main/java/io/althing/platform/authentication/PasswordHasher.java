@@ -1,0 +1,93 @@
+package io.althing.platform.authentication;
+
+import at.favre.lib.crypto.bcrypt.BCrypt;
+import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// Hashes passwords. This takes long on purpose, and therefore has one separate thread and a short
+/// queue: a flood of logins delays only logins.
+public final class PasswordHasher implements AutoCloseable {
+    private static final int WAITING_MAX = 256;
+
+    /// The length that bcrypt uses; more characters would have no effect.
+    public static final int BYTES_MAX = 72;
+
+    /// The result of a comparison.
+    public enum PasswordCheck {
+        CORRECT,
+        WRONG,
+        /// Not compared, because of too many wrong passwords before.
+        THROTTLED
+    }
+
+    private final int cost;
+    private final ThreadPoolExecutor hashExecutor;
+    private final LoginDelays delays;
+
+    /// Compared if there is no such user: the refusal then takes as long as for a wrong password.
+    private final String placeholderHash;
+
+    /// @param cost the binary logarithm of the work, 4 to 31
+    public PasswordHasher(int cost, ThreadFactory threads) {
+        this.cost = cost;
+        this.delays = new LoginDelays(System::nanoTime);
+        // An arbitrary salt and hash.
+        this.placeholderHash = "$2a$" + (cost < 10 ? "0" : "") + cost + "$abcdefghijklmnopqrstuu" + "0".repeat(31);
+        this.hashExecutor =
+                new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), threads);
+    }
+
+    /// @throws RejectedExecutionException if the queue is full
+    public void hash(String password, Consumer<String> then) {
+        hashExecutor.execute(() -> then.accept(BCrypt.with(LongPasswordStrategies.strict(BCrypt.Version.VERSION_2A))
+                .hashToString(cost, password.toCharArray())));
+    }
+
+    /// @param hash empty if there is no such user, or one without a password
+    /// @param address the client's IP address
+    /// @throws RejectedExecutionException if the queue is full
+    public void verify(String user, String address, String password, String hash, Consumer<PasswordCheck> then) {
+        hashExecutor.execute(() -> then.accept(verdict(user, address, password, hash)));
+    }
+
+    private PasswordCheck verdict(String user, String address, String password, String hash) {
+        if (!delays.isAllowed(user, address)) {
+            return PasswordCheck.THROTTLED;
+        }
+        String compared = hash.isEmpty() ? placeholderHash : hash;
+        boolean isRight = !isTooLong(password)
+                && BCrypt.verifyer().verify(password.toCharArray(), compared.toCharArray()).verified
+                && !hash.isEmpty();
+        if (isRight) {
+            delays.recordSuccess(user, address);
+        } else {
+            delays.recordFailure(user, address);
+        }
+        return isRight ? PasswordCheck.CORRECT : PasswordCheck.WRONG;
+    }
+
+    public static boolean isTooLong(String password) {
+        return password.getBytes(StandardCharsets.UTF_8).length > BYTES_MAX;
+    }
+
+    /// Whether a text is a hash of bcrypt.
+    public static boolean isHash(String text) {
+        try {
+            BCrypt.Version.VERSION_2A.parser.parse(text.getBytes(StandardCharsets.UTF_8));
+            return true;
+        } catch (Exception _) {
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        hashExecutor.shutdownNow();
+    }
+}

@@ -1,0 +1,15 @@
+package io.althing.platform.endpoint;
+
+import io.althing.platform.settings.ListenUrl;
+import io.althing.platform.settings.ProtocolSetting;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Ports for HTTP/1.1, for a protocol whose clients expect one of their own. The server does the
+/// same for it as for a [HttpRoute] and a [TcpEndpoint]: TLS, `--host-whitelist` and `--cors`,
+/// limits for connections and for the time of a request.
+///
+/// @param listen the setting that holds the URLs, one of the module's own
+/// @param bodyBytesMax a longer request gets the status 413, and its connection is closed
+/// @param handler runs on the event loop of all clients, must not block, and responds now or later
+public record HttpEndpoint(ProtocolSetting<List<ListenUrl>> listen, int bodyBytesMax, Consumer<HttpExchange> handler) {}

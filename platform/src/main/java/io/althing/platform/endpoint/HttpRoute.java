@@ -1,0 +1,29 @@
+package io.althing.platform.endpoint;
+
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// Requests of HTTP/1.1 on the client port that a protocol responds to. The server limits
+/// connections and the length of requests, does TLS, checks `--host-whitelist` and `--cors`, and
+/// responds with 503 until the member has caught up with the cluster.
+///
+/// @param path begins with a slash and has none at its end. The route serves this path and all
+///     below it; of two routes the longer one wins. Paths that the server itself serves, such as
+///     `/health`, are not allowed, nor are those of JSON routes, such as `/v3`
+/// @param handler runs on the event loop of all clients, must not block, and responds now or later
+public record HttpRoute(String path, Consumer<HttpExchange> handler) {
+    private static final Set<String> OF_SERVER =
+            Set.of("ui", "health", "livez", "readyz", "metrics", "version", "debug");
+
+    public HttpRoute {
+        if (!path.matches("(/[^/]+)+") || OF_SERVER.contains(path.split("/", 3)[1])) {
+            throw new IllegalArgumentException(
+                    "path " + path + " belongs to the server, has no slash at its beginning, or one at its end");
+        }
+    }
+
+    public boolean serves(String requested) {
+        return requested.startsWith(path)
+                && (requested.length() == path.length() || requested.charAt(path.length()) == '/');
+    }
+}

@@ -1,0 +1,29 @@
+package io.althing.platform.endpoint;
+
+import io.althing.platform.settings.ListenUrl;
+import io.althing.platform.settings.ProtocolSetting;
+import io.netty.channel.ChannelHandler;
+import java.util.List;
+import java.util.function.Function;
+
+/// Ports for TCP. The server accepts connections once the member has caught up with the cluster,
+/// limits their number together with those of the client port, does TLS, and closes a connection
+/// whose client sends nothing in its first 10 s.
+///
+/// @param listen the setting that holds the URLs, one of the module's own
+/// @param handlers makes the handlers of each connection, in the order in which they receive data:
+///     codecs first. `channelActive` is called once the client can be talked to, with TLS after the
+///     handshake. Handlers run on the event loop of all clients and must not block. An exception
+///     that they do not catch closes the connection
+/// @param detectsTls whether clients may use TLS on a `tcp://` port, too, if this member has a
+///     certificate for clients. Only for protocols in which the client sends first
+public record TcpEndpoint(
+        ProtocolSetting<List<ListenUrl>> listen,
+        Function<ClientConnection, List<ChannelHandler>> handlers,
+        boolean detectsTls) {
+    /// An endpoint with TLS on `tls://` ports only.
+    public TcpEndpoint(
+            ProtocolSetting<List<ListenUrl>> listen, Function<ClientConnection, List<ChannelHandler>> handlers) {
+        this(listen, handlers, false);
+    }
+}

@@ -1,0 +1,80 @@
+package io.althing.platform.gateway;
+
+import com.google.gson.JsonParseException;
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.HashSet;
+import java.util.Set;
+
+/// Checks JSON strictly, because the parser that reads it afterwards is lenient. Refuses duplicate
+/// names in an object, as parsers differ in which value they take, and nesting that is deeper than
+/// any message needs.
+final class StrictJson {
+    private static final int DEPTH_MAX = 64;
+
+    private StrictJson() {}
+
+    /// @param text objects, one after the other
+    /// @throws JsonParseException if the text is not that, or has a duplicate name
+    static void check(String text) {
+        try (JsonReader reader = new JsonReader(new StringReader(text))) {
+            reader.setNestingLimit(DEPTH_MAX);
+            while (true) {
+                // A strict reader does not accept a second object.
+                reader.setStrictness(Strictness.LENIENT);
+                JsonToken next = reader.peek();
+                if (next == JsonToken.END_DOCUMENT) {
+                    return;
+                }
+                if (next != JsonToken.BEGIN_OBJECT) {
+                    throw new JsonParseException("an object is expected, not " + next);
+                }
+                reader.setStrictness(Strictness.STRICT);
+                value(reader);
+            }
+        } catch (IOException | IllegalStateException e) {
+            throw new JsonParseException(e.getMessage(), e);
+        }
+    }
+
+    private static void value(JsonReader reader) throws IOException {
+        switch (reader.peek()) {
+            case BEGIN_OBJECT -> object(reader);
+            case BEGIN_ARRAY -> {
+                reader.beginArray();
+                while (reader.hasNext()) {
+                    value(reader);
+                }
+                reader.endArray();
+            }
+            case STRING -> requireUnicode(reader.nextString());
+            case NUMBER, BOOLEAN, NULL -> reader.skipValue();
+            case NAME, END_OBJECT, END_ARRAY, END_DOCUMENT ->
+                throw new JsonParseException("a value is expected at " + reader.getPath());
+        }
+    }
+
+    /// A lone surrogate is not a character and cannot be encoded as UTF-8.
+    private static void requireUnicode(String text) {
+        boolean hasLoneSurrogate = text.codePoints().anyMatch(point -> point >= 0xD800 && point <= 0xDFFF);
+        if (hasLoneSurrogate) {
+            throw new JsonParseException("a string is not valid Unicode");
+        }
+    }
+
+    private static void object(JsonReader reader) throws IOException {
+        Set<String> names = new HashSet<>();
+        reader.beginObject();
+        while (reader.hasNext()) {
+            String name = reader.nextName();
+            if (!names.add(name)) {
+                throw new JsonParseException("duplicate name \"" + name + "\"");
+            }
+            value(reader);
+        }
+        reader.endObject();
+    }
+}

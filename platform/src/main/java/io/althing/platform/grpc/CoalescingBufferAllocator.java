@@ -1,0 +1,56 @@
+package io.althing.platform.grpc;
+
+import io.grpc.Attributes;
+import io.grpc.ServerTransportFilter;
+import io.netty.buffer.AbstractByteBufAllocator;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
+
+/// Allocates buffers with space for all messages of [CoalescingMarshaller], where gRPC requests
+/// space for the first one only.
+///
+/// A server whose connections use this allocator ([#ALLOCATOR]) adds [#transportFilter]; only its
+/// messages are coalesced.
+public final class CoalescingBufferAllocator extends AbstractByteBufAllocator {
+    public static final ByteBufAllocator ALLOCATOR = new CoalescingBufferAllocator();
+
+    private static final Attributes.Key<Boolean> USED = Attributes.Key.create("roomy-buffers");
+
+    private final ByteBufAllocator pool = PooledByteBufAllocator.DEFAULT;
+
+    private CoalescingBufferAllocator() {
+        super(true);
+    }
+
+    /// Marks the connections that have this allocator.
+    public static ServerTransportFilter transportFilter() {
+        return new ServerTransportFilter() {
+            @Override
+            public Attributes transportReady(Attributes connection) {
+                return connection.toBuilder().set(USED, true).build();
+            }
+        };
+    }
+
+    public static boolean areUsed(Attributes connection) {
+        return connection.get(USED) != null;
+    }
+
+    @Override
+    protected ByteBuf newHeapBuffer(int initialCapacity, int maxCapacity) {
+        int capacity = initialCapacity + CoalescingMarshaller.takeExtraCapacity();
+        return pool.heapBuffer(capacity, Math.max(maxCapacity, capacity));
+    }
+
+    @Override
+    protected ByteBuf newDirectBuffer(int initialCapacity, int maxCapacity) {
+        int capacity = initialCapacity + CoalescingMarshaller.takeExtraCapacity();
+        return pool.directBuffer(capacity, Math.max(maxCapacity, capacity));
+    }
+
+    @Override
+    public boolean isDirectBufferPooled() {
+        return true;
+    }
+}

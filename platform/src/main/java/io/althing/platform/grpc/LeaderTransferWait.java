@@ -1,0 +1,39 @@
+package io.althing.platform.grpc;
+
+import io.althing.node.Member;
+import io.grpc.stub.StreamObserver;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/// Waits until a certain member is the leader.
+public final class LeaderTransferWait {
+    private static final long POLL_MILLIS = 5;
+
+    /// The timeout of other requests.
+    private static final long TIMEOUT_NANOS = 7_000_000_000L;
+
+    private LeaderTransferWait() {}
+
+    /// Continues once the target is the leader as far as this member knows, or ends the call.
+    public static void await(
+            Member member, ScheduledExecutorService timers, long target, StreamObserver<?> call, Runnable next) {
+        await(member, timers, target, System.nanoTime() + TIMEOUT_NANOS, call, next);
+    }
+
+    private static void await(
+            Member member,
+            ScheduledExecutorService timers,
+            long target,
+            long deadlineNanos,
+            StreamObserver<?> call,
+            Runnable next) {
+        if (member.status().leaderId() == target) {
+            next.run();
+        } else if (System.nanoTime() - deadlineNanos > 0) {
+            call.onError(GrpcErrors.transferTimedOut());
+        } else {
+            timers.schedule(
+                    () -> await(member, timers, target, deadlineNanos, call, next), POLL_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.althing.platform.grpc;
+
+import io.althing.node.Member;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+
+/// Refuses calls on a learner, except those that need no majority: its status, serializable reads,
+/// snapshots. Clients then try another member.
+public final class LearnerInterceptor implements ServerInterceptor {
+    private final GrpcMethodPolicy policy;
+    private final Member member;
+
+    public LearnerInterceptor(GrpcMethodPolicy policy, Member member) {
+        this.policy = policy;
+        this.member = member;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        String method = call.getMethodDescriptor().getFullMethodName();
+        if (!member.isLearner() || policy.isAllowedOnLearner(method)) {
+            return next.startCall(call, headers);
+        }
+        if (policy.mayReadLocally(method)) {
+            return new LocalReadsOnly<>(call, next.startCall(call, headers));
+        }
+        call.close(refusal(), new Metadata());
+        return new ServerCall.Listener<>() {};
+    }
+
+    private static Status refusal() {
+        return GrpcErrors.notForLearners().getStatus();
+    }
+
+    private final class LocalReadsOnly<Q> extends SimpleForwardingServerCallListener<Q> {
+        private final ServerCall<Q, ?> call;
+        private boolean isRefused;
+
+        LocalReadsOnly(ServerCall<Q, ?> call, ServerCall.Listener<Q> listener) {
+            super(listener);
+            this.call = call;
+        }
+
+        @Override
+        public void onMessage(Q message) {
+            if (policy.isLocalRead(message)) {
+                super.onMessage(message);
+            } else {
+                isRefused = true;
+                call.close(refusal(), new Metadata());
+            }
+        }
+
+        @Override
+        public void onHalfClose() {
+            if (!isRefused) {
+                super.onHalfClose();
+            }
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.althing.platform.grpc;
+
+import io.althing.node.Member;
+import io.althing.store.command.Command;
+import io.grpc.StatusRuntimeException;
+
+/// Rules for the leases of all protocols: their TTL and their number.
+public final class LeaseRules {
+    private static final long TTL_SECONDS_MAX = 9_000_000_000L;
+
+    /// All members keep all leases in memory, and the leader their timers: a third of the heap.
+    /// Checked here and not when the log is applied, because the heaps of members may differ.
+    private static final long LEASES_MAX = Runtime.getRuntime().maxMemory() / 3 / 512;
+
+    private LeaseRules() {}
+
+    /// Returns the command that grants a lease. It lasts at least 1.5 election timeouts, or every
+    /// change of leader would end it.
+    ///
+    /// @throws StatusRuntimeException if the TTL is too long or there are too many leases
+    public static Command.GrantLease grant(Member member, long id, long ttlSeconds) {
+        if (ttlSeconds > TTL_SECONDS_MAX) {
+            throw GrpcErrors.leaseTtlTooLarge();
+        }
+        if (isFull(member)) {
+            throw GrpcErrors.tooManyLeases();
+        }
+        long ttlSecondsMin = Math.ceilDiv(member.status().electionTimeoutMillis() * 3 / 2, 1000L);
+        return Command.GrantLease.ofSeconds(id, Math.max(ttlSeconds, ttlSecondsMin));
+    }
+
+    /// Whether this member accepts no more leases.
+    public static boolean isFull(Member member) {
+        return member.store().leaseCount() >= LEASES_MAX;
+    }
+}

@@ -1,0 +1,50 @@
+package io.althing.platform.grpc;
+
+import io.althing.node.Member;
+import io.althing.node.Outcome;
+import io.althing.store.command.Command;
+import io.althing.store.command.CommandResult;
+import io.althing.store.command.ModuleResponse;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/// Sends requests to state machine modules.
+public final class ModuleRequests {
+    private ModuleRequests() {}
+
+    /// Returns the result of a request. It fails with a [StatusRuntimeException].
+    ///
+    /// @param result makes it from the module's response, or throws a [StatusRuntimeException]; see
+    ///     [#unexpected] for responses that are not the module's own
+    public static <T> CompletableFuture<T> send(Member member, Command command, Function<ModuleResponse, T> result) {
+        var future = new CompletableFuture<T>();
+        member.write(command, outcome -> {
+            try {
+                future.complete(result.apply(response(outcome)));
+            } catch (StatusRuntimeException e) {
+                future.completeExceptionally(e);
+            }
+        });
+        return future;
+    }
+
+    private static ModuleResponse response(Outcome<CommandResult> outcome) {
+        return switch (outcome) {
+            case Outcome.Answered<CommandResult>(CommandResult.ModuleResult(var _, var response)) -> response;
+            case Outcome.Answered<CommandResult>(CommandResult.Failed(var _, var failure)) ->
+                throw GrpcErrors.of(failure);
+            case Outcome.Answered<CommandResult>(var other) ->
+                throw Status.INTERNAL
+                        .withDescription("not a result of a module: " + other)
+                        .asRuntimeException();
+            case Outcome.Unavailable<CommandResult> unavailable -> throw GrpcErrors.of(unavailable);
+        };
+    }
+
+    /// The error for a response of the store itself, such as for a module that a member lacks.
+    public static StatusRuntimeException unexpected(ModuleResponse response) {
+        return Status.FAILED_PRECONDITION.withDescription(response.toString()).asRuntimeException();
+    }
+}

@@ -1,0 +1,35 @@
+package io.althing.platform.grpc;
+
+import io.althing.node.environment.Peer;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/// Checks the URLs where other members reach a member.
+public final class PeerUrls {
+    private static final Pattern HOST_AND_PORT = Pattern.compile("https?://[^/?#@]+:\\d+|unixs?://.+");
+
+    private PeerUrls() {}
+
+    /// @return the URLs in order
+    /// @throws io.grpc.StatusRuntimeException if there is none, or an invalid one
+    public static List<String> validated(List<String> given) {
+        for (String url : given) {
+            if (!HOST_AND_PORT.matcher(url).matches() || !isAddress(url)) {
+                throw GrpcErrors.badMemberUrls();
+            }
+        }
+        if (given.isEmpty()) {
+            throw GrpcErrors.badMemberUrls();
+        }
+        return given.stream().sorted().toList();
+    }
+
+    private static boolean isAddress(String url) {
+        try {
+            Peer.Endpoint.of(url);
+            return true;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.althing.platform.grpc;
+
+import io.althing.node.Member;
+import io.althing.node.Outcome;
+import io.althing.store.StoreView;
+import io.althing.store.command.CommandResult;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/// Ends unary calls.
+public final class UnaryResponses {
+    private UnaryResponses() {}
+
+    /// Responds with what `answer` makes of a result of this type, or with the error of the result.
+    public static <R extends CommandResult, A> Consumer<Outcome<CommandResult>> respondWith(
+            StreamObserver<A> call, Class<R> type, Function<R, A> answer) {
+        return onSuccess(
+                call, commandResult -> checked(call, () -> complete(call, answer.apply(type.cast(commandResult)))));
+    }
+
+    /// Continues with a result, or ends the call with the error of the result.
+    public static Consumer<Outcome<CommandResult>> onSuccess(StreamObserver<?> call, Consumer<CommandResult> next) {
+        return outcome -> {
+            switch (outcome) {
+                case Outcome.Answered<CommandResult>(CommandResult.Failed failed) ->
+                    call.onError(GrpcErrors.of(failed.failure()));
+                case Outcome.Answered<CommandResult>(var commandResult) -> next.accept(commandResult);
+                case Outcome.Unavailable<CommandResult> unavailable -> call.onError(GrpcErrors.of(unavailable));
+            }
+        };
+    }
+
+    /// Responds with what `answer` makes of the state once everything committed before is applied.
+    public static <A> void respondLinearizable(Member member, StreamObserver<A> call, Function<StoreView, A> answer) {
+        whenLinearizable(member, call, store -> complete(call, answer.apply(store)));
+    }
+
+    /// Continues once everything committed before is applied.
+    public static void whenLinearizable(Member member, StreamObserver<?> call, Consumer<StoreView> next) {
+        member.awaitLinearizable(outcome -> {
+            switch (outcome) {
+                case Outcome.Answered<StoreView>(var store) -> checked(call, () -> next.accept(store));
+                case Outcome.Unavailable<StoreView>(var reason, var isDefinite) -> call.onError(GrpcErrors.of(reason));
+            }
+        });
+    }
+
+    public static <A> void complete(StreamObserver<A> call, A answer) {
+        call.onNext(answer);
+        call.onCompleted();
+    }
+
+    /// Runs a request; an exception with a gRPC status ends the call.
+    public static void checked(StreamObserver<?> call, Runnable request) {
+        try {
+            request.run();
+        } catch (StatusRuntimeException e) {
+            call.onError(e);
+        }
+    }
+
+    /// Responds with the result of a request, or with its error.
+    public static <T> void respond(StreamObserver<T> call, Supplier<CompletableFuture<T>> request) {
+        CompletableFuture<T> result;
+        try {
+            result = request.get();
+        } catch (IllegalArgumentException e) {
+            call.onError(GrpcErrors.of(e));
+            return;
+        }
+        result.whenComplete((response, failure) -> {
+            if (failure == null) {
+                complete(call, response);
+            } else {
+                call.onError(GrpcErrors.of(failure));
+            }
+        });
+    }
+}

@@ -1,0 +1,83 @@
+package io.althing.platform.metrics;
+
+import io.althing.node.metrics.Histogram;
+import java.util.Arrays;
+
+/// A page in the text format of Prometheus, version 0.0.4. [#gauge], [#counter] and [#histogram]
+/// begin a metric family; the samples of that family follow. For one thread.
+///
+/// Names begin with `althing_`, followed by the name of the protocol for metrics of its own. Units
+/// are seconds and bytes.
+public final class PrometheusText {
+    private final StringBuilder out = new StringBuilder(16 << 10);
+    private String family = "";
+
+    public PrometheusText gauge(String name, String help) {
+        return begin(name, help, "gauge");
+    }
+
+    public PrometheusText counter(String name, String help) {
+        return begin(name, help, "counter");
+    }
+
+    public PrometheusText histogram(String name, String help) {
+        return begin(name, help, "histogram");
+    }
+
+    private PrometheusText begin(String name, String help, String type) {
+        family = name;
+        out.append("# HELP ").append(name).append(' ').append(help).append('\n');
+        out.append("# TYPE ").append(name).append(' ').append(type).append('\n');
+        return this;
+    }
+
+    /// Writes one value of the family that was begun last.
+    ///
+    /// @param labels names and values in turn
+    public PrometheusText sample(double value, String... labels) {
+        return line("", value, labels);
+    }
+
+    /// Writes one histogram of the family that was begun last.
+    ///
+    /// @param labels names and values in turn
+    public PrometheusText sample(Histogram histogram, String... labels) {
+        Histogram.Values values = histogram.values();
+        String[] more = Arrays.copyOf(labels, labels.length + 2);
+        more[labels.length] = "le";
+        for (int i = 0; i < values.cumulative().length; i++) {
+            more[labels.length + 1] = number(values.bounds()[i]);
+            line("_bucket", values.cumulative()[i], more);
+        }
+        return line("_sum", values.sum(), labels).line("_count", values.count(), labels);
+    }
+
+    private PrometheusText line(String suffix, double value, String... labels) {
+        out.append(family).append(suffix);
+        for (int i = 0; i < labels.length; i += 2) {
+            out.append(i == 0 ? '{' : ',').append(labels[i]).append("=\"");
+            out.append(escaped(labels[i + 1])).append('"');
+        }
+        out.append(labels.length > 0 ? "} " : " ").append(number(value)).append('\n');
+        return this;
+    }
+
+    private static String escaped(String value) {
+        return value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
+    }
+
+    /// Whole numbers have no fraction.
+    private static String number(double value) {
+        if (Double.isInfinite(value)) {
+            return value > 0 ? "+Inf" : "-Inf";
+        }
+        return value == Math.rint(value) && Math.abs(value) < 1e15
+                ? Long.toString((long) value)
+                : Double.toString(value);
+    }
+
+    @Override
+    public String toString() {
+        return out.toString();
+    }
+}

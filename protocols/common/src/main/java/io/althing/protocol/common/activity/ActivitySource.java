@@ -1,7 +1,0 @@
-package io.althing.protocol.common.activity;
-
-/// A protocol that reports the recent activity of the member: the web console shows it.
-public interface ActivitySource {
-    /// Recent activity in JSON. The caller checks permissions. Any thread; does not block.
-    String activityJson();
-}

@@ -1,5 +1,0 @@
-/// Recent activity of one member in bounded memory: hot keys and slow requests.
-@NullMarked
-package io.althing.protocol.common.activity;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/// Authentication of callers: passwords, tokens, client certificates, and delays after failed
-/// logins.
-@NullMarked
-package io.althing.protocol.common.authentication;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/// What all gRPC services share: errors, unary responses, memory budgets, and interceptors for the
-/// state of the member.
-@NullMarked
-package io.althing.protocol.common.grpc;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Metrics in the format of Prometheus, and the interface of everything that has some.
-@NullMarked
-package io.althing.protocol.common.metrics;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/// Settings of protocol modules: declared by the module, read by the server from flags, environment
-/// or file.
-@NullMarked
-package io.althing.protocol.common.settings;
-
-import org.jspecify.annotations.NullMarked;

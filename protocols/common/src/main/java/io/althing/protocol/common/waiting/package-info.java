@@ -1,6 +1,0 @@
-/// Calls that wait for a change of the store: parked without a thread, answered by a watch, a
-/// timeout or a drain.
-@NullMarked
-package io.althing.protocol.common.waiting;
-
-import org.jspecify.annotations.NullMarked;

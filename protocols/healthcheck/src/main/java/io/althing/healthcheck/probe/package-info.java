@@ -1,5 +1,0 @@
-/// Single runs of health checks over the network, or as programs.
-@NullMarked
-package io.althing.healthcheck.probe;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// The configuration: the service `althing.v1.Configs`, and Spring Cloud Config's HTTP API.
-@NullMarked
-package io.althing.protocol.nativeapi.config;
-
-import org.jspecify.annotations.NullMarked;

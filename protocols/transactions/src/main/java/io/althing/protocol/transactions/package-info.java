@@ -1,6 +1,0 @@
-/// What protocols share that begin transactions or connect participants: the coordinator's calls,
-/// and access to the transaction log on behalf of callers.
-@NullMarked
-package io.althing.protocol.transactions;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/// What the configuration consists of: namespaces, files, drafts, releases, canaries, and the
-/// clients that read them. Immutable; an object that exists is valid.
-@NullMarked
-package io.althing.config.model;
-
-import org.jspecify.annotations.NullMarked;

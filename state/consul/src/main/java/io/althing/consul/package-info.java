@@ -1,6 +1,0 @@
-/// Consul's keys, sessions, events and prepared queries. Its services, nodes and checks are those of
-/// the registry.
-@NullMarked
-package io.althing.consul;
-
-import org.jspecify.annotations.NullMarked;

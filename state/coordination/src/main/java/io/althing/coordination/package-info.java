@@ -1,6 +1,0 @@
-/// The state machine module for locks, semaphores, elections, counters, rate limits and worker
-/// numbers. It does not depend on the log or on any protocol.
-@NullMarked
-package io.althing.coordination;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-package io.althing.messaging.model;
-
-/// A message in its topic.
-///
-/// @param storedMillis since 1970; does not decrease in a queue
-public record StoredMessage(Position position, long storedMillis, Message message) {}

@@ -1,5 +1,0 @@
-/// Copies of the registries of other clusters, so that each member can answer for them.
-@NullMarked
-package io.althing.registry.datacenter;
-
-import org.jspecify.annotations.NullMarked;

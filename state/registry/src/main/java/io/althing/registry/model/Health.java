@@ -1,9 +1,0 @@
-package io.althing.registry.model;
-
-/// The result of a health check. The worst result counts for an instance: its own checks and those
-/// of its node.
-public enum Health {
-    PASSING,
-    WARNING,
-    CRITICAL
-}

@@ -1,6 +1,0 @@
-package io.althing.zookeeper;
-
-/// A session as operators see it.
-///
-/// @param client address of its connection
-public record ZooKeeperSession(SessionAttachment attachment, long timeoutMillis, String client) {}

@@ -1,0 +1,191 @@
+package io.althing.feature.registry.service.datacenter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.althing.api.v1.ReadRegistryResponse;
+import io.althing.client.error.UnavailableException;
+import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.RegistryRequest;
+import io.althing.feature.registry.state.datacenter.Datacenter;
+import io.althing.feature.registry.state.datacenter.DatacentersView;
+import io.althing.feature.registry.state.datacenter.RegistryLocation;
+import io.althing.feature.registry.state.model.Node;
+import io.althing.node.Member;
+import io.althing.testkit.AlthingTest;
+import io.althing.testkit.TestCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Follows a source that the test makes up.
+@AlthingTest
+class DatacenterFollowerTest {
+    private Member member;
+
+    @BeforeEach
+    void connect(TestCluster cluster) {
+        member = cluster.member(0);
+    }
+
+    private DatacenterFollower follower(String name, DatacenterFollower.Source source) {
+        return new DatacenterFollower(name, member, source);
+    }
+
+    private Datacenter find(String name) {
+        return new DatacentersView(member.store()).find(name).value();
+    }
+
+    private List<String> nodes(String datacenter) {
+        return RegistryLocation.copyOf(datacenter).view(member.store()).nodes().stream()
+                .map(each -> each.value().name())
+                .toList();
+    }
+
+    private static ReadRegistryResponse.Builder response(String datacenter, String... nodes) {
+        List<RegistryOperation> operations = Arrays.stream(nodes)
+                .<RegistryOperation>map(name -> new RegistryOperation.PutNode(
+                        new Node(name, "", "10.0.0.1", Collections.emptySortedMap(), Collections.emptySortedMap()),
+                        RegistryOperation.ANY))
+                .toList();
+        byte[] encoded = new RegistryRequest(operations).command().request().array();
+        return ReadRegistryResponse.newBuilder()
+                .setCluster(5)
+                .setDatacenter(datacenter)
+                .setRevision(9)
+                .setOperations(ByteString.copyFrom(encoded));
+    }
+
+    @Test
+    void aListInPagesReplacesTheCopy() throws InterruptedException {
+        follower("paged", _ -> response("paged", "old", "kept").setIsList(true).build())
+                .step();
+        assertThat(nodes("paged")).containsExactly("kept", "old");
+
+        var follower = follower("paged", request -> {
+            var page = response("paged", request.hasAfter() ? "new" : "kept").setIsList(true);
+            return request.hasAfter()
+                    ? page.build()
+                    : page.setNext(io.althing.api.v1.InstanceId.newBuilder().setNode("kept"))
+                            .build();
+        });
+        follower.step();
+        assertThat(nodes("paged")).containsExactly("kept", "old");
+        follower.step();
+        assertThat(nodes("paged")).containsExactly("kept", "new");
+        assertThat(find("paged").revision()).isEqualTo(9);
+    }
+
+    /// So that the source can send a new list when they change.
+    @Test
+    void theSourceLearnsWithWhichPermissionsTheListWasRead() throws InterruptedException {
+        var known = new ArrayList<Long>();
+        var follower = follower("allowed", request -> {
+            known.add(request.getKnownPermissions());
+            return response("allowed", "n1").setIsList(true).setPermissions(4).build();
+        });
+        follower.step();
+        follower.step();
+        assertThat(known).containsExactly(0L, 4L);
+    }
+
+    /// Otherwise entries that the source has deleted since would stay in the copy for ever.
+    @Test
+    void aFormerLeaderDoesNotTakeBackWhatTheNextOneHasWritten() throws InterruptedException {
+        follower("moved", _ -> response("moved", "n1").build()).step();
+        var next =
+                follower("moved", _ -> response("moved", "n2").setRevision(11).build());
+        var former = follower("moved", _ -> {
+            try {
+                next.step();
+            } catch (InterruptedException e) {
+                throw new IllegalStateException(e);
+            }
+            return response("moved", "n1", "outdated").setRevision(10).build();
+        });
+        former.step();
+        assertThat(nodes("moved")).containsExactly("n1", "n2");
+        assertThat(find("moved").revision()).isEqualTo(11);
+    }
+
+    /// Its nodes on the first pages would be deleted otherwise.
+    @Test
+    void aListBeginsAnewIfAnotherClusterIsThere() throws InterruptedException {
+        var follower = follower("swapped", request -> {
+            var page =
+                    response("swapped", request.hasAfter() ? "last" : "first").setIsList(true);
+            return request.hasAfter()
+                    ? page.setCluster(6).build()
+                    : page.setNext(io.althing.api.v1.InstanceId.newBuilder().setNode("first"))
+                            .build();
+        });
+        follower.step();
+        follower.step();
+        assertThat(nodes("swapped")).containsExactly("first");
+        assertThat(find("swapped").hasCopy()).isFalse();
+    }
+
+    /// For example links of Consul's sessions.
+    @Test
+    void changesOfWhatIsNotCopiedDoNotKeepItBusy() throws InterruptedException {
+        follower("busy", _ -> response("busy", "n1").build()).step();
+        var follower = follower("busy", _ -> response("busy").setRevision(10).build());
+        assertThat(follower.step()).isPositive();
+    }
+
+    @Test
+    void nothingIsWrittenWhileNothingChanges() throws InterruptedException {
+        var follower = follower("quiet", _ -> response("quiet", "n1").build());
+        follower.step();
+        long revision = new DatacentersView(member.store()).find("quiet").changeRevision();
+        follower.step();
+        assertThat(new DatacentersView(member.store()).find("quiet").changeRevision())
+                .isEqualTo(revision);
+    }
+
+    @Test
+    void anEntryThatIsRefusedHereDoesNotStopTheOthers() throws InterruptedException {
+        follower("mixed", _ -> response("mixed", "a", "b\nb", "c").build()).step();
+        assertThat(nodes("mixed")).containsExactly("a", "c");
+    }
+
+    @Test
+    void aProblemIsNotedAndTheCopyStays() throws InterruptedException {
+        follower("far", _ -> response("far", "n1").build()).step();
+        follower("far", _ -> {
+                    throw new UnavailableException("no member responds", null);
+                })
+                .step();
+        assertThat(find("far").problem()).isEqualTo("no member responds");
+        assertThat(nodes("far")).containsExactly("n1");
+        follower("far", _ -> response("far").build()).step();
+        assertThat(find("far").problem()).isEmpty();
+    }
+
+    @Test
+    void aWrongClusterIsRefused() throws InterruptedException {
+        follower("dc7", _ -> response("dc8", "n1").build()).step();
+        assertThat(find("dc7").problem()).contains("the cluster there is the data centre dc8");
+        long own = member.status().clusterId();
+        follower("dc9", _ -> response("dc9", "n1").setCluster(own).build()).step();
+        assertThat(find("dc9").problem()).contains("this cluster itself");
+        assertThat(nodes("dc9")).isEmpty();
+    }
+
+    @Test
+    void aDatacenterThatIsNotFollowedAnyMoreIsRemoved() throws InterruptedException {
+        follower("past", _ -> response("past", "n1").build()).step();
+        new DatacenterRemoval(member, Set.of(), Duration.ofHours(1)).run();
+        assertThat(nodes("past")).containsExactly("n1");
+        new DatacenterRemoval(member, Set.of("past"), Duration.ofMillis(-1)).run();
+        assertThat(nodes("past")).containsExactly("n1");
+        new DatacenterRemoval(member, Set.of(), Duration.ofMillis(-1)).run();
+        assertThat(new DatacentersView(member.store()).find("past")).isNull();
+        assertThat(nodes("past")).isEmpty();
+    }
+}

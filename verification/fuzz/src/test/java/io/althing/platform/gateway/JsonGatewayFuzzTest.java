@@ -1,0 +1,42 @@
+package io.althing.platform.gateway;
+
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import com.google.gson.JsonParseException;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.althing.fuzz.Corpus;
+import io.althing.platform.grpc.JsonRoute;
+import io.althing.protocol.etcd.gateway.EtcdRoutes;
+import io.althing.protocol.nativeapi.NativeRoutes;
+import io.grpc.StatusRuntimeException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// JSON requests for all message types.
+class JsonGatewayFuzzTest {
+    private static final List<JsonRoute> ROUTES = Stream.concat(EtcdRoutes.all().stream(), NativeRoutes.all().stream())
+            .toList();
+
+    static List<byte[]> corpus() {
+        return Corpus.of("json");
+    }
+
+    @MethodSource("corpus")
+    @FuzzTest
+    void aRequestIsTakenOrRefused(byte[] input) {
+        String body = new String(input, StandardCharsets.UTF_8);
+        JsonRoute route = ROUTES.get(Math.floorMod(body.hashCode(), ROUTES.size()));
+        try {
+            JsonGateway.requests(route, body);
+        } catch (JsonParseException | InvalidProtocolBufferException | StatusRuntimeException _) {
+            // The response is 400 with a reason.
+        }
+    }
+
+    @Test
+    void slice() {
+        Corpus.fuzz("json", this::aRequestIsTakenOrRefused);
+    }
+}
