@@ -40,7 +40,7 @@
     <module>verification/simulation</module>
     <module>formats/etcd-snapshot</module>
     <module>protocols/etcd</module>
-    <module>protocols/native</module>
+    <module>verification/native-api</module>
     <module>protocols/zookeeper</module>
     <module>protocols/consul</module>
     <module>protocols/dns</module>
@@ -250,11 +250,6 @@
       <dependency>
         <groupId>io.althing</groupId>
         <artifactId>althing-protocol-etcd</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.althing</groupId>
-        <artifactId>althing-protocol-native</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -13,6 +13,10 @@
   <dependencies>
     <dependency>
       <groupId>io.althing</groupId>
+      <artifactId>althing-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
       <artifactId>althing-node</artifactId>
     </dependency>
     <dependency>

@@ -22,15 +22,31 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-protocol-etcd</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.althing</groupId>
-      <artifactId>althing-protocol-native</artifactId>
+      <artifactId>althing-feature-zookeeper</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
       <artifactId>althing-feature-registry</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-feature-consul</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-feature-config</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-feature-transactions</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-feature-messaging</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-protocol-etcd</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>

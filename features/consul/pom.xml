@@ -13,7 +13,7 @@
   <dependencies>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-store</artifactId>
+      <artifactId>althing-platform</artifactId>
     </dependency>
   </dependencies>
 </project>

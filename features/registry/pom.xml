@@ -13,10 +13,6 @@
   <dependencies>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.althing</groupId>
       <artifactId>althing-platform</artifactId>
     </dependency>
     <dependency>

@@ -19,6 +19,13 @@
   <dependencies>
     <dependency>
       <groupId>io.althing</groupId>
+      <artifactId>althing-platform</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
       <artifactId>althing-server</artifactId>
       <scope>test</scope>
     </dependency>

@@ -3,6 +3,7 @@ package io.althing.platform;
 import io.althing.node.Member;
 import io.althing.platform.activity.ActivityInterceptor;
 import io.althing.platform.activity.HotKeys;
+import io.althing.platform.activity.RevisionTimes;
 import io.althing.platform.activity.SlowRequests;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.authentication.ClientAuthentication;
@@ -40,7 +41,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// What a member gives to its protocols, the same to all: reads, writes, watches and leases
+/// What a member gives to all of its features and protocols: reads, writes, watches and leases
 /// ([#member]), callers ([#authentication]), memory for responses, threads and timers, and calls
 /// that wait. Any thread. Protocols are closed before it.
 public final class ProtocolContext implements AutoCloseable {
@@ -60,6 +61,7 @@ public final class ProtocolContext implements AutoCloseable {
     private final ResponseBudget responseBudget;
     private final SlowRequests slowRequests;
     private final HotKeys hotKeys = new HotKeys(System.nanoTime());
+    private final RevisionTimes revisionTimes = new RevisionTimes();
     private final CompletableFuture<Void> modulesReady;
     private final Map<Class<?>, Object> shared = new HashMap<>();
 
@@ -83,6 +85,11 @@ public final class ProtocolContext implements AutoCloseable {
         this.waitingCalls = new WaitingCalls(CallbackExecutor.inlineOrOn(watchExecutor), timers);
         this.leaderLossMonitor = LeaderLossMonitor.start(member, timers);
         leaderLossMonitor.addListener(waitingCalls::failMovable);
+        timers.scheduleAtFixedRate(
+                () -> revisionTimes.record(member.store().revision(), System.currentTimeMillis()),
+                0,
+                1,
+                TimeUnit.SECONDS);
         this.modulesReady = ModuleReadiness.await(member, timers);
     }
 
@@ -125,7 +132,7 @@ public final class ProtocolContext implements AutoCloseable {
     }
 
     /// Sets what [#shared] returns, such as something that depends on the settings of one module. For
-    /// built-in protocols, which start before the others.
+    /// features, which start before the protocols that can be turned off.
     ///
     /// @throws IllegalStateException if a protocol has used it before
     public <T> void provide(Class<T> type, T value) {
@@ -178,6 +185,10 @@ public final class ProtocolContext implements AutoCloseable {
 
     public SlowRequests slowRequests() {
         return slowRequests;
+    }
+
+    public RevisionTimes revisionTimes() {
+        return revisionTimes;
     }
 
     public HotKeys hotKeys() {

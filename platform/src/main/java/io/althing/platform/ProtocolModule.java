@@ -18,7 +18,7 @@ public interface ProtocolModule {
     String name();
 
     /// Whether the protocol is always on, starts before the others, and has flags without a prefix.
-    /// Only for etcd's API, the native API, and the copies of other data centres.
+    /// Only for etcd's API and the native API.
     default boolean isBuiltIn() {
         return false;
     }

@@ -4,6 +4,7 @@ import io.althing.node.ClusterHealth;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.node.metrics.NodeMetrics;
+import io.althing.platform.feature.Features;
 import io.althing.raft.RaftRole;
 import io.althing.store.Store;
 import io.althing.store.StoreView;
@@ -16,7 +17,6 @@ import io.althing.store.command.MemoryBudget;
 import io.althing.store.command.RangePageQuery;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.engine.MemoryDirectory;
-import io.althing.store.module.StateMachineModules;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -44,7 +44,7 @@ public final class SoloMember implements Member, AutoCloseable {
     public static final long ELECTION_TIMEOUT_MILLIS = 100;
 
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
-    private final Store store = Store.open(new MemoryDirectory().open(), StateMachineModules.installed());
+    private final Store store = Store.open(new MemoryDirectory().open(), Features.stateMachines());
     private final AtomicLong lastId = new AtomicLong(1000);
 
     /// For temporary files of protocols.

@@ -13,13 +13,13 @@ import io.althing.node.recovery.QuorumLossRecovery;
 import io.althing.node.recovery.SnapshotRestore;
 import io.althing.node.recovery.StoredIdentity;
 import io.althing.node.runtime.MemberStartup;
+import io.althing.platform.feature.Features;
 import io.althing.raft.membership.MemberId;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.ctl.SnapshotRestoreCommand;
 import io.althing.store.Store;
 import io.althing.store.StoreSnapshot;
 import io.althing.store.engine.RocksDbDirectory;
-import io.althing.store.module.StateMachineModules;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -72,11 +72,7 @@ public final class ForcedNewCluster {
         ClusterBootstrap old = ClusterBootstrap.of(storedIdentity);
         MemberOptions survivor = old.options(config);
         try (QuorumLossRecovery left = QuorumLossRecovery.open(
-                        survivor,
-                        disk,
-                        new RocksDbDirectory(root.resolve("store")),
-                        random,
-                        StateMachineModules.installed());
+                        survivor, disk, new RocksDbDirectory(root.resolve("store")), random, Features.stateMachines());
                 StoreSnapshot storeSnapshot = left.store().snapshot()) {
             SnapshotWriter.write(storeSnapshot, file, () -> false);
         }

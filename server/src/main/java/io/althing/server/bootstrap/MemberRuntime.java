@@ -9,10 +9,10 @@ import io.althing.node.environment.Peer;
 import io.althing.node.environment.SingleThreadScheduler;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.node.transport.NettyPeerNetwork;
+import io.althing.platform.feature.Features;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.tls.NettyPeerTls;
 import io.althing.store.engine.RocksDbDirectory;
-import io.althing.store.module.StateMachineModules;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -69,7 +69,7 @@ public final class MemberRuntime implements AutoCloseable {
                 readers,
                 fatalErrorHandler,
                 nodeMetrics,
-                StateMachineModules.installed()));
+                Features.stateMachines()));
     }
 
     public static MemberRuntime start(

@@ -7,10 +7,10 @@ import io.althing.backup.RestoredStore;
 import io.althing.backup.storage.BackupStorage;
 import io.althing.cli.command.CommandFailure;
 import io.althing.format.snapshot.SnapshotWriter;
+import io.althing.platform.feature.Features;
 import io.althing.store.Store;
 import io.althing.store.StoreSnapshot;
 import io.althing.store.engine.RocksDbDirectory;
-import io.althing.store.module.StateMachineModules;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.OffsetDateTime;
@@ -33,7 +33,7 @@ record PointInTimeSnapshot(Path file, String description, String repeatFlags) {
             Backup backup = BackupSource.only(backupStorage, flagValues);
             RestorePlan plan = RestorePlan.to(restorePoint, backup.catalog());
             try (RestoredStore restoredStore = RestoredStore.of(
-                    backup, plan, new RocksDbDirectory(work.resolve("store")), StateMachineModules.installed())) {
+                    backup, plan, new RocksDbDirectory(work.resolve("store")), Features.stateMachines())) {
                 Path file = work.resolve("snapshot.db");
                 try (StoreSnapshot storeSnapshot = restoredStore.store().snapshot()) {
                     SnapshotWriter.write(storeSnapshot, file, () -> false);

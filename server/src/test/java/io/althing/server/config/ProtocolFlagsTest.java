@@ -38,12 +38,10 @@ class ProtocolFlagsTest {
 
     @Test
     void aProtocolIsOffUnlessItIsNamed() throws UsageException {
-        assertThat(of(Map.of()).protocols())
-                .extracting(EnabledProtocol::name)
-                .containsExactly("datacenters", "etcd", "native");
+        assertThat(of(Map.of()).protocols()).extracting(EnabledProtocol::name).containsExactly("etcd", "native");
         assertThat(of(Map.of(), "--protocols=lines").protocols())
                 .extracting(EnabledProtocol::name)
-                .containsExactly("datacenters", "etcd", "lines", "native");
+                .containsExactly("etcd", "lines", "native");
         assertThat(of(Map.of(), "--protocols=all").protocols()).hasSameSizeAs(ProtocolModules.installed());
         assertThat(of(Map.of(), "--protocols=all,-zookeeper").protocols())
                 .hasSize(ProtocolModules.installed().size() - 1)

@@ -32,9 +32,7 @@ class ServerConfigTest {
         assertThat(config.heartbeat()).isEqualTo(Duration.ofMillis(100));
         assertThat(config.electionTimeout()).isEqualTo(Duration.ofSeconds(1));
         assertThat(config.requestMaxBytes()).isEqualTo(1_572_864);
-        assertThat(config.protocols())
-                .extracting(EnabledProtocol::name)
-                .containsExactly("datacenters", "etcd", "native");
+        assertThat(config.protocols()).extracting(EnabledProtocol::name).containsExactly("etcd", "native");
         ProtocolSettings etcd = config.protocols().get(1).settings();
         assertThat(etcd.get(EtcdModule.MAX_TXN_OPS)).isEqualTo(128);
         assertThat(etcd.get(EtcdModule.WATCH_PROGRESS_NOTIFY_INTERVAL)).isEqualTo(Duration.ofMinutes(10));

@@ -16,6 +16,8 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.elements.ClassesShouldConjunction;
 import com.tngtech.archunit.lang.syntax.elements.GivenClassesConjunction;
+import io.althing.platform.feature.Feature;
+import io.althing.platform.feature.Features;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.HashMap;
@@ -38,6 +40,9 @@ class ArchitectureRulesTest {
 
     private static final int TYPES_PER_PACKAGE_MAX = 25;
 
+    /// What every feature and protocol may use.
+    private static final String BELOW_FEATURES = "platform api raft store node";
+
     /// Replicated logic: the same input must lead to the same state on every member and in every
     /// replay.
     private static final String[] DETERMINISTIC = {
@@ -53,13 +58,7 @@ class ArchitectureRulesTest {
         "io.althing.store.keyspace..",
         "io.althing.store.module..",
         "io.althing.store.tree..",
-        "io.althing.feature.coordination.state..",
-        "io.althing.feature.zookeeper.state..",
-        "io.althing.feature.registry.state..",
-        "io.althing.feature.consul.state..",
-        "io.althing.feature.config.state..",
-        "io.althing.feature.transactions.state..",
-        "io.althing.feature.messaging.state.."
+        "io.althing.feature.*.state.."
     };
 
     /// Leaves out generated classes, which are half of the code. Their small interfaces are enough to
@@ -81,54 +80,42 @@ class ArchitectureRulesTest {
                 Map.entry("journal", "raft"),
                 Map.entry("store", ""),
                 Map.entry("node", "raft journal store"),
-                Map.entry("coordination", "store"),
-                Map.entry("zookeeper", "store"),
-                Map.entry("registry", "store"),
-                Map.entry("consul", "store"),
-                Map.entry("config", "store"),
-                Map.entry("transactions", "store"),
-                Map.entry("messaging", "store"),
                 Map.entry("backup", "raft journal store node"),
                 Map.entry("format.bolt", ""),
                 Map.entry("format.snapshot", "format.bolt store node"),
-                Map.entry("protocol.common", "raft store node"),
-                Map.entry("protocol.etcd", "protocol.common format.snapshot raft store node coordination api"),
-                Map.entry("healthcheck", "protocol.common raft store node registry"),
-                Map.entry("protocol.config", "protocol.common raft store node config"),
-                Map.entry("protocol.transactions", "protocol.common raft store node transactions"),
-                Map.entry("protocol.messaging", "protocol.common raft store node messaging"),
-                Map.entry(
-                        "protocol.nativeapi",
-                        "protocol.common raft store node coordination zookeeper registry healthcheck protocol.config"
-                                + " config protocol.transactions transactions protocol.messaging messaging api"),
-                Map.entry("protocol.datacenters", "protocol.common raft store node registry client api"),
-                Map.entry("protocol.zookeeper", "protocol.common raft store node zookeeper"),
-                Map.entry("protocol.consul", "protocol.common raft store node registry consul"),
-                Map.entry("protocol.dns", "protocol.common protocol.consul raft store node registry consul"),
-                Map.entry("protocol.apollo", "protocol.common protocol.config raft store node config"),
-                Map.entry("protocol.nacos", "protocol.common protocol.config raft store node config registry"),
-                Map.entry("protocol.seata", "protocol.common protocol.transactions raft store node transactions"),
-                Map.entry("protocol.rocketmq", "protocol.common protocol.messaging raft store node messaging"),
-                Map.entry(
-                        "server",
-                        "protocol.common protocol.etcd agent format.snapshot backup raft journal store node"
-                                + " coordination cli client api"),
+                Map.entry("platform", "raft store node api"),
+                Map.entry("feature.coordination", BELOW_FEATURES),
+                Map.entry("feature.zookeeper", BELOW_FEATURES),
+                Map.entry("feature.registry", BELOW_FEATURES + " client"),
+                Map.entry("feature.consul", BELOW_FEATURES),
+                Map.entry("feature.config", BELOW_FEATURES),
+                Map.entry("feature.messaging", BELOW_FEATURES + " feature.coordination"),
+                Map.entry("feature.transactions", BELOW_FEATURES + " feature.messaging"),
+                Map.entry("protocol.etcd", BELOW_FEATURES + " feature.coordination format.snapshot"),
+                Map.entry("protocol.zookeeper", BELOW_FEATURES + " feature.zookeeper"),
+                Map.entry("protocol.consul", BELOW_FEATURES + " feature.registry feature.consul"),
+                Map.entry("protocol.dns", BELOW_FEATURES + " protocol.consul feature.registry feature.consul"),
+                Map.entry("protocol.apollo", BELOW_FEATURES + " feature.config"),
+                Map.entry("protocol.nacos", BELOW_FEATURES + " feature.config feature.registry"),
+                Map.entry("protocol.seata", BELOW_FEATURES + " feature.transactions"),
+                Map.entry("protocol.rocketmq", BELOW_FEATURES + " feature.messaging"),
+                Map.entry("server", BELOW_FEATURES + " protocol.etcd agent format.snapshot backup journal cli client"),
                 Map.entry("api", ""),
                 Map.entry("client", "api"),
                 Map.entry("cli", "client"),
-                Map.entry("agent", "gossip registry healthcheck protocol.common protocol.consul protocol.dns"),
+                Map.entry("agent", "gossip platform feature.registry protocol.consul protocol.dns"),
                 Map.entry("spring", "client"),
                 Map.entry("kafka", "client"),
                 Map.entry("examples", "client"),
-                Map.entry("example.todo", "protocol.common store node"),
+                Map.entry("example.todo", "platform store node"),
                 Map.entry("example.transfer", "client testkit chaos"),
-                Map.entry("testkit", "client server node raft store coordination"),
-                Map.entry("bench", "api client messaging store testkit"),
+                Map.entry("testkit", "client server platform node raft store feature.coordination"),
+                Map.entry("bench", "api client feature.messaging store testkit"),
                 Map.entry(
                         "simulation",
-                        "raft gossip journal store node coordination zookeeper registry config transactions"
-                                + " messaging"),
-                Map.entry("chaos", "client testkit simulation raft store node coordination")));
+                        "raft gossip journal store node platform feature.coordination feature.zookeeper"
+                                + " feature.registry feature.config feature.transactions feature.messaging"),
+                Map.entry("chaos", "client testkit simulation platform raft store node feature.coordination")));
         for (String module : uses.keySet()) {
             assertThat(CLASSES.containPackage("io.althing." + module))
                     .as(module)
@@ -197,13 +184,22 @@ class ArchitectureRulesTest {
                 "a file format does not depend on what is stored in it",
                 "java..",
                 "org.jspecify.annotations");
-        usesOnly("coordination", "a state machine knows no wire protocol", "java..", "org.jspecify.annotations");
-        usesOnly("zookeeper", "a state machine knows no wire protocol", "java..", "org.jspecify.annotations");
-        usesOnly("registry", "a state machine knows no wire protocol", "java..", "org.jspecify.annotations");
-        usesOnly("consul", "a state machine knows no wire protocol", "java..", "org.jspecify.annotations");
-        usesOnly("config", "a state machine knows no wire protocol", "java..", "org.jspecify.annotations");
-        usesOnly("transactions", "a state machine knows no wire protocol", "java..", "org.jspecify.annotations");
-        usesOnly("messaging", "a state machine knows no wire protocol", "java..", "org.jspecify.annotations");
+    }
+
+    @Test
+    void stateMachinesUseTheStoreAndTheirOwnClassesOnly() {
+        for (Feature feature : Features.installed()) {
+            String state = "io.althing.feature." + feature.name() + ".state..";
+            if (feature.getClass().getName().startsWith("io.althing.feature.")) {
+                check(classes()
+                        .that()
+                        .resideInAPackage(state)
+                        .should()
+                        .onlyDependOnClassesThat()
+                        .resideInAnyPackage(state, "io.althing.store..", "java..", "org.jspecify.annotations")
+                        .because("a state machine knows no service and no wire protocol"));
+            }
+        }
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import io.althing.node.Member;
 import io.althing.node.Member.MemberStatus;
+import io.althing.platform.feature.Features;
 import io.althing.raft.Raft;
 import io.althing.raft.membership.MemberId;
 import io.althing.simulation.check.ConfigCheck;
@@ -114,7 +115,7 @@ public final class Simulation {
                 new SimCluster(scheduler, simulationScript.simConditions(), List.of(members, raftSafety, quorums));
         this.replicas = new ReplicaCheck(scheduler);
         this.keyHistory = HistoryRecorder.ofClientKeys(scheduler);
-        for (int module : StateMachineModules.installed().numbers()) {
+        for (int module : Features.stateMachines().numbers()) {
             moduleHistories.put(module, HistoryRecorder.ofModule(scheduler, module));
         }
         this.recorder = new RequestRecorder(
@@ -218,7 +219,7 @@ public final class Simulation {
 
     /// Each state machine module checks its state on each member.
     private void checkModules() {
-        StateMachineModules modules = StateMachineModules.installed();
+        StateMachineModules modules = Features.stateMachines();
         for (SimMember member : cluster.up()) {
             modules.all()
                     .forEach(module ->

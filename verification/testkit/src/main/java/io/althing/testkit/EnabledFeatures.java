@@ -1,9 +1,9 @@
 package io.althing.testkit;
 
 import io.althing.node.Member;
+import io.althing.platform.feature.Features;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MembershipState;
-import io.althing.store.module.StateMachineModules;
 import java.util.List;
 
 /// The features that a new cluster enables after its start.
@@ -18,7 +18,7 @@ public final class EnabledFeatures {
         MembershipState membership = member.store().membership();
         return flags.stream().anyMatch(flag -> flag.startsWith("--feature-level-max"))
                 || membership.featureLevel() == FeatureLevel.NEWEST
-                        && StateMachineModules.installed().all().stream()
+                        && Features.stateMachines().all().stream()
                                 .filter(module -> module.featureLevel() >= FeatureLevel.MODULES)
                                 .allMatch(module -> membership.memberWithoutModule(module.number()) == null);
     }

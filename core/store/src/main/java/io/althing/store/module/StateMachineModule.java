@@ -12,7 +12,7 @@ import java.util.List;
 ///
 /// Deterministic: the result depends only on the request and the keyspace, as every member must
 /// reach the same state. No clock, no randomness, no I/O, no order of a hash table, and no state in
-/// fields. [StateMachineModules#installed] finds implementations that are declared as services.
+/// fields.
 public interface StateMachineModule {
     /// Identifies the module and its keyspace in the log and on disk, so it never changes: 1 to
     /// 255. Numbers below 128 are for modules of this repository.

@@ -3,7 +3,6 @@ package io.althing.store.module;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
 /// The state machine modules of a member, by number. Immutable.
@@ -16,15 +15,6 @@ public final class StateMachineModules {
 
     private StateMachineModules(List<StateMachineModule> all) {
         this.all = all;
-    }
-
-    /// Finds all modules on the class path, as services of [StateMachineModule].
-    ///
-    /// @throws IllegalArgumentException if two of them have the same number or name
-    public static StateMachineModules installed() {
-        // The loader of the interface, not that of the thread: both must know the same interface.
-        var services = ServiceLoader.load(StateMachineModule.class, StateMachineModule.class.getClassLoader());
-        return of(services.stream().map(ServiceLoader.Provider::get).toArray(StateMachineModule[]::new));
     }
 
     /// @throws IllegalArgumentException if two of them have the same number or name

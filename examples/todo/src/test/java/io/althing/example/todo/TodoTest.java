@@ -3,6 +3,7 @@ package io.althing.example.todo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.platform.feature.Features;
 import io.althing.simulation.Simulation;
 import io.althing.simulation.run.TraceListener;
 import io.althing.simulation.script.SimulationScript;
@@ -10,7 +11,6 @@ import io.althing.simulation.workload.ModuleWorkload;
 import io.althing.store.Store;
 import io.althing.store.command.Command;
 import io.althing.store.engine.MemoryDirectory;
-import io.althing.store.module.StateMachineModules;
 import io.althing.testkit.TestCluster;
 import java.net.Socket;
 import java.util.List;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class TodoTest {
     @Test
     void anItemIsFreeAgainWhenItsOwnersLeaseEnds() {
-        Store store = Store.open(new MemoryDirectory().open(), StateMachineModules.installed());
+        Store store = Store.open(new MemoryDirectory().open(), Features.stateMachines());
         store.apply(1, 1, List.of(Command.GrantLease.ofSeconds(0xa, 60), TodoStateMachine.command("add buy milk")));
         store.apply(1, 2, List.of(TodoStateMachine.command("take 2 a")));
         store.publish();

@@ -11,6 +11,7 @@ import io.althing.feature.coordination.state.OwnerId;
 import io.althing.feature.coordination.state.ResourceRequest;
 import io.althing.feature.coordination.state.ResourceType;
 import io.althing.format.bolt.BoltWriter;
+import io.althing.platform.feature.Features;
 import io.althing.store.Store;
 import io.althing.store.StoreImporter;
 import io.althing.store.auth.RangePermission;
@@ -104,7 +105,7 @@ class SnapshotReaderTest {
 
     @Test
     void locksAreHeldAfterARestoreAndFencingTokensIncrease() throws IOException {
-        try (Store original = Store.open(new MemoryDirectory().open(), StateMachineModules.installed())) {
+        try (Store original = Store.open(new MemoryDirectory().open(), Features.stateMachines())) {
             apply(original, Command.GrantLease.ofSeconds(1, 30));
             acquire(original, "first", 1);
             acquire(original, "second", 2);
@@ -120,7 +121,7 @@ class SnapshotReaderTest {
                     SnapshotReader.RestoreOptions.NONE,
                     new byte[] {1},
                     SnapshotReader.ReadProgress.NONE);
-            try (Store copy = Store.open(engine, StateMachineModules.installed())) {
+            try (Store copy = Store.open(engine, Features.stateMachines())) {
                 assertThat(copy.revision()).isEqualTo(original.revision());
                 var everything = new KeyRange(Bytes.EMPTY, null);
                 assertThat(copy.keys(CoordinationModule.NUMBER).range(everything, 100))

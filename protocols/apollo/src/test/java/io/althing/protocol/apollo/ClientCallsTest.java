@@ -8,10 +8,10 @@ import io.althing.feature.config.state.model.FileFormat;
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.ReportStatus;
+import io.althing.platform.feature.Features;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.MembershipChange;
-import io.althing.store.module.StateMachineModules;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -159,7 +159,7 @@ class ClientCallsTest {
     @Test
     void aMemberThatDoesNotRespondIsNotAmongTheServices() throws Exception {
         var joined = new CompletableFuture<Object>();
-        var modules = StateMachineModules.installed().numbers();
+        var modules = Features.stateMachines().numbers();
         apollo.member.write(
                 new MembershipChange.Publish(
                         9,

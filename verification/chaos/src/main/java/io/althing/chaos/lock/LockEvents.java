@@ -1,11 +1,11 @@
 package io.althing.chaos.lock;
 
 import io.althing.feature.coordination.state.CoordinationModule;
+import io.althing.platform.feature.Features;
 import io.althing.store.Store;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.engine.RocksDbDirectory;
-import io.althing.store.module.StateMachineModules;
 import io.althing.store.watch.KeyEvent;
 import io.althing.store.watch.StoreWatcher;
 import io.althing.store.watch.WatchHub;
@@ -28,8 +28,7 @@ record LockEvents(SortedMap<Long, List<KeyEvent>> claims, SortedMap<Long, List<K
     ///
     /// @param data the member's data folder
     static LockEvents read(Path data, long after) {
-        try (Store store =
-                Store.open(new RocksDbDirectory(data.resolve("store")).open(), StateMachineModules.installed())) {
+        try (Store store = Store.open(new RocksDbDirectory(data.resolve("store")).open(), Features.stateMachines())) {
             return of(store, after);
         }
     }

@@ -6,11 +6,11 @@ import io.althing.feature.coordination.state.CoordinationQueries;
 import io.althing.feature.coordination.state.CoordinationRequest;
 import io.althing.feature.coordination.state.OwnerId;
 import io.althing.feature.coordination.state.ResourceRequest;
+import io.althing.platform.feature.Features;
 import io.althing.store.Store;
 import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import io.althing.store.engine.MemoryDirectory;
-import io.althing.store.module.StateMachineModules;
 import java.util.List;
 
 /// A store in memory on which sessions 1, 2 and 3 acquire resources, to produce a log.
@@ -18,7 +18,7 @@ final class LockScenario {
     static final CoordinationRequest.AcquireOptions POOL =
             new CoordinationRequest.AcquireOptions(true, false, 0, 0, ContendedResource.PERMITS);
 
-    private final Store store = Store.open(new MemoryDirectory().open(), StateMachineModules.installed());
+    private final Store store = Store.open(new MemoryDirectory().open(), Features.stateMachines());
     private long index;
     private long lastRequest;
 

@@ -4,20 +4,39 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import com.google.gson.JsonParseException;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.althing.fuzz.Corpus;
+import io.althing.platform.Protocol;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.SoloMember;
+import io.althing.platform.TestOptions;
 import io.althing.platform.grpc.JsonRoute;
+import io.althing.platform.nativeapi.NativeModule;
+import io.althing.platform.settings.ProtocolSettings;
 import io.althing.protocol.etcd.gateway.EtcdRoutes;
-import io.althing.protocol.nativeapi.NativeRoutes;
 import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// JSON requests for all message types.
 class JsonGatewayFuzzTest {
-    private static final List<JsonRoute> ROUTES = Stream.concat(EtcdRoutes.all().stream(), NativeRoutes.all().stream())
-            .toList();
+    private static final List<JsonRoute> ROUTES = routes();
+
+    private static List<JsonRoute> routes() {
+        var module = new NativeModule();
+        try (SoloMember member = new SoloMember();
+                ProtocolContext context = new ProtocolContext(member, TestOptions.DEFAULT);
+                Protocol own = module.start(context, new ProtocolSettings(module.settings(), Map.of()))) {
+            return Stream.concat(EtcdRoutes.all().stream(), own.jsonRoutes().stream())
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
     static List<byte[]> corpus() {
         return Corpus.of("json");

@@ -7,11 +7,11 @@ import io.althing.node.environment.FatalErrorHandler;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.node.runtime.MemberStartup;
 import io.althing.node.runtime.RunningMember;
+import io.althing.platform.feature.Features;
 import io.althing.raft.membership.Configuration;
 import io.althing.raft.membership.MemberId;
 import io.althing.simulation.run.TraceListener.TraceKind;
 import io.althing.store.engine.MemoryDirectory;
-import io.althing.store.module.StateMachineModules;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
@@ -139,7 +139,7 @@ public final class SimMember {
                 next.executor(20_000)::execute,
                 new SimHalt(),
                 new NodeMetrics(Long.MAX_VALUE),
-                StateMachineModules.installed());
+                Features.stateMachines());
         next.attempt(() -> begin(environment));
     }
 

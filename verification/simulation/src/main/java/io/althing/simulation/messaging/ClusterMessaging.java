@@ -6,6 +6,7 @@ import io.althing.feature.messaging.state.MessagingReader;
 import io.althing.feature.messaging.state.MessagingRequest;
 import io.althing.feature.messaging.state.MessagingResponse;
 import io.althing.node.membership.FeatureGate;
+import io.althing.platform.feature.Features;
 import io.althing.simulation.cluster.SimCluster;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
@@ -32,7 +33,7 @@ public final class ClusterMessaging implements MessagingMembers {
     private final RequestRecorder recorder;
     private final RandomGenerator random;
     private final MessagingWorkload workload;
-    private final StateMachineModules modules = StateMachineModules.installed();
+    private final StateMachineModules modules = Features.stateMachines();
     private boolean isUsed;
 
     public ClusterMessaging(SimScheduler simScheduler, SimCluster cluster, RequestRecorder requestRecorder) {

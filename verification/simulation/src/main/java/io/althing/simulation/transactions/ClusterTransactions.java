@@ -6,6 +6,7 @@ import io.althing.feature.transactions.state.TransactionRequest;
 import io.althing.feature.transactions.state.TransactionResponse;
 import io.althing.feature.transactions.state.TransactionsModule;
 import io.althing.node.membership.FeatureGate;
+import io.althing.platform.feature.Features;
 import io.althing.simulation.cluster.SimCluster;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
@@ -30,7 +31,7 @@ public final class ClusterTransactions implements TransactionMembers {
     private final RequestRecorder recorder;
     private final RandomGenerator random;
     private final TransactionWorkload workload;
-    private final StateMachineModules modules = StateMachineModules.installed();
+    private final StateMachineModules modules = Features.stateMachines();
     private boolean isUsed;
 
     public ClusterTransactions(SimScheduler simScheduler, SimCluster cluster, RequestRecorder requestRecorder) {

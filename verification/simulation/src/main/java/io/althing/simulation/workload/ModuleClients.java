@@ -1,6 +1,7 @@
 package io.althing.simulation.workload;
 
 import io.althing.node.membership.FeatureGate;
+import io.althing.platform.feature.Features;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.store.StoreView;
@@ -19,7 +20,7 @@ public final class ModuleClients {
     private final ModuleWorkload workload;
     private final int firstClient;
     private final int clients;
-    private final StateMachineModules modules = StateMachineModules.installed();
+    private final StateMachineModules modules = Features.stateMachines();
 
     /// @param firstClient the number of the first client; other workloads have others
     public ModuleClients(

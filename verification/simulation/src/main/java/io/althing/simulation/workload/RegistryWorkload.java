@@ -9,6 +9,7 @@ import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.node.Outcome;
 import io.althing.node.membership.FeatureGate;
+import io.althing.platform.feature.Features;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.simulation.script.SimConditions;
@@ -31,7 +32,7 @@ public final class RegistryWorkload {
     private final SimScheduler scheduler;
     private final RequestRecorder recorder;
     private final SimConditions simConditions;
-    private final StateMachineModules modules = StateMachineModules.installed();
+    private final StateMachineModules modules = Features.stateMachines();
     private final RegistryObservations observations = new RegistryObservations();
     private long lastLease = 1L << 41;
     private long faultNanos;

@@ -9,6 +9,7 @@ import io.althing.feature.zookeeper.state.ZooKeeperRequest;
 import io.althing.feature.zookeeper.state.ZooKeeperResponse;
 import io.althing.node.Outcome;
 import io.althing.node.membership.FeatureGate;
+import io.althing.platform.feature.Features;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.simulation.script.SimConditions;
@@ -43,7 +44,7 @@ public final class ZooKeeperWorkload {
     private final SimScheduler scheduler;
     private final RequestRecorder recorder;
     private final SimConditions simConditions;
-    private final StateMachineModules modules = StateMachineModules.installed();
+    private final StateMachineModules modules = Features.stateMachines();
     private final ZooKeeperObservations observations = new ZooKeeperObservations();
 
     public ZooKeeperWorkload(SimScheduler simScheduler, RequestRecorder requestRecorder, SimConditions simConditions) {

@@ -3,6 +3,7 @@ package io.althing.simulation.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.feature.config.state.ConfigModule;
+import io.althing.platform.feature.Features;
 import io.althing.simulation.workload.ConfigRequests;
 import io.althing.simulation.workload.RecordedCall;
 import io.althing.store.Store;
@@ -10,7 +11,6 @@ import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.engine.MemoryDirectory;
-import io.althing.store.module.StateMachineModules;
 import io.althing.store.watch.KeyEvent;
 import io.althing.store.watch.StoreWatcher.PollResult;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ class ConfigCheckTest {
 
     private static final KeyRange EVERYTHING = new KeyRange(Bytes.EMPTY, null);
 
-    private final Store store = Store.open(new MemoryDirectory().open(), StateMachineModules.installed());
+    private final Store store = Store.open(new MemoryDirectory().open(), Features.stateMachines());
     private final SortedMap<Long, List<KeyEvent>> history = new TreeMap<>();
     private long nowNanos;
 

@@ -1,11 +1,11 @@
 package io.althing.feature.coordination.state;
 
+import io.althing.platform.feature.Features;
 import io.althing.store.Store;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
 import io.althing.store.engine.MemoryDirectory;
-import io.althing.store.module.StateMachineModules;
 import java.util.List;
 
 /// A store in memory with the coordination module, and short methods for tests.
@@ -14,7 +14,7 @@ final class CoordinationFixture {
     static final ResourceRequest SHARED = new ResourceRequest(ResourceType.LOCK, Bytes.utf8("orders"), 1);
 
     final MemoryDirectory home = new MemoryDirectory();
-    Store store = Store.open(home.open(), StateMachineModules.installed());
+    Store store = Store.open(home.open(), Features.stateMachines());
     private long index;
     private long lastRequest;
 

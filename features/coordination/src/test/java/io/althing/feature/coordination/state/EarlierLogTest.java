@@ -2,13 +2,13 @@ package io.althing.feature.coordination.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.platform.feature.Features;
 import io.althing.store.Store;
 import io.althing.store.command.CommandCodec;
 import io.althing.store.command.CommandResult;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
 import io.althing.store.engine.MemoryDirectory;
-import io.althing.store.module.StateMachineModules;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,7 +41,7 @@ class EarlierLogTest {
     @Test
     void leadsToTheSameState() {
         var home = new MemoryDirectory();
-        var store = Store.open(home.open(), StateMachineModules.installed());
+        var store = Store.open(home.open(), Features.stateMachines());
         long index = 0;
         for (byte[] command : commands()) {
             store.apply(1, ++index, List.of(CommandCodec.decode(ByteBuffer.wrap(command))));
@@ -68,7 +68,7 @@ class EarlierLogTest {
         }
         engine.write(rows);
 
-        checkState(Store.open(engine, StateMachineModules.installed()));
+        checkState(Store.open(engine, Features.stateMachines()));
     }
 
     /// Compares with what the earlier version computed.

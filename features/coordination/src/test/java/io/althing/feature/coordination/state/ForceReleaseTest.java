@@ -5,10 +5,10 @@ import static io.althing.feature.coordination.state.CoordinationFixture.permits;
 import static io.althing.feature.coordination.state.CoordinationFixture.who;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.platform.feature.Features;
 import io.althing.store.Store;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
-import io.althing.store.module.StateMachineModules;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -190,7 +190,7 @@ class ForceReleaseTest {
         long last = coordinationFixture.look().forcedReleaseRevision(1);
         assertThat(coordinationFixture.look().forceReleasedBy(LOCK, who(1), first))
                 .isNull();
-        coordinationFixture.store = Store.open(coordinationFixture.home.open(), StateMachineModules.installed());
+        coordinationFixture.store = Store.open(coordinationFixture.home.open(), Features.stateMachines());
         assertThat(coordinationFixture.look().forcedReleaseRevision(1)).isEqualTo(last);
         coordinationFixture.expire(1);
         assertThat(coordinationFixture.store.keys(CoordinationModule.NUMBER).range(new KeyRange(Bytes.EMPTY, null), 10))

@@ -2,10 +2,10 @@ package io.althing.feature.coordination.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.platform.feature.Features;
 import io.althing.store.Store;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
-import io.althing.store.module.StateMachineModules;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -170,7 +170,7 @@ class LockManagerModelTest {
         private void reopen() {
             coordinationFixture.store.flush();
             coordinationFixture.store.close();
-            coordinationFixture.store = Store.open(coordinationFixture.home.open(), StateMachineModules.installed());
+            coordinationFixture.store = Store.open(coordinationFixture.home.open(), Features.stateMachines());
         }
 
         private void compare(int step) {

@@ -7,13 +7,13 @@ import static io.althing.feature.coordination.state.CoordinationFixture.who;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.althing.platform.feature.Features;
 import io.althing.store.Store;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
-import io.althing.store.module.StateMachineModules;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -333,7 +333,7 @@ class LockTest {
         assertThat(before).hasSize(8);
         long live = coordinationFixture.store.liveBytes();
         coordinationFixture.store.close();
-        coordinationFixture.store = Store.open(coordinationFixture.home.open(), StateMachineModules.installed());
+        coordinationFixture.store = Store.open(coordinationFixture.home.open(), Features.stateMachines());
         assertThat(coordinationFixture
                         .store
                         .keys(CoordinationModule.NUMBER)

@@ -16,12 +16,12 @@ import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.MemberCheck;
+import io.althing.platform.feature.Features;
 import io.althing.protocol.consul.ConsulFixture;
 import io.althing.protocol.consul.http.JsonFields;
 import io.althing.protocol.consul.json.CheckJson;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.MembershipChange;
-import io.althing.store.module.StateMachineModules;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
@@ -178,7 +178,7 @@ class AgentTest {
     @Test
     void aHeartbeatCanGoToAnotherMemberWhileItsOwnIsDown() throws Exception {
         var joined = new CompletableFuture<Object>();
-        var modules = StateMachineModules.installed().numbers();
+        var modules = Features.stateMachines().numbers();
         CONSUL.member.write(
                 new MembershipChange.Publish(
                         9, "other", List.of("http://other:1"), List.of(), "directory", FeatureLevel.NEWEST, modules),

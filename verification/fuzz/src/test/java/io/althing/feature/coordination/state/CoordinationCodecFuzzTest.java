@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.althing.fuzz.Corpus;
+import io.althing.platform.feature.Features;
 import io.althing.store.Store;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
 import io.althing.store.engine.MemoryDirectory;
-import io.althing.store.module.StateMachineModules;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -46,7 +46,7 @@ class CoordinationCodecFuzzTest {
     /// After a session of the corpus was opened, and after it was closed: nothing is left but
     /// what outlives sessions.
     private static void carryOut(Command.ModuleRequest moduleRequest) {
-        var store = Store.open(new MemoryDirectory().open(), StateMachineModules.installed());
+        var store = Store.open(new MemoryDirectory().open(), Features.stateMachines());
         var commandResults = store.apply(
                 1,
                 1,

@@ -1,7 +1,10 @@
 package io.althing.feature.registry.service.datacenter;
 
 import io.althing.node.Member;
-import io.althing.platform.Protocol;
+import io.althing.platform.Datacenters;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.settings.ProtocolSetting;
+import io.althing.platform.settings.ProtocolSettings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +13,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /// Follows the configured data centres, each with a thread of its own, while this member leads.
-final class DatacenterFollowers implements Protocol {
+public final class DatacenterFollowers implements AutoCloseable {
+    public static final ProtocolSetting<String> NAME = new ProtocolSetting<>(
+            "datacenter",
+            Datacenters.DEFAULT.local(),
+            "name of this cluster's data centre, the same for all members",
+            DatacenterOptions::parseName);
+
+    public static final ProtocolSetting<List<FollowedDatacenter>> FOLLOWED = new ProtocolSetting<>(
+            "follow-datacenters",
+            "",
+            "other clusters whose services are copied, as name=url,name=url, or a YAML file with users and TLS",
+            DatacenterOptions::parseFollowed);
+
     private static final System.Logger LOG = System.getLogger(DatacenterFollowers.class.getName());
     private static final long LEADER_CHECK_MILLIS = 500;
     private static final long FAILURE_MILLIS = 10_000;
@@ -22,13 +37,29 @@ final class DatacenterFollowers implements Protocol {
     private final List<Thread> threads = new ArrayList<>();
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    DatacenterFollowers(Member member, DatacenterOptions options) {
+    private DatacenterFollowers(Member member, DatacenterOptions options) {
         this.member = member;
         this.options = options;
     }
 
-    /// @throws IOException if a certificate for one of them cannot be read
-    void start() throws IOException {
+    /// Starts to follow the data centres of the settings, and tells all protocols the name of this one.
+    ///
+    /// @throws IOException if a password would be sent unencrypted, or a certificate cannot be read
+    public static DatacenterFollowers start(ProtocolContext context, ProtocolSettings settings) throws IOException {
+        var options = new DatacenterOptions(settings.get(NAME), settings.get(FOLLOWED));
+        options.check(context.options().isPlaintextAllowed());
+        context.provide(Datacenters.class, options.forProtocols());
+        var followers = new DatacenterFollowers(context.member(), options);
+        try {
+            followers.start();
+        } catch (IOException e) {
+            followers.close();
+            throw e;
+        }
+        return followers;
+    }
+
+    private void start() throws IOException {
         for (FollowedDatacenter each : options.followed()) {
             var connection = RemoteRegistry.open(each);
             connections.add(connection);

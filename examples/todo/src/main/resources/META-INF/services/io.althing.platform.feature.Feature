@@ -1,0 +1,1 @@
+io.althing.example.todo.TodoFeature

@@ -1,0 +1,74 @@
+package io.althing.feature.coordination;
+
+import io.althing.feature.coordination.service.CountersService;
+import io.althing.feature.coordination.service.LocksService;
+import io.althing.feature.coordination.service.RateLimitsService;
+import io.althing.feature.coordination.service.SessionsService;
+import io.althing.feature.coordination.service.WorkerNumbersService;
+import io.althing.feature.coordination.state.CoordinationModule;
+import io.althing.feature.coordination.state.CoordinationQueries;
+import io.althing.node.Member;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.RevisionTimes;
+import io.althing.platform.feature.Feature;
+import io.althing.platform.feature.NativeService;
+import io.althing.platform.feature.RunningFeature;
+import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.settings.ProtocolSettings;
+import io.althing.platform.waiting.CallbackExecutor;
+import io.althing.store.module.StateMachineModule;
+import java.time.InstantSource;
+import java.util.List;
+
+/// Sessions, locks, elections, counters, worker numbers and rate limits.
+public final class CoordinationFeature implements Feature {
+    @Override
+    public String name() {
+        return "coordination";
+    }
+
+    @Override
+    public List<StateMachineModule> stateMachines() {
+        return List.of(new CoordinationModule());
+    }
+
+    @Override
+    public RunningFeature start(ProtocolContext context, ProtocolSettings settings) {
+        Member member = context.member();
+        context.waitingCalls().register("claim", member.metrics().claimWaits);
+        context.waitingCalls().register("condition", member.metrics().conditionWaits);
+        return new Running(context);
+    }
+
+    private record Running(ProtocolContext context) implements RunningFeature {
+        @Override
+        public List<NativeService> nativeServices() {
+            Member member = context.member();
+            RevisionTimes times = context.revisionTimes();
+            var callbacks = CallbackExecutor.on(context.watchExecutor());
+            return List.of(
+                    NativeService.of(new SessionsService(member, times)).withJson("List"),
+                    NativeService.of(new LocksService(member, times, callbacks, context.waitingCalls()))
+                            .withJson("List", "Look", "ForceRelease")
+                            .withAudited("ForceRelease")
+                            .withBlocking("Acquire", "Await"),
+                    NativeService.of(new CountersService(member, times, context.waitingCalls()))
+                            .withJson("List")
+                            .withBlocking("Await"),
+                    NativeService.of(new WorkerNumbersService(member)),
+                    NativeService.of(new RateLimitsService(member, InstantSource.system())));
+        }
+
+        @Override
+        public void writeMetrics(PrometheusText out) {
+            var totals = new CoordinationQueries(context.member().store().keys(CoordinationModule.NUMBER)).totals();
+            out.gauge("althing_sessions", "Current sessions.").sample(totals.sessions());
+            out.gauge("althing_claimants", "Claimants, counted once for each resource that they hold or wait for.")
+                    .sample(totals.holds(), "state", "holding")
+                    .sample(totals.waiting(), "state", "waiting");
+            out.gauge("althing_counters", "Current counters.").sample(totals.counters());
+            out.gauge("althing_worker_numbers", "Worker numbers that were ever taken.")
+                    .sample(totals.workers());
+        }
+    }
+}

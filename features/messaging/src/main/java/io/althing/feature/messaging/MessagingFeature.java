@@ -1,0 +1,55 @@
+package io.althing.feature.messaging;
+
+import io.althing.feature.messaging.service.nativeapi.MessagingService;
+import io.althing.feature.messaging.state.MessagingModule;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.feature.Feature;
+import io.althing.platform.feature.NativeService;
+import io.althing.platform.feature.RunningFeature;
+import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.settings.ProtocolSettings;
+import io.althing.store.module.StateMachineModule;
+import java.util.List;
+
+/// Topics, messages and consumer groups.
+public final class MessagingFeature implements Feature {
+    @Override
+    public String name() {
+        return "messaging";
+    }
+
+    @Override
+    public List<StateMachineModule> stateMachines() {
+        return List.of(new MessagingModule());
+    }
+
+    @Override
+    public RunningFeature start(ProtocolContext context, ProtocolSettings settings) {
+        return new Running(new MessagingService(context));
+    }
+
+    private record Running(MessagingService messaging) implements RunningFeature {
+        @Override
+        public List<NativeService> nativeServices() {
+            return List.of(NativeService.of(messaging)
+                    .withJsonForAll()
+                    .withAudited("SaveTopic", "DeleteTopic", "SaveGroup", "DeleteGroup", "Seek", "ReplayDeadLetters")
+                    .withBlocking("Take", "Fetch"));
+        }
+
+        @Override
+        public void writeMetrics(PrometheusText out) {
+            messaging.writeMetrics(out);
+        }
+
+        @Override
+        public void drain() {
+            messaging.drain();
+        }
+
+        @Override
+        public void close() {
+            messaging.close();
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.althing.feature.registry;
+
+import io.althing.api.v1.LookActivityResponse;
+import io.althing.feature.registry.service.RegistryMetrics;
+import io.althing.feature.registry.service.datacenter.DatacenterFollowers;
+import io.althing.feature.registry.service.healthcheck.MemberChecks;
+import io.althing.feature.registry.service.nativeapi.DatacentersService;
+import io.althing.feature.registry.service.nativeapi.ServicesService;
+import io.althing.feature.registry.state.RegistryModule;
+import io.althing.feature.registry.state.datacenter.DatacentersModule;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.TargetNetworks;
+import io.althing.platform.feature.Feature;
+import io.althing.platform.feature.NativeService;
+import io.althing.platform.feature.RunningFeature;
+import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.settings.ProtocolSetting;
+import io.althing.platform.settings.ProtocolSettings;
+import io.althing.store.module.StateMachineModule;
+import java.io.IOException;
+import java.util.List;
+
+/// The service registry, with health checks and the copies of other data centres.
+public final class RegistryFeature implements Feature {
+    private static final ProtocolSetting<TargetNetworks> HEALTH_CHECK_NETWORKS = new ProtocolSetting<>(
+            "health-check-networks",
+            "",
+            "networks that health checks of members may connect to, such as 10.0.0.0/8; by default none",
+            TargetNetworks::parse);
+
+    private static final int SUBSCRIBERS_SHOWN_MAX = 256;
+
+    @Override
+    public String name() {
+        return "registry";
+    }
+
+    @Override
+    public List<StateMachineModule> stateMachines() {
+        return List.of(new RegistryModule(), new DatacentersModule());
+    }
+
+    @Override
+    public List<ProtocolSetting<?>> settings() {
+        return List.of(HEALTH_CHECK_NETWORKS, DatacenterFollowers.NAME, DatacenterFollowers.FOLLOWED);
+    }
+
+    @Override
+    public RunningFeature start(ProtocolContext context, ProtocolSettings settings) throws IOException {
+        var followers = DatacenterFollowers.start(context, settings);
+        var checks = new MemberChecks(context, settings.get(HEALTH_CHECK_NETWORKS));
+        long startedMillis = System.currentTimeMillis();
+        var services = new ServicesService(context, revision -> ageMillis(context, startedMillis, revision));
+        return new Running(context, followers, checks, services);
+    }
+
+    /// Returns how old a revision is at least.
+    private static long ageMillis(ProtocolContext context, long startedMillis, long revision) {
+        long now = System.currentTimeMillis();
+        long seen = context.revisionTimes().firstSeenMillis(revision, now);
+        return Math.max(0, now - (seen == 0 ? startedMillis : seen));
+    }
+
+    private record Running(
+            ProtocolContext context, DatacenterFollowers followers, MemberChecks checks, ServicesService services)
+            implements RunningFeature {
+        /// Subscriptions change nothing, but operators want to know their clients' addresses.
+        @Override
+        public List<NativeService> nativeServices() {
+            return List.of(
+                    NativeService.of(services)
+                            .withJson("List", "Register", "Deregister", "SetState")
+                            .withJsonAt("services/instances", "ListInstances")
+                            .withJsonAt("services/nodes", "ListNodes")
+                            .withAudited("Subscribe")
+                            .withBlocking("Drain"),
+                    NativeService.of(new DatacentersService(context))
+                            .withJson("List")
+                            .withBlocking("ReadRegistry"));
+        }
+
+        @Override
+        public void describeActivity(LookActivityResponse.Builder activity) {
+            activity.addAllSubscribers(services.subscribers().list(SUBSCRIBERS_SHOWN_MAX))
+                    .setSubscribersTotal(services.subscribers().count());
+        }
+
+        @Override
+        public void writeMetrics(PrometheusText out) {
+            new RegistryMetrics(context.member()).writeMetrics(out);
+            out.gauge("althing_service_subscriptions", "Clients that subscribe to a service at this member.")
+                    .sample(services.subscribers().count());
+            checks.writeMetrics(out);
+        }
+
+        @Override
+        public void drain() {
+            services.drain();
+        }
+
+        @Override
+        public void close() {
+            checks.close();
+            services.close();
+            followers.close();
+        }
+    }
+}

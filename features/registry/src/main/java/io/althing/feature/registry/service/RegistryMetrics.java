@@ -1,0 +1,46 @@
+package io.althing.feature.registry.service;
+
+import io.althing.feature.registry.state.RegistryModule;
+import io.althing.feature.registry.state.RegistryView;
+import io.althing.feature.registry.state.datacenter.Datacenter;
+import io.althing.feature.registry.state.datacenter.DatacentersView;
+import io.althing.feature.registry.state.datacenter.RegistryLocation;
+import io.althing.node.Member;
+import io.althing.platform.metrics.MetricsSource;
+import io.althing.platform.metrics.PrometheusText;
+import java.util.List;
+
+/// The metrics of the registry and of the copies of other data centres.
+public record RegistryMetrics(Member member) implements MetricsSource {
+    private static final double MILLIS_PER_SECOND = 1e3;
+    private static final double MICROS_PER_SECOND = 1e6;
+
+    @Override
+    public void writeMetrics(PrometheusText out) {
+        var totals = new RegistryView(member.store().keys(RegistryModule.NUMBER)).totals();
+        out.gauge("althing_registry_entries", "Entries of the service registry, by kind.")
+                .sample(totals.services(), "kind", "service")
+                .sample(totals.instances(), "kind", "instance")
+                .sample(totals.nodes(), "kind", "node")
+                .sample(totals.checks(), "kind", "check");
+        writeMetrics(out, new DatacentersView(member.store()).nearestFirst());
+    }
+
+    private void writeMetrics(PrometheusText out, List<Datacenter> datacenters) {
+        long now = System.currentTimeMillis();
+        out.gauge(
+                "althing_datacenter_age_seconds",
+                "Time since the copy of another data centre's services was last known to equal its source.");
+        datacenters.forEach(each -> out.sample(each.ageMillis(now) / MILLIS_PER_SECOND, "datacenter", each.name()));
+        out.gauge("althing_datacenter_round_trip_seconds", "Time that a request to another data centre takes.");
+        datacenters.forEach(each -> out.sample(each.roundTripMicros() / MICROS_PER_SECOND, "datacenter", each.name()));
+        out.gauge("althing_datacenter_instances", "Service instances in the copy of another data centre.");
+        datacenters.forEach(each -> out.sample(
+                RegistryLocation.copyOf(each.name())
+                        .view(member.store())
+                        .totals()
+                        .instances(),
+                "datacenter",
+                each.name()));
+    }
+}

@@ -1,0 +1,83 @@
+package io.althing.feature.transactions;
+
+import io.althing.feature.transactions.service.TransactionCoordinator;
+import io.althing.feature.transactions.service.nativeapi.TransactionsService;
+import io.althing.feature.transactions.state.TransactionsModule;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.TargetNetworks;
+import io.althing.platform.feature.Feature;
+import io.althing.platform.feature.NativeService;
+import io.althing.platform.feature.RunningFeature;
+import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.settings.ProtocolSetting;
+import io.althing.platform.settings.ProtocolSettings;
+import io.althing.store.module.StateMachineModule;
+import java.time.Duration;
+import java.util.List;
+
+/// Transactions across services: their log, and the calls to their participants.
+public final class TransactionsFeature implements Feature {
+    private static final ProtocolSetting<TargetNetworks> PARTICIPANT_NETWORKS = new ProtocolSetting<>(
+            "participant-networks",
+            "",
+            "networks in which members may call participants of transactions, such as 10.0.0.0/8; by default none",
+            TargetNetworks::parse);
+
+    private static final ProtocolSetting<Integer> PARTICIPANT_CALLS_PER_SECOND = ProtocolSetting.number(
+            "participant-calls-per-second",
+            TransactionCoordinator.CALLS_PER_SECOND,
+            1,
+            Integer.MAX_VALUE,
+            "calls that the leader makes to one participant of transactions in a second; further ones wait");
+
+    private static final ProtocolSetting<Duration> TRANSACTION_RETENTION = ProtocolSetting.duration(
+            "transaction-retention", "24h", Duration.ofMinutes(1), "time for which ended transactions can be read");
+
+    @Override
+    public String name() {
+        return "transactions";
+    }
+
+    @Override
+    public List<StateMachineModule> stateMachines() {
+        return List.of(new TransactionsModule());
+    }
+
+    @Override
+    public List<ProtocolSetting<?>> settings() {
+        return List.of(PARTICIPANT_NETWORKS, PARTICIPANT_CALLS_PER_SECOND, TRANSACTION_RETENTION);
+    }
+
+    @Override
+    public RunningFeature start(ProtocolContext context, ProtocolSettings settings) {
+        var transactions = new TransactionsService(
+                context, settings.get(PARTICIPANT_NETWORKS), settings.get(TRANSACTION_RETENTION));
+        TransactionCoordinator.of(context).limitCalls(settings.get(PARTICIPANT_CALLS_PER_SECOND));
+        return new Running(transactions);
+    }
+
+    private record Running(TransactionsService transactions) implements RunningFeature {
+        @Override
+        public List<NativeService> nativeServices() {
+            return List.of(NativeService.of(transactions)
+                    .withJsonForAll()
+                    .withAudited("Decide", "Retry", "Resolve")
+                    .withBlocking("Get"));
+        }
+
+        @Override
+        public void writeMetrics(PrometheusText out) {
+            transactions.writeMetrics(out);
+        }
+
+        @Override
+        public void drain() {
+            transactions.drain();
+        }
+
+        @Override
+        public void close() {
+            transactions.close();
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.althing.platform.nativeapi;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.util.JsonFormat;
+import io.althing.api.v1.ActivityGrpc;
+import io.althing.api.v1.HotKey;
+import io.althing.api.v1.LookActivityRequest;
+import io.althing.api.v1.LookActivityResponse;
+import io.althing.api.v1.SlowRequest;
+import io.althing.node.Member;
+import io.althing.node.metrics.WriteLatencyMetrics.Timestamps;
+import io.althing.platform.activity.HotKeys;
+import io.althing.platform.activity.SlowRequests;
+import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.feature.RunningFeature;
+import io.althing.platform.grpc.ByteStrings;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.grpc.UnaryResponses;
+import io.grpc.stub.StreamObserver;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// althing.v1.Activity: slow requests, hot keys, and what the features report of their clients.
+final class ActivityService extends ActivityGrpc.ActivityImplBase {
+    private final Member member;
+    private final SlowRequests slow;
+    private final HotKeys hot;
+    private final List<RunningFeature> features;
+
+    ActivityService(Member member, SlowRequests slow, HotKeys hot, List<RunningFeature> features) {
+        this.member = member;
+        this.slow = slow;
+        this.hot = hot;
+        this.features = features;
+    }
+
+    @Override
+    public void look(LookActivityRequest request, StreamObserver<LookActivityResponse> call) {
+        UnaryResponses.checked(call, () -> {
+            GrpcErrors.throwIfFailed(member.store().authorizer().checkRoot(AuthenticationInterceptor.currentCaller()));
+            UnaryResponses.complete(call, look());
+        });
+    }
+
+    String json() {
+        try {
+            return JsonFormat.printer()
+                    .preservingProtoFieldNames()
+                    .omittingInsignificantWhitespace()
+                    .print(look());
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("the activity cannot be converted to JSON", e);
+        }
+    }
+
+    private LookActivityResponse look() {
+        HotKeys.Report report = hot.report(System.nanoTime());
+        var response = LookActivityResponse.newBuilder()
+                .setSlowMillis(TimeUnit.NANOSECONDS.toMillis(slow.slowNanos()))
+                .setSlowTotal(slow.total())
+                .setCounted(report.requests())
+                .setCountedSeconds(report.seconds());
+        features.forEach(feature -> feature.describeActivity(response));
+        List<Timestamps> batches = member.metrics().writeLatencyMetrics.slowBatches();
+        slow.entries().forEach(each -> response.addSlow(message(each, batches)));
+        for (HotKeys.Entry each : report.keys()) {
+            response.addHot(HotKey.newBuilder()
+                    .setKey(ByteStrings.toByteString(each.key()))
+                    .setRequests(each.requests())
+                    .setError(each.error())
+                    .setWritesPercent(each.writesPercent()));
+        }
+        return response.build();
+    }
+
+    private static SlowRequest message(SlowRequests.Entry entry, List<Timestamps> batches) {
+        var message = SlowRequest.newBuilder()
+                .setAtMillis(entry.endedMillis())
+                .setCall(entry.call())
+                .setKey(ByteStrings.toByteString(entry.key()))
+                .setIsPrefix(entry.isPrefix())
+                .setUser(entry.user())
+                .setTookMicros(entry.tookNanos() / 1_000)
+                .setStatus(entry.status());
+        Timestamps batch = slowestWithin(entry, batches);
+        if (batch != null) {
+            message.setQueuedMicros((batch.addressedNanos() - batch.arrivedNanos()) / 1_000)
+                    .setCommittedMicros((batch.committedNanos() - batch.addressedNanos()) / 1_000)
+                    .setAppliedMicros((batch.answeredNanos() - batch.committedNanos()) / 1_000);
+        }
+        return message.build();
+    }
+
+    /// Returns the slowest of the batches that were processed during the request: a write was in
+    /// one of them.
+    private static @Nullable Timestamps slowestWithin(SlowRequests.Entry entry, List<Timestamps> batches) {
+        Timestamps slowest = null;
+        for (Timestamps batch : batches) {
+            boolean isWithin = batch.arrivedNanos() - entry.beganNanos() >= 0
+                    && batch.committedNanos() - entry.beganNanos() <= entry.tookNanos();
+            if (isWithin && (slowest == null || batch.tookNanos() > slowest.tookNanos())) {
+                slowest = batch;
+            }
+        }
+        return slowest;
+    }
+}

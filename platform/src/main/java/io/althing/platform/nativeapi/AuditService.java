@@ -1,0 +1,130 @@
+package io.althing.platform.nativeapi;
+
+import io.althing.api.v1.AuditFilter;
+import io.althing.api.v1.AuditGrpc;
+import io.althing.api.v1.AuditRecord;
+import io.althing.api.v1.ExportAuditRequest;
+import io.althing.api.v1.ListAuditRequest;
+import io.althing.api.v1.ListAuditResponse;
+import io.althing.node.Member;
+import io.althing.node.Outcome;
+import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.grpc.PageLimit;
+import io.althing.platform.grpc.UnaryResponses;
+import io.althing.store.AuditLogReader;
+import io.althing.store.StoreView;
+import io.althing.store.auth.Caller;
+import io.althing.store.engine.EngineClosedException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+
+/// althing.v1.Audit: reads the audit log. The log is small, so that a request may scan all of it.
+final class AuditService extends AuditGrpc.AuditImplBase {
+    private final Member member;
+    private final Executor backgroundExecutor;
+
+    /// @param backgroundExecutor runs long tasks, one after the other
+    AuditService(Member member, Executor backgroundExecutor) {
+        this.member = member;
+        this.backgroundExecutor = backgroundExecutor;
+    }
+
+    @Override
+    public void list(ListAuditRequest request, StreamObserver<ListAuditResponse> call) {
+        read(call, store -> {
+            int limit = PageLimit.of(request.getLimit());
+            long before = request.getBefore() <= 0 ? Long.MAX_VALUE : request.getBefore();
+            ArrayDeque<AuditRecord> last = new ArrayDeque<>();
+            store.readAuditLog(0, (place, record) -> {
+                if (place < before && matches(request.getFilter(), record)) {
+                    last.addFirst(message(place, record));
+                    if (last.size() > limit + 1) {
+                        last.removeLast();
+                    }
+                }
+                return place < before;
+            });
+            boolean hasMore = last.size() > limit;
+            if (hasMore) {
+                last.removeLast();
+            }
+            UnaryResponses.complete(
+                    call,
+                    ListAuditResponse.newBuilder()
+                            .addAllRecords(last)
+                            .setMore(hasMore)
+                            .build());
+        });
+    }
+
+    /// The whole log has a few megabytes at most, so that it is sent without flow control.
+    @Override
+    public void export(ExportAuditRequest request, StreamObserver<AuditRecord> call) {
+        ServerCallStreamObserver<AuditRecord> out = (ServerCallStreamObserver<AuditRecord>) call;
+        read(call, store -> {
+            List<AuditRecord> found = new ArrayList<>();
+            store.readAuditLog(request.getAfter() + 1, (place, record) -> {
+                if (matches(request.getFilter(), record)) {
+                    found.add(message(place, record));
+                }
+                return true;
+            });
+            for (AuditRecord each : found) {
+                if (out.isCancelled()) {
+                    return;
+                }
+                out.onNext(each);
+            }
+            out.onCompleted();
+        });
+    }
+
+    private void read(StreamObserver<?> call, Consumer<StoreView> reader) {
+        Caller caller = AuthenticationInterceptor.currentCaller();
+        UnaryResponses.whenLinearizable(member, call, store -> {
+            GrpcErrors.throwIfFailed(store.authorizer().checkRead(caller, AuditLogReader.PERMISSION_RANGE));
+            try {
+                backgroundExecutor.execute(() -> {
+                    try {
+                        reader.accept(store);
+                    } catch (EngineClosedException _) {
+                        // The store was closed, or replaced by a newer one.
+                        call.onError(GrpcErrors.of(Outcome.Reason.STOPPED));
+                    }
+                });
+            } catch (RejectedExecutionException _) {
+                throw GrpcErrors.of(Outcome.Reason.OVERLOADED);
+            }
+        });
+    }
+
+    private static boolean matches(AuditFilter filter, io.althing.store.cluster.AuditRecord record) {
+        long at = record.origin().atMillis();
+        return (filter.getUser().isEmpty() || filter.getUser().equals(record.user()))
+                && record.action().type().startsWith(filter.getAction())
+                && at >= filter.getFromMillis()
+                && (filter.getToMillis() == 0 || at < filter.getToMillis());
+    }
+
+    private static AuditRecord message(long place, io.althing.store.cluster.AuditRecord record) {
+        return AuditRecord.newBuilder()
+                .setPlace(place)
+                .setAtMillis(record.origin().atMillis())
+                .setAt(Instant.ofEpochMilli(record.origin().atMillis()).toString())
+                .setUser(record.user())
+                .setAddress(record.origin().address())
+                .setMember(record.origin().memberId())
+                .setAction(record.action().type())
+                .setSubject(record.action().subject())
+                .setDetail(record.action().detail())
+                .build();
+    }
+}

@@ -1,0 +1,113 @@
+package io.althing.platform.nativeapi;
+
+import io.althing.api.v1.MembersGrpc;
+import io.althing.api.v1.MoveLeaderRequest;
+import io.althing.api.v1.MoveLeaderResponse;
+import io.althing.api.v1.NamedMember;
+import io.althing.api.v1.ReplaceMemberRequest;
+import io.althing.api.v1.ReplaceMemberResponse;
+import io.althing.node.Member;
+import io.althing.node.Member.MemberView;
+import io.althing.node.MemberIds;
+import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.grpc.LeaderTransferWait;
+import io.althing.platform.grpc.PeerUrls;
+import io.althing.platform.grpc.UnaryResponses;
+import io.althing.store.auth.Caller;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.command.Command;
+import io.althing.store.command.MembershipChange;
+import io.grpc.stub.StreamObserver;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+
+/// althing.v1.Members: changes of members that etcd's Cluster service lacks.
+final class MembersService extends MembersGrpc.MembersImplBase {
+    private static final MemberView UNKNOWN_MEMBER = new MemberView(0, "", List.of(), List.of(), false);
+
+    private final Member member;
+    private final ScheduledExecutorService timers;
+    private final InstantSource clock;
+
+    MembersService(Member member, ScheduledExecutorService timers, InstantSource clock) {
+        this.member = member;
+        this.timers = timers;
+        this.clock = clock;
+    }
+
+    @Override
+    public void replace(ReplaceMemberRequest request, StreamObserver<ReplaceMemberResponse> call) {
+        UnaryResponses.checked(call, () -> {
+            MemberView old = find(request.getMember());
+            List<String> urls =
+                    request.getPeerUrlsCount() == 0 ? old.peerUrls() : PeerUrls.validated(request.getPeerUrlsList());
+            long id = MemberIds.addedMember(urls, clock.instant().getEpochSecond() ^ old.id())
+                    .value();
+            member.changeMembers(
+                    AuthenticationInterceptor.currentCaller(),
+                    new MembershipChange.Replace(old.id(), id, urls),
+                    UnaryResponses.onSuccess(call, _ -> UnaryResponses.complete(call, response(old, id, urls))));
+        });
+    }
+
+    /// The request goes through the log, so that it reaches the leader from any member.
+    @Override
+    public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> call) {
+        Caller caller = AuthenticationInterceptor.currentCaller();
+        long target = request.getMember();
+        UnaryResponses.checked(call, () -> {
+            GrpcErrors.throwIfFailed(member.store().authorizer().checkRoot(caller));
+            if (member.store().membership().featureLevel() < FeatureLevel.AUDIT) {
+                throw GrpcErrors.missingAtSomeMembers();
+            }
+            if (member.members().stream().noneMatch(each -> each.id() == target && !each.isLearner())) {
+                throw GrpcErrors.badTransferee();
+            }
+            member.write(
+                    new Command.MoveLeader(target).onBehalfOf(caller),
+                    UnaryResponses.onSuccess(
+                            call,
+                            _ -> LeaderTransferWait.await(
+                                    member,
+                                    timers,
+                                    target,
+                                    call,
+                                    () -> UnaryResponses.complete(call, MoveLeaderResponse.getDefaultInstance()))));
+        });
+    }
+
+    /// Finds a member by id, or by name if no other member has the same.
+    private MemberView find(String idOrName) {
+        List<MemberView> named = member.members().stream()
+                .filter(each -> Long.toHexString(each.id()).equals(idOrName)
+                        || !idOrName.isEmpty() && each.name().equals(idOrName))
+                .toList();
+        if (named.size() != 1) {
+            // The log refuses this member, after it has checked the caller's permission.
+            return UNKNOWN_MEMBER;
+        }
+        return named.getFirst();
+    }
+
+    private ReplaceMemberResponse response(MemberView old, long id, List<String> urls) {
+        ReplaceMemberResponse.Builder response = ReplaceMemberResponse.newBuilder()
+                .setId(id)
+                .addAllPeerUrls(urls)
+                .setReplaced(old.id())
+                .setName(old.name());
+        for (MemberView each : member.members()) {
+            if (each.id() == old.id()) {
+                response.addCluster(named(old.name(), urls));
+            } else if (each.id() != id) {
+                response.addCluster(named(each.name(), each.peerUrls()));
+            }
+        }
+        return response.build();
+    }
+
+    private static NamedMember named(String name, List<String> urls) {
+        return NamedMember.newBuilder().setName(name).addAllPeerUrls(urls).build();
+    }
+}

@@ -1,0 +1,47 @@
+package io.althing.platform.nativeapi;
+
+import io.althing.platform.Protocol;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.ProtocolModule;
+import io.althing.platform.feature.Feature;
+import io.althing.platform.feature.Features;
+import io.althing.platform.feature.RunningFeature;
+import io.althing.platform.settings.ProtocolSetting;
+import io.althing.platform.settings.ProtocolSettings;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The native API. Its settings are those of all features.
+public final class NativeModule implements ProtocolModule {
+    @Override
+    public String name() {
+        return "native";
+    }
+
+    @Override
+    public boolean isBuiltIn() {
+        return true;
+    }
+
+    @Override
+    public List<ProtocolSetting<?>> settings() {
+        return Features.installed().stream()
+                .flatMap(feature -> feature.settings().stream())
+                .toList();
+    }
+
+    @Override
+    public Protocol start(ProtocolContext context, ProtocolSettings settings) throws IOException {
+        List<RunningFeature> started = new ArrayList<>();
+        try {
+            for (Feature feature : Features.installed()) {
+                started.add(feature.start(context, settings));
+            }
+        } catch (IOException e) {
+            started.reversed().forEach(RunningFeature::close);
+            throw e;
+        }
+        return new NativeProtocol(context, List.copyOf(started));
+    }
+}

@@ -1,0 +1,405 @@
+package io.althing.platform.nativeapi;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import com.google.protobuf.ByteString;
+import io.althing.api.v1.AddBranchRequest;
+import io.althing.api.v1.AuditGrpc;
+import io.althing.api.v1.AuditRecord;
+import io.althing.api.v1.BeginTransactionRequest;
+import io.althing.api.v1.BranchCall;
+import io.althing.api.v1.BranchDescription;
+import io.althing.api.v1.BranchSpec;
+import io.althing.api.v1.CallDirection;
+import io.althing.api.v1.DecideTransactionRequest;
+import io.althing.api.v1.EnterBarrierRequest;
+import io.althing.api.v1.GetTransactionRequest;
+import io.althing.api.v1.ListAuditRequest;
+import io.althing.api.v1.ListTransactionsRequest;
+import io.althing.api.v1.ParticipantAnswer;
+import io.althing.api.v1.ParticipantCall;
+import io.althing.api.v1.ParticipantGrpc;
+import io.althing.api.v1.ParticipateRequest;
+import io.althing.api.v1.ParticipateResponse;
+import io.althing.api.v1.ReportTryRequest;
+import io.althing.api.v1.ResolveBranchRequest;
+import io.althing.api.v1.RetryPolicy;
+import io.althing.api.v1.TransactionDescription;
+import io.althing.api.v1.TransactionKind;
+import io.althing.api.v1.TransactionState;
+import io.althing.api.v1.TransactionSummary;
+import io.althing.api.v1.TransactionsGrpc;
+import io.althing.api.v1.TryState;
+import io.althing.platform.SoloMember;
+import io.althing.platform.grpc.GrpcErrors;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class TransactionsServiceTest {
+    private static final int SECONDS_MAX = 60;
+
+    @RegisterExtension
+    final NativeFixture fixture = new NativeFixture();
+
+    private TransactionsGrpc.TransactionsBlockingStub transactions() {
+        return TransactionsGrpc.newBlockingStub(fixture.channel()).withDeadlineAfter(SECONDS_MAX, TimeUnit.SECONDS);
+    }
+
+    private static BranchSpec branch(String name, String target, String... after) {
+        var call = BranchCall.newBuilder().setTarget(target).setAction("do");
+        return BranchSpec.newBuilder()
+                .setName(name)
+                .addAllAfter(List.of(after))
+                .setForward(call)
+                .setBackward(call.clone().setAction("undo"))
+                .setInput(ByteString.copyFromUtf8("input of " + name))
+                .build();
+    }
+
+    private static BeginTransactionRequest.Builder begin(String id, TransactionKind kind, BranchSpec... branches) {
+        return BeginTransactionRequest.newBuilder()
+                .setId(id)
+                .setKind(kind)
+                .setApplication("shop")
+                .setRetry(RetryPolicy.newBuilder().setFirstDelayMillis(1).setStuckAfter(1))
+                .addAllBranches(List.of(branches));
+    }
+
+    private TransactionDescription awaitEnd(String id) {
+        return transactions()
+                .get(GetTransactionRequest.newBuilder()
+                        .setId(id)
+                        .setWaitMillis(SECONDS_MAX * 1000)
+                        .build());
+    }
+
+    private TransactionDescription get(String id) {
+        return transactions().get(GetTransactionRequest.newBuilder().setId(id).build());
+    }
+
+    /// A program that is connected as `worker:shop`.
+    private final class Program implements StreamObserver<ParticipateResponse> {
+        final BlockingQueue<ParticipantCall> calls = new LinkedBlockingQueue<>();
+        final CompletableFuture<StatusRuntimeException> failure = new CompletableFuture<>();
+        final CompletableFuture<Void> isConnected = new CompletableFuture<>();
+        final StreamObserver<ParticipateRequest> out =
+                TransactionsGrpc.newStub(fixture.channel()).participate(this);
+
+        Program() {
+            out.onNext(ParticipateRequest.newBuilder().setParticipant("shop").build());
+        }
+
+        Program connected() throws Exception {
+            isConnected.get(SECONDS_MAX, TimeUnit.SECONDS);
+            return this;
+        }
+
+        ParticipantCall next() throws InterruptedException {
+            var call = calls.poll(SECONDS_MAX, TimeUnit.SECONDS);
+            assertThat(call).isNotNull();
+            return call;
+        }
+
+        void answer(ParticipantCall call, ParticipantAnswer.Outcome outcome, String result) {
+            out.onNext(ParticipateRequest.newBuilder()
+                    .addAnswers(ParticipantAnswer.newBuilder()
+                            .setCall(call.getCall())
+                            .setOutcome(outcome)
+                            .setAnswer("the answer")
+                            .setResult(ByteString.copyFromUtf8(result)))
+                    .build());
+        }
+
+        @Override
+        public void onNext(ParticipateResponse response) {
+            isConnected.complete(null);
+            calls.addAll(response.getCallsList());
+        }
+
+        @Override
+        public void onError(Throwable cause) {
+            failure.complete((StatusRuntimeException) cause);
+        }
+
+        @Override
+        public void onCompleted() {}
+    }
+
+    @Test
+    void aConnectedProgramExecutesTheStepsOfASaga() throws Exception {
+        // It waits for the program.
+        transactions()
+                .begin(begin("t", TransactionKind.SAGA, branch("a", "worker:shop"), branch("b", "worker:shop", "a"))
+                        .build());
+        var program = new Program();
+        var first = program.next();
+        assertThat(first.getBranch() + first.getAction() + first.getInput().toStringUtf8())
+                .isEqualTo("adoinput of a");
+        assertThat(first.getTimeoutMillis()).isBetween(1, 10_000);
+        program.answer(first, ParticipantAnswer.Outcome.SUCCEEDED, "result of a");
+        var second = program.next();
+        assertThat(second.getResultsMap()).containsExactly(Map.entry("a", ByteString.copyFromUtf8("result of a")));
+        program.answer(second, ParticipantAnswer.Outcome.REFUSED, "");
+        // A delayed copy of the refused call could still arrive.
+        for (String undone : List.of("b", "a")) {
+            var call = program.next();
+            assertThat(call.getBranch()).isEqualTo(undone);
+            assertThat(call.getDirection()).isEqualTo(CallDirection.BACKWARD);
+            program.answer(call, ParticipantAnswer.Outcome.SUCCEEDED, "");
+        }
+        var end = awaitEnd("t");
+        assertThat(end.getSummary().getState()).isEqualTo(TransactionState.ROLLED_BACK);
+        assertThat(end.getSummary().getReason()).contains("the answer");
+        assertThat(end.getBranches(0).getResult().toStringUtf8()).isEqualTo("result of a");
+    }
+
+    @Test
+    void anotherProgramGetsTheCallOfOneThatDisconnects() throws Exception {
+        var first = new Program().connected();
+        transactions()
+                .begin(begin("t", TransactionKind.SAGA, branch("a", "worker:shop"))
+                        .build());
+        assertThat(first.next().getAttempt()).isEqualTo(1);
+        first.out.onError(new IllegalStateException("killed"));
+        var second = new Program();
+        var call = second.next();
+        assertThat(call.getAttempt()).isEqualTo(2);
+        assertThat(get("t").getBranches(0).getAnswer()).contains("disconnected before it responded");
+        second.answer(call, ParticipantAnswer.Outcome.SUCCEEDED, "");
+        assertThat(awaitEnd("t").getSummary().getState()).isEqualTo(TransactionState.COMMITTED);
+    }
+
+    @Test
+    void onlyTheLeaderAcceptsPrograms() throws Exception {
+        var program = new Program().connected();
+        fixture.member().leaderId = SoloMember.ID + 1;
+        for (Program each : List.of(program, new Program())) {
+            var failure = each.failure.get(SECONDS_MAX, TimeUnit.SECONDS);
+            assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
+            assertThat(GrpcErrors.reason(failure)).isEqualTo("NOT_LEADER");
+        }
+    }
+
+    @Test
+    void participantsThatServeGrpcGetTheDecisionOfTcc() throws Exception {
+        var calls = new LinkedBlockingQueue<ParticipantCall>();
+        var server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .addService(new ParticipantGrpc.ParticipantImplBase() {
+                    @Override
+                    public void execute(ParticipantCall request, StreamObserver<ParticipantAnswer> call) {
+                        calls.add(request);
+                        if (request.getAttempt() == 1) {
+                            call.onError(
+                                    Status.UNAVAILABLE.withDescription("later").asRuntimeException());
+                        } else {
+                            call.onNext(ParticipantAnswer.newBuilder()
+                                    .setOutcome(ParticipantAnswer.Outcome.SUCCEEDED)
+                                    .build());
+                            call.onCompleted();
+                        }
+                    }
+                })
+                .build()
+                .start();
+        try {
+            transactions().begin(begin("t", TransactionKind.TCC).build());
+            transactions()
+                    .addBranch(AddBranchRequest.newBuilder()
+                            .setId("t")
+                            .setBranch(branch("a", "grpc://127.0.0.1:" + server.getPort()))
+                            .build());
+            transactions()
+                    .reportTry(ReportTryRequest.newBuilder()
+                            .setId("t")
+                            .setBranch("a")
+                            .setDone(true)
+                            .build());
+            transactions()
+                    .decide(DecideTransactionRequest.newBuilder().setId("t").build());
+            assertThat(awaitEnd("t").getSummary().getState()).isEqualTo(TransactionState.ROLLED_BACK);
+            assertThat(calls).extracting(ParticipantCall::getAction).containsExactly("undo", "undo");
+            assertThat(calls).extracting(ParticipantCall::getTried).containsOnly(TryState.TRY_DONE);
+        } finally {
+            server.shutdownNow();
+        }
+    }
+
+    private static void assertFails(ThrowingCallable call, Status.Code code, String reason, String text) {
+        var error = catchThrowableOfType(StatusRuntimeException.class, call);
+        assertThat(error.getStatus().getCode()).isEqualTo(code);
+        assertThat(GrpcErrors.reason(error)).isEqualTo(reason);
+        assertThat(error.getStatus().getDescription()).contains(text);
+    }
+
+    @Test
+    void errorsSayWhatToDo() {
+        var begin = begin("t", TransactionKind.TCC);
+        assertThat(transactions().begin(begin.build()).getId()).isEqualTo("t");
+        assertThat(transactions().begin(begin.clone().setId("").build()).getId())
+                .hasSizeGreaterThan(10);
+        assertFails(
+                () -> transactions()
+                        .begin(begin("u", TransactionKind.SAGA, branch("a", "ftp://host"))
+                                .build()),
+                Status.Code.INVALID_ARGUMENT,
+                "",
+                "must begin with http://");
+        for (String target : List.of("grpc://host", "http://order_service/", "http:host", "worker:")) {
+            assertFails(
+                    () -> transactions()
+                            .begin(begin("u", TransactionKind.SAGA, branch("a", target))
+                                    .build()),
+                    Status.Code.INVALID_ARGUMENT,
+                    "",
+                    "");
+        }
+        assertFails(() -> get("none"), Status.Code.NOT_FOUND, "NO_SUCH_TRANSACTION", "there is no transaction none");
+        transactions()
+                .decide(DecideTransactionRequest.newBuilder()
+                        .setId("t")
+                        .setCommit(true)
+                        .build());
+        assertFails(
+                () -> transactions()
+                        .decide(DecideTransactionRequest.newBuilder().setId("t").build()),
+                Status.Code.FAILED_PRECONDITION,
+                "DECIDED",
+                "already decided");
+        assertFails(
+                () -> transactions()
+                        .resolve(ResolveBranchRequest.newBuilder()
+                                .setId("t")
+                                .setBranch("a")
+                                .build()),
+                Status.Code.INVALID_ARGUMENT,
+                "",
+                "what was done by hand");
+    }
+
+    @Test
+    void theBarrierLetsNothingBeDoneAfterItWasUndone() {
+        transactions()
+                .begin(begin("t", TransactionKind.TCC, branch("a", "worker:shop"))
+                        .build());
+        transactions().decide(DecideTransactionRequest.newBuilder().setId("t").build());
+        var enter = EnterBarrierRequest.newBuilder().setId("t").setBranch("a");
+        assertFails(
+                () -> transactions()
+                        .enterBarrier(
+                                enter.clone().setAction("cancel").setUndo(true).build()),
+                Status.Code.FAILED_PRECONDITION,
+                "NOTHING_TO_UNDO",
+                "never done");
+        assertFails(
+                () -> transactions().enterBarrier(enter.clone().setAction("try").build()),
+                Status.Code.FAILED_PRECONDITION,
+                "TOO_LATE",
+                "undone before");
+    }
+
+    @Test
+    void theBarrierConfirmsNothingThatWasNotTried() {
+        transactions()
+                .begin(begin("t", TransactionKind.TCC, branch("a", "worker:shop"))
+                        .build());
+        transactions()
+                .decide(DecideTransactionRequest.newBuilder()
+                        .setId("t")
+                        .setCommit(true)
+                        .build());
+        var confirm = EnterBarrierRequest.newBuilder().setId("t").setBranch("a").setAction("confirm");
+        assertFails(
+                () -> transactions().enterBarrier(confirm.build()),
+                Status.Code.FAILED_PRECONDITION,
+                "NOT_TRIED",
+                "no successful try");
+    }
+
+    @Test
+    void credentialsInATargetAreRefusedBecauseTheyWouldNotBeSent() {
+        var saga = begin("t", TransactionKind.SAGA, branch("a", "http://ann:secret@127.0.0.1/pay"))
+                .build();
+        assertFails(() -> transactions().begin(saga), Status.Code.INVALID_ARGUMENT, "", "user or password");
+    }
+
+    @Test
+    void fieldsThatDoNotFitTheKindAreRefused() {
+        var first = branch("a", "worker:shop");
+        var submitted = begin("t", TransactionKind.TCC, first).setSubmit(true).build();
+        assertFails(() -> transactions().begin(submitted), Status.Code.INVALID_ARGUMENT, "", "`submit`");
+        var more = begin("t", TransactionKind.XA).setMore(true).build();
+        assertFails(() -> transactions().begin(more), Status.Code.INVALID_ARGUMENT, "", "`more`");
+        var ordered = begin("t", TransactionKind.MESSAGE, first, branch("b", "worker:shop", "a"))
+                .build();
+        assertFails(() -> transactions().begin(ordered), Status.Code.INVALID_ARGUMENT, "WRONG_KIND", "`after`");
+    }
+
+    @Test
+    void operatorsFindWhatIsStuckAndEndItByHand() {
+        for (String id : List.of("a", "b", "c")) {
+            transactions()
+                    .begin(begin(id, TransactionKind.SAGA, branch("step", "http://127.0.0.1:1/"))
+                            .build());
+        }
+        transactions().begin(begin("d", TransactionKind.TCC).build());
+        while (!stuck().getId().equals("a")) {
+            LockSupport.parkNanos(1_000_000);
+        }
+        assertThat(get("a").getBranchesList()).allMatch(BranchDescription::getStuck);
+        transactions()
+                .resolve(ResolveBranchRequest.newBuilder()
+                        .setId("a")
+                        .setBranch("step")
+                        .setReason("shipped by hand")
+                        .build());
+        assertThat(awaitEnd("a").getSummary().getState()).isEqualTo(TransactionState.COMMITTED);
+        transactions()
+                .decide(DecideTransactionRequest.newBuilder()
+                        .setId("d")
+                        .setReason("a test")
+                        .setByHand(true)
+                        .build());
+        assertThat(AuditGrpc.newBlockingStub(fixture.channel())
+                        .list(ListAuditRequest.getDefaultInstance())
+                        .getRecordsList())
+                .extracting(AuditRecord::getAction)
+                .contains("transaction.resolve", "transaction.rollback");
+        var page = transactions()
+                .list(ListTransactionsRequest.newBuilder().setLimit(3).build());
+        assertThat(page.getTransactionsList())
+                .extracting(TransactionSummary::getId)
+                .containsExactly("a", "b", "c");
+        var rest = transactions()
+                .list(ListTransactionsRequest.newBuilder()
+                        .setLimit(3)
+                        .setPage(page.getNextPage())
+                        .build());
+        assertThat(rest.getTransactionsList())
+                .extracting(TransactionSummary::getId)
+                .containsExactly("d");
+        assertThat(rest.getNextPage()).isEmpty();
+    }
+
+    /// Returns the first one that is stuck.
+    private TransactionSummary stuck() {
+        var found = transactions()
+                .list(ListTransactionsRequest.newBuilder().setOnlyStuck(true).build())
+                .getTransactionsList();
+        return found.isEmpty() ? TransactionSummary.getDefaultInstance() : found.getFirst();
+    }
+}
