@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// checksum: a flipped bit could otherwise make a member act under another id, or be refused for
 /// good.
 public record HandshakeRequest(long clusterId, long from, long to, UUID directory, boolean isBulk, List<String> urls) {
-    static final int VERSION = 2;
+    /// Raised when members of two builds would apply one log differently, and no feature level prevents it.
+    static final int VERSION = 3;
 
     /// The size of the fields before the URLs.
     private static final int FIXED_BYTES = 8 + 4 + 8 + 8 + 8 + 16 + 1 + 2;
