@@ -79,7 +79,7 @@ class EtcdFlagCompatibilityTest {
     }
 
     private static Duration progressInterval(ServerConfig config) {
-        return config.protocols().get(1).settings().get(EtcdModule.WATCH_PROGRESS_NOTIFY_INTERVAL);
+        return config.protocols().getFirst().settings().get(EtcdModule.WATCH_PROGRESS_NOTIFY_INTERVAL);
     }
 
     @ParameterizedTest

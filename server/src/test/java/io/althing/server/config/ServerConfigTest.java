@@ -33,7 +33,7 @@ class ServerConfigTest {
         assertThat(config.electionTimeout()).isEqualTo(Duration.ofSeconds(1));
         assertThat(config.requestMaxBytes()).isEqualTo(1_572_864);
         assertThat(config.protocols()).extracting(EnabledProtocol::name).containsExactly("etcd", "native");
-        ProtocolSettings etcd = config.protocols().get(1).settings();
+        ProtocolSettings etcd = config.protocols().getFirst().settings();
         assertThat(etcd.get(EtcdModule.MAX_TXN_OPS)).isEqualTo(128);
         assertThat(etcd.get(EtcdModule.WATCH_PROGRESS_NOTIFY_INTERVAL)).isEqualTo(Duration.ofMinutes(10));
     }
