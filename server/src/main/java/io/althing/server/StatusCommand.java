@@ -28,7 +28,7 @@ final class StatusCommand {
 
     private final EndpointOptions endpointOptions;
 
-    /// `NAME` or `NAME:PASSWORD`; empty for no login.
+    /// `NAME:PASSWORD`; empty for no login.
     private final String login;
 
     StatusCommand(EndpointOptions endpointOptions, String login) {
@@ -44,6 +44,13 @@ final class StatusCommand {
         if (user >= 0 && user + 1 < others.size()) {
             login = others.remove(user + 1);
             others.remove(user);
+        }
+        if (!login.isEmpty() && !login.contains(":")) {
+            String password = System.getenv("ALTHING_PASSWORD");
+            if (password == null) {
+                throw new UsageException("no password for " + login + ": set ALTHING_PASSWORD");
+            }
+            login += ":" + password;
         }
         return new StatusCommand(EndpointOptions.of(others, TIMEOUT_SECONDS), login);
     }
@@ -100,7 +107,7 @@ final class StatusCommand {
         String[] user = login.split(":", 2);
         AuthenticateRequest request = AuthenticateRequest.newBuilder()
                 .setName(user[0])
-                .setPassword(user.length == 2 ? user[1] : System.getenv().getOrDefault("ALTHING_PASSWORD", ""))
+                .setPassword(user[1])
                 .build();
         var headers = new Metadata();
         headers.put(

@@ -143,7 +143,10 @@ public final class Althing implements AutoCloseable {
             throw reported;
         } catch (AuthenticationException e) {
             close();
-            throw e;
+            // Without a user, the message would name a request that the caller did not make.
+            throw clientSettings.user() == null
+                    ? new AuthenticationException("the cluster needs a login: etcdserver: user name is empty", e)
+                    : e;
         } catch (AlthingException e) {
             // A member responded.
         }

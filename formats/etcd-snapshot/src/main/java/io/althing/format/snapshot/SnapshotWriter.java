@@ -34,9 +34,6 @@ public final class SnapshotWriter {
     /// The number of the coordination module, whose bucket is older than those of other modules.
     static final int COORDINATION = 1;
 
-    /// The revision of a store that was never changed.
-    private static final long FIRST_REVISION = 1;
-
     private static final int CORRUPT = 2;
     private static final int LEASE_ID = 1;
     private static final int LEASE_TTL = 2;
@@ -100,10 +97,10 @@ public final class SnapshotWriter {
     /// Changes of one revision are numbered in the order in which they were made.
     private void keys() throws IOException {
         storeSnapshot.versions(this::version);
-        // Readers take the revision from the last record. If another keyspace has advanced it, an empty record
+        // Readers take the revision from the last record. If no key of clients has it, an empty record
         // carries it, as after a restore with etcd's `--bump-revision`.
         long present = storeSnapshot.applied().revision();
-        if (present > Math.max(revision, FIRST_REVISION)) {
+        if (present > revision) {
             out.put(new RevisionKey(present, 0, false).encode(), new byte[0]);
         }
     }

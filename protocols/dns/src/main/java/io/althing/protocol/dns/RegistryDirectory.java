@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The registry in this member's own state, which may be behind that of the leader. For one thread.
 final class RegistryDirectory implements DnsDirectory {
+    private static final System.Logger LOG = System.getLogger(RegistryDirectory.class.getName());
+
     private final Member member;
     private final Caller caller;
     private final RegistryLocation registry;
@@ -33,6 +35,8 @@ final class RegistryDirectory implements DnsDirectory {
     private final Map<String, RegistryDirectory> others = new HashMap<>();
 
     private final RevisionCache<Map<InetAddress, List<String>>> nodeNames = new RevisionCache<>();
+
+    private boolean wasReadable = true;
 
     /// @param caller on whose behalf DNS reads
     RegistryDirectory(Member member, Caller caller, RegistryLocation registry) {
@@ -51,7 +55,15 @@ final class RegistryDirectory implements DnsDirectory {
 
     @Override
     public boolean isReadable() {
-        return member.store().authorizer().checkAuthenticated(caller) == null;
+        boolean isReadable = member.store().authorizer().checkAuthenticated(caller) == null;
+        if (wasReadable && !isReadable) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "event=dns_refused note=\"authentication is on, so all DNS queries are refused:"
+                            + " name an existing user in --dns-user\"");
+        }
+        wasReadable = isReadable;
+        return isReadable;
     }
 
     @Override

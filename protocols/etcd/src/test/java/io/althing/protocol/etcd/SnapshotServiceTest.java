@@ -121,6 +121,11 @@ class SnapshotServiceTest {
     }
 
     @Test
+    void theFileOfANewClusterHasItsFirstRevision() throws IOException {
+        assertThat(SnapshotSummary.of(save()).revision()).isEqualTo(1);
+    }
+
+    @Test
     void aBumpedAndCompactedSnapshotHasNoHistory() throws IOException {
         fixture.put("a", "1");
         try (Store store = restore(save(), new SnapshotReader.RestoreOptions(1000, true))) {

@@ -50,6 +50,9 @@ public final class TccProgram extends ClientProgram {
         }
     }
 
+    /// The client accepts one action of a name, and several tests run this program.
+    private static ReserveAction action;
+
     @Override
     void run(List<String> urls, Runnable event) throws Exception {
         var bank = Bank.at(urls.getFirst(), 0);
@@ -57,7 +60,9 @@ public final class TccProgram extends ClientProgram {
         SpringFenceHandler.setDataSource(bank.plain);
         SpringFenceHandler.setTransactionTemplate(
                 new TransactionTemplate(new DataSourceTransactionManager(bank.plain)));
-        ReserveAction action = ProxyUtil.createProxy(new Reservation());
+        if (action == null) {
+            action = ProxyUtil.createProxy(new Reservation());
+        }
 
         var confirmed = begin();
         check(action.reserve(null, 7), true);

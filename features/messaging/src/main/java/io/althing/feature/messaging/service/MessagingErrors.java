@@ -1,6 +1,7 @@
 package io.althing.feature.messaging.service;
 
 import io.althing.feature.messaging.state.MessagingResponse;
+import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.platform.grpc.GrpcErrors;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -21,18 +22,23 @@ public final class MessagingErrors {
     public static StatusRuntimeException of(MessagingResponse.Reason reason, String name) {
         Status status = switch (reason) {
             case NO_SUCH_TOPIC ->
-                Status.NOT_FOUND.withDescription(
-                        "there is no topic " + name + ": create it, for example with ctl topic create " + name);
+                Status.NOT_FOUND.withDescription("there is no topic " + name
+                        + (ConsumerGroup.isDeadLetters(name)
+                                ? ": the cluster creates it with the first dead letter of the group"
+                                : ": create it, for example with ctl topic create " + name));
             case NO_SUCH_GROUP ->
                 Status.NOT_FOUND.withDescription("there is no consumer group " + name
                         + ": start a consumer, or create it with ctl group create " + name);
-            case EXISTS -> Status.ALREADY_EXISTS.withDescription(name + " exists with other settings");
+            case EXISTS ->
+                Status.ALREADY_EXISTS.withDescription(name + " exists with other settings: ctl topic list and"
+                        + " ctl group list show them; use these, or another name");
             case BEING_DELETED ->
                 Status.FAILED_PRECONDITION.withDescription(
                         "the topic " + name + " was deleted, and its messages still are being deleted: try again soon");
             case WRONG_TYPE ->
                 Status.FAILED_PRECONDITION.withDescription(
-                        "the topic " + name + " does not accept messages of this type: see ctl topic list");
+                        "the topic " + name + " does not accept messages of this type: see ctl topic list."
+                                + " A fifo topic needs an order key, a delay topic a time, and no other type takes them");
             case NO_SUCH_TRANSACTION ->
                 Status.NOT_FOUND.withDescription(
                         "the transaction " + name + " has no prepared message, or was decided long ago");
