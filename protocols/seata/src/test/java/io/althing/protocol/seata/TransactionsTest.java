@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.althing.protocol.seata.wire.Frame;
 import java.io.EOFException;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.seata.core.exception.TransactionExceptionCode;
@@ -103,12 +104,18 @@ class TransactionsTest {
 
     private void respond(RawClient.Received call, AbstractBranchEndResponse response, BranchStatus status)
             throws IOException {
+        respond(resource, call, response, status);
+    }
+
+    private static void respond(
+            RawClient client, RawClient.Received call, AbstractBranchEndResponse response, BranchStatus status)
+            throws IOException {
         var request = (AbstractBranchEndRequest) call.message();
         response.setXid(request.getXid());
         response.setBranchId(request.getBranchId());
         response.setBranchStatus(status);
         response.setResultCode(ResultCode.Success);
-        resource.send(Frame.Type.RESPONSE, call.id(), response);
+        client.send(Frame.Type.RESPONSE, call.id(), response);
     }
 
     /// Sends a request whose response comes after the calls to participants.
@@ -234,6 +241,31 @@ class TransactionsTest {
         respond(resource.receive(), new BranchCommitResponse(), BranchStatus.PhaseTwo_Committed);
         assertThat(((GlobalCommitResponse) manager.receive().message()).getGlobalStatus())
                 .isEqualTo(GlobalStatus.Committed);
+    }
+
+    @Test
+    void onlyAConnectionThatCouldHaveBeenCalledEndsACall() throws IOException {
+        String xid = begin();
+        register(xid, BranchType.TCC, "", "");
+        decide(commit(xid));
+        var call = resource.receive();
+        var failure = new BranchCommitResponse();
+        failure.setBranchStatus(BranchStatus.Unknown);
+        failure.setResultCode(ResultCode.Failed);
+
+        try (var withoutResource = RawClient.registered(server.port(), "bank", DATABASE);
+                var otherApplication = RawClient.registered(server.port(), "other", "reserve");
+                var second = RawClient.registered(server.port(), "bank", "reserve")) {
+            for (RawClient stranger : List.of(withoutResource, otherApplication)) {
+                stranger.send(Frame.Type.RESPONSE, call.id(), failure);
+                // The member has handled the failure when it responds to this request.
+                stranger.call(commit("10.0.0.9:8091:4711"));
+            }
+            respond(second, call, new BranchCommitResponse(), BranchStatus.PhaseTwo_Committed);
+
+            assertThat(((GlobalCommitResponse) manager.receive().message()).getGlobalStatus())
+                    .isEqualTo(GlobalStatus.Committed);
+        }
     }
 
     @Test

@@ -72,12 +72,8 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
                 }
             }
             case AbstractIdentifyRequest registration -> register(frame.id(), registration);
-            case AbstractBranchEndResponse response -> {
-                // Only clients that have registered are called.
-                if (application != null) {
-                    environment.participants().responded(frame.id(), response);
-                }
-            }
+            case AbstractBranchEndResponse response ->
+                environment.participants().responded(this, frame.id(), response);
             case MergedWarpMessage group -> respondToAll(frame.id(), group.msgs);
             case AbstractMessage request -> respond(frame.id(), 1, respond(request));
         }

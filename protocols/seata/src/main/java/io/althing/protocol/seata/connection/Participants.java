@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.apache.seata.core.model.BranchStatus;
 import org.apache.seata.core.protocol.ResultCode;
 import org.apache.seata.core.protocol.transaction.AbstractBranchEndRequest;
@@ -120,13 +121,18 @@ public final class Participants implements ParticipantCaller {
     /// First one at the address where the branch was registered. Another one with each attempt, as
     /// one may not respond.
     private @Nullable ClientConnectionHandler connection(BranchTarget target, int attempt) {
-        var candidates = byResource.getOrDefault(target.resource(), List.of()).stream()
+        var candidates = connectionsFor(target)
                 .filter(ClientConnectionHandler::isReading)
-                .filter(each ->
-                        target.isForAnyApplication() || each.application().equals(target.application()))
                 .sorted(Comparator.comparing(each -> !each.address().equals(target.address())))
                 .toList();
         return candidates.isEmpty() ? null : candidates.get((attempt - 1) % candidates.size());
+    }
+
+    /// The connections that may finish a branch.
+    private Stream<ClientConnectionHandler> connectionsFor(BranchTarget target) {
+        return byResource.getOrDefault(target.resource(), List.of()).stream()
+                .filter(each ->
+                        target.isForAnyApplication() || each.application().equals(target.application()));
     }
 
     private static AbstractBranchEndRequest request(DueCall due, BranchTarget target) {
@@ -150,10 +156,13 @@ public final class Participants implements ParticipantCaller {
     }
 
     /// Clients may respond through another connection than the one that they were called through,
-    /// also after a restart of this member, which uses the ids of calls again.
-    void responded(int id, AbstractBranchEndResponse response) {
+    /// also after a restart of this member, which uses the ids of calls again. Seata's client
+    /// registers all of its resources when it opens a connection.
+    void responded(ClientConnectionHandler connection, int id, AbstractBranchEndResponse response) {
         var call = calls.get(id);
-        if (call == null || !isFor(call.due(), response)) {
+        if (call == null
+                || !isFor(call.due(), response)
+                || connectionsFor(BranchTarget.of(call.due().call())).noneMatch(connection::equals)) {
             return;
         }
         var turn = isSaga(call.due()) && response.getResultCode() != ResultCode.Failed
