@@ -4,6 +4,7 @@ import io.althing.api.v1.LookActivityResponse;
 import io.althing.feature.registry.service.RegistryMetrics;
 import io.althing.feature.registry.service.datacenter.DatacenterFollowers;
 import io.althing.feature.registry.service.healthcheck.MemberChecks;
+import io.althing.feature.registry.service.healthcheck.MemberLiveness;
 import io.althing.feature.registry.service.nativeapi.DatacentersService;
 import io.althing.feature.registry.service.nativeapi.ServicesService;
 import io.althing.feature.registry.state.RegistryModule;
@@ -49,6 +50,7 @@ public final class RegistryFeature implements Feature {
     public RunningFeature start(ProtocolContext context, ProtocolSettings settings) throws IOException {
         var followers = DatacenterFollowers.start(context, settings);
         var checks = new MemberChecks(context, settings.get(HEALTH_CHECK_NETWORKS));
+        MemberLiveness.start(context);
         long startedMillis = System.currentTimeMillis();
         var services = new ServicesService(context, revision -> ageMillis(context, startedMillis, revision));
         return new Running(context, followers, checks, services);

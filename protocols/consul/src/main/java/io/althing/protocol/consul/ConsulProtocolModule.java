@@ -41,6 +41,7 @@ public final class ConsulProtocolModule implements ProtocolModule {
     public Protocol start(ProtocolContext context, ProtocolSettings settings) throws IOException {
         var node = new MemberNode(context, settings.get(NODE_ID), settings.get(NODE_META));
         var protocol = new ConsulProtocol(context, node::registered);
+        context.provide(MemberNode.Registration.class, new MemberNode.Registration(node::registered));
         node.follow();
         return protocol;
     }

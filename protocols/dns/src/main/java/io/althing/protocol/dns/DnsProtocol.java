@@ -5,6 +5,7 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.endpoint.TcpEndpoint;
 import io.althing.platform.endpoint.UdpEndpoint;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.protocol.consul.agent.MemberNode;
 import io.althing.protocol.dns.answer.DnsResponder;
 import io.althing.protocol.dns.answer.SourceLimits;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
@@ -23,13 +24,26 @@ final class DnsProtocol implements Protocol {
     private static final int LENGTH_BYTES = 2;
     private static final int IDLE_SECONDS_MAX = 30;
 
+    /// Less than the 5 s after which resolvers give up.
+    private static final int REGISTRATION_SECONDS_MAX = 3;
+
     private final ThreadPoolExecutor thread;
     private final DnsQueries queries;
 
     DnsProtocol(ProtocolContext context, DnsResponder responder, SourceLimits sourceLimits) {
         this.thread = new ThreadPoolExecutor(
                 1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_QUERIES_MAX), context.threads("dns"));
-        this.queries = new DnsQueries(thread, responder, sourceLimits);
+        this.queries = new DnsQueries(thread, responder, sourceLimits, () -> awaitMemberNode(context));
+    }
+
+    /// The member's node and the service `consul` are registered when the first client comes.
+    private static void awaitMemberNode(ProtocolContext context) {
+        MemberNode.Registration.of(context)
+                .registered()
+                .get()
+                .copy()
+                .completeOnTimeout(null, REGISTRATION_SECONDS_MAX, TimeUnit.SECONDS)
+                .join();
     }
 
     @Override

@@ -28,8 +28,13 @@ final class DnsQueries implements MetricsSource {
     private final LongAdder limited = new LongAdder();
     private final LongAdder dropped = new LongAdder();
 
+    /// Null after it has run.
+    private @Nullable Runnable beforeFirst;
+
     /// @param thread runs one task at a time
-    DnsQueries(Executor thread, DnsResponder responder, SourceLimits sourceLimits) {
+    /// @param beforeFirst runs on that thread before the first response
+    DnsQueries(Executor thread, DnsResponder responder, SourceLimits sourceLimits, Runnable beforeFirst) {
+        this.beforeFirst = beforeFirst;
         this.thread = thread;
         this.responder = responder;
         this.sourceLimits = sourceLimits;
@@ -55,6 +60,10 @@ final class DnsQueries implements MetricsSource {
     }
 
     private byte @Nullable [] response(byte[] query, @Nullable InetAddress udpSource) {
+        if (beforeFirst != null) {
+            beforeFirst.run();
+            beforeFirst = null;
+        }
         if (udpSource != null && !sourceLimits.admit(udpSource, System.nanoTime())) {
             limited.increment();
             return responder.referToTcp(query);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.althing.node.ClusterHealth;
+import io.althing.store.command.Command;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.ForeignPrograms;
 import io.althing.testkit.process.Polling;
@@ -18,6 +20,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -42,6 +45,9 @@ class FailedMemberTest {
     private static final int VICTIM = 2;
     private static final String AUTOPILOT = "operator/autopilot/health";
     private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+    /// Longer than the time after which a silent member has failed.
+    private static final Duration LONG_FAULT = Duration.ofSeconds(13);
 
     private static TestCluster cluster;
     private static String victim;
@@ -137,6 +143,36 @@ class FailedMemberTest {
         return get(AUTOPILOT).getAsJsonObject().get("FailureTolerance").getAsInt();
     }
 
+    /// Blocks the member's apply thread, on which the callbacks of writes run.
+    private static void stallApply(int member, CompletableFuture<Void> until) {
+        var stalled = new CompletableFuture<String>();
+        cluster.member(member).write(new Command.RevokeLease(1), _ -> {
+            stalled.complete(Thread.currentThread().getName());
+            until.join();
+        });
+        assertThat(stalled.join()).startsWith("apply-");
+    }
+
+    private static Duration silenceOfVictim() {
+        var health = new CompletableFuture<ClusterHealth>();
+        cluster.member(SURVIVOR).health(health::complete);
+        return Duration.ofMillis(health.join().members().stream()
+                .filter(member -> !member.isAlive())
+                .mapToLong(ClusterHealth.MemberHealth::lastContactMillis)
+                .max()
+                .orElse(0));
+    }
+
+    private static boolean isLocked(String key) {
+        return objects(get("kv/" + key)).getFirst().has("Session");
+    }
+
+    @Test
+    @Order(0)
+    void dnsKnowsTheServiceConsulBeforeTheFirstHttpRequest() throws IOException {
+        assertThat(inDns("consul")).isPositive();
+    }
+
     @Test
     @Order(1)
     void aMemberIsListedBeforeItHasAClient() {
@@ -166,13 +202,22 @@ class FailedMemberTest {
 
     @Test
     @Order(3)
-    void aSessionEndsWithTheMemberAtWhichItWasMade() {
+    void aSessionEndsWithItsMemberAndNotWithAStallOfApply() {
         survivorSession = lock(SURVIVOR, "kept");
         lock(VICTIM, "lost");
 
         cluster.stop(VICTIM);
+        var stall = new CompletableFuture<Void>();
+        try {
+            stallApply(LEADER, stall);
+            stallApply(SURVIVOR, stall);
+            await("the stall is long enough", () -> silenceOfVictim().compareTo(LONG_FAULT) > 0);
+        } finally {
+            stall.complete(null);
+        }
 
-        await("the lock is free", () -> !objects(get("kv/lost")).getFirst().has("Session"));
+        await("the lock is free", () -> !isLocked("lost"));
+        assertThat(isLocked("kept")).isTrue();
     }
 
     @Test
@@ -244,6 +289,27 @@ class FailedMemberTest {
 
     @Test
     @Order(7)
+    void sessionsSurviveALostMajorityAndARestartOfAllMembers() {
+        lock(VICTIM, "kept-too");
+
+        cluster.pause(LEADER);
+        cluster.pause(VICTIM);
+        await(
+                "the majority is lost for long enough",
+                () -> cluster.member(SURVIVOR).sinceLeaderContact().compareTo(LONG_FAULT) > 0);
+        cluster.resume(LEADER);
+        cluster.resume(VICTIM);
+        await("all members are healthy", () -> failureTolerance() == 1);
+        List.of(LEADER, SURVIVOR, VICTIM).forEach(cluster::stop);
+        List.of(LEADER, SURVIVOR, VICTIM).forEach(cluster::restart);
+        await("all members are healthy", () -> failureTolerance() == 1);
+
+        assertThat(isLocked("kept")).isTrue();
+        assertThat(isLocked("kept-too")).isTrue();
+    }
+
+    @Test
+    @Order(8)
     void aStaleReadTellsHowLongTheLeaderHasBeenSilent() {
         cluster.cut(SURVIVOR);
 

@@ -98,6 +98,9 @@ class RandomOperationsTest {
     }
 
     private CheckDefinition definition() {
+        if (random.nextInt(8) == 0) {
+            return MemberCheck.passing("").definition();
+        }
         return RegistryFixture.definition(one(CheckKind.values()), Duration.ofMinutes(random.nextInt(2)));
     }
 

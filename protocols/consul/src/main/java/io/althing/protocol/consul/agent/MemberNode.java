@@ -27,17 +27,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /// Keeps the node of this member in the registry, with the check and the service that Consul's
-/// clients expect of a server, and renews the check: see [MemberCheck]. Writes only what is missing or
-/// different, and nothing before the first client comes to one of the members.
+/// clients expect of a server: see [MemberCheck]. Writes only what is missing or different, and nothing
+/// before the first client comes to one of the members: etcd's clients expect a new cluster at
+/// revision 1.
 public final class MemberNode {
     /// The version of Consul whose API this is: clients compare it to find out which calls there are.
     static final String API_VERSION = "1.22.0";
 
     private static final long PATIENCE_SECONDS = 10;
     private static final long RETRY_MILLIS = 200;
-    private static final long RENEWAL_MILLIS = MemberCheck.TTL.toMillis() / 5;
+    private static final long REPEAT_MILLIS = 2_000;
     private static final int SERVER_PORT = 8300;
 
     private final ProtocolContext context;
@@ -45,6 +47,18 @@ public final class MemberNode {
     private final SortedMap<String, String> givenLabels;
     private final AtomicBoolean isStarted = new AtomicBoolean();
     private final CompletableFuture<Void> registered = new CompletableFuture<>();
+
+    /// How other protocols of this member tell that one of Consul's clients has come.
+    ///
+    /// @param registered see [MemberNode#registered]
+    public record Registration(Supplier<CompletableFuture<Void>> registered) {
+        /// It does nothing at a member that does not serve Consul's API. Call it only after all
+        /// protocols have started.
+        public static Registration of(ProtocolContext context) {
+            return context.shared(
+                    Registration.class, _ -> new Registration(() -> CompletableFuture.completedFuture(null)));
+        }
+    }
 
     /// @param givenId a UUID; empty for one that is made of the member's id
     public MemberNode(ProtocolContext context, String givenId, SortedMap<String, String> givenLabels) {
@@ -58,12 +72,12 @@ public final class MemberNode {
         if (!view().instances(MemberCheck.INSTANCE).isEmpty()) {
             start();
         } else if (!isStarted.get()) {
-            schedule(this::follow, RENEWAL_MILLIS);
+            schedule(this::follow, REPEAT_MILLIS);
         }
     }
 
-    /// Registers the node, if this is the first call. The result completes when it is registered, or
-    /// cannot be for 10 s.
+    /// Registers the node, if this is the first call. The result completes when it is registered
+    /// and its check passes, or after 10 s.
     public CompletableFuture<Void> registered() {
         start();
         return registered;
@@ -91,19 +105,18 @@ public final class MemberNode {
     private void register() {
         RegistryView view = view();
         Node node = node(context.member().status());
-        long lease = view.ttlLease(new CheckId(node.name(), MemberCheck.NAME));
-        if (lease != 0) {
-            // If it has expired, a later run finds the check critical.
-            context.member().keepAlive(lease, _ -> {});
-        }
         List<RegistryOperation> missing = missing(view, node);
-        if (missing.isEmpty()) {
-            registered.complete(null);
-            schedule(this::register, RENEWAL_MILLIS);
-            removeFormerMembers(view);
-        } else {
+        var check = view.check(new CheckId(node.name(), MemberCheck.NAME));
+        if (!missing.isEmpty()) {
             // A new cluster refuses the request until all members have reported their modules.
             write(missing, () -> schedule(this::register, RETRY_MILLIS));
+        } else if (check != null && check.value().health() == Health.CRITICAL) {
+            // Sessions cannot be made until the leader has reported that this member is back.
+            schedule(this::register, RETRY_MILLIS);
+        } else {
+            registered.complete(null);
+            schedule(this::register, REPEAT_MILLIS);
+            removeFormerMembers(view);
         }
     }
 
@@ -130,10 +143,7 @@ public final class MemberNode {
                     new RegistryOperation.PutInstance(instance, InstanceState.UP, 0, RegistryOperation.ANY),
                     new RegistryOperation.PutCheck(check, RegistryOperation.ANY));
         }
-        // Unlike a registration, a report is accepted while the cluster is out of space.
-        return view.ttlLease(check.id()) != 0
-                ? List.of()
-                : List.of(new RegistryOperation.ReportHealth(check.id(), Health.PASSING, check.output()));
+        return List.of();
     }
 
     /// A member that was removed from the cluster would stay critical for ever. Its node stays while

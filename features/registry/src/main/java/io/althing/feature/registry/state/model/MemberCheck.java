@@ -3,8 +3,8 @@ package io.althing.feature.registry.state.model;
 import java.time.Duration;
 import java.util.Collections;
 
-/// The check of a member's node that says whether the member runs. The member renews it, so it
-/// becomes critical without any action of the other members.
+/// The check of a member's node that says whether the member runs. The member registers it, and
+/// the leader reports its health.
 ///
 /// Unlike other checks of a node, it counts only for the instance [#INSTANCE], which stands for the
 /// member. The other instances on the node run on other machines, and outlive the member.
@@ -15,24 +15,30 @@ public final class MemberCheck {
     /// The name of the member's own instance, and of its service.
     public static final String INSTANCE = "consul";
 
-    /// About the time in which Consul's gossip declares a server failed.
-    public static final Duration TTL = Duration.ofSeconds(10);
+    /// The output while the member runs, as in Consul.
+    public static final String ALIVE = "Agent alive and reachable";
 
+    /// The output after the member has failed, as in Consul.
+    public static final String FAILED = "Agent not live or unreachable";
+
+    /// The target tells it from the check of an agent.
     private static final CheckDefinition DEFINITION = new CheckDefinition(
-            CheckKind.TTL, "", Collections.emptySortedMap(), TTL, Duration.ZERO, 1, 1, 1, Duration.ZERO, "");
+            CheckKind.REPORTED,
+            "member",
+            Collections.emptySortedMap(),
+            Duration.ZERO,
+            Duration.ZERO,
+            1,
+            1,
+            1,
+            Duration.ZERO,
+            "");
 
     private MemberCheck() {}
 
     /// Returns the check of a member that runs.
     public static Check passing(String node) {
-        return new Check(
-                new CheckId(node, NAME),
-                "Serf Health Status",
-                "",
-                Health.PASSING,
-                "Agent alive and reachable",
-                "",
-                DEFINITION);
+        return new Check(new CheckId(node, NAME), "Serf Health Status", "", Health.PASSING, ALIVE, "", DEFINITION);
     }
 
     /// Agents have a check of the same name, which other agents report, and which counts for all
@@ -40,7 +46,7 @@ public final class MemberCheck {
     public static boolean is(Check check) {
         return check.id().name().equals(NAME)
                 && check.instance().isEmpty()
-                && check.definition().kind() == CheckKind.TTL;
+                && check.definition().equals(DEFINITION);
     }
 
     /// Returns whether a check of a node is the failure of a member that does not count for this
