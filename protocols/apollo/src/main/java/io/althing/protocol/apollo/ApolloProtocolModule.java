@@ -6,17 +6,19 @@ import io.althing.platform.ProtocolModule;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
+import io.althing.protocol.apollo.client.ServiceRoutes.Address;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The name and the settings of the protocol.
 public final class ApolloProtocolModule implements ProtocolModule {
     static final ProtocolSetting<List<ListenUrl>> LISTEN_URLS =
             ProtocolSetting.tcp("listen-urls", 8080, "where Apollo's clients connect");
-    static final ProtocolSetting<List<String>> SERVICE_ADDRESSES = new ProtocolSetting<>(
+    static final ProtocolSetting<List<Address>> SERVICE_ADDRESSES = new ProtocolSetting<>(
             "service-addresses",
             "",
-            "host:port of all members as clients reach them, comma-separated; needed if their ports differ",
+            "[NAME=]host:port of all members as clients reach them, comma-separated; needed if their ports differ",
             ApolloProtocolModule::parseAddresses);
     static final ProtocolSetting<String> ORGANISATION = new ProtocolSetting<>(
             "organisation",
@@ -46,14 +48,20 @@ public final class ApolloProtocolModule implements ProtocolModule {
         return new ApolloProtocol(context, settings);
     }
 
-    private static List<String> parseAddresses(String value) {
-        List<String> addresses = value.isEmpty() ? List.of() : List.of(value.split(",", -1));
-        for (String address : addresses) {
-            if (!address.matches("([\\w.-]+|\\[[\\p{XDigit}:.]+]):\\d{1,5}")) {
-                throw new IllegalArgumentException("has \"" + address + "\" where host:port is expected");
-            }
+    private static List<Address> parseAddresses(String value) {
+        return value.isEmpty()
+                ? List.of()
+                : Stream.of(value.split(",", -1))
+                        .map(ApolloProtocolModule::parseAddress)
+                        .toList();
+    }
+
+    private static Address parseAddress(String value) {
+        if (!value.matches("([^=]+=)?([\\w.-]+|\\[[\\p{XDigit}:.]+]):\\d{1,5}")) {
+            throw new IllegalArgumentException("has \"" + value + "\" where host:port or NAME=host:port is expected");
         }
-        return addresses;
+        int equals = value.indexOf('=');
+        return new Address(value.substring(0, Math.max(0, equals)), value.substring(equals + 1));
     }
 
     private static String parseName(String value) {

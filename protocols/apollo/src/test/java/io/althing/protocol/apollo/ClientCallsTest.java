@@ -158,6 +158,29 @@ class ClientCallsTest {
 
     @Test
     void aMemberThatDoesNotRespondIsNotAmongTheServices() throws Exception {
+        addSilentMember(apollo);
+        var port = apollo.port.uri("/");
+        try (var socket = new Socket(port.getHost(), port.getPort())) {
+            // The client uses the host that this member advertises.
+            String request = "GET /services/config HTTP/1.1\r\nHost: client:8080\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            var response = new Scanner(socket.getInputStream(), StandardCharsets.UTF_8).useDelimiter("]");
+            assertThat(response.next()).contains("http://client:8080/").doesNotContain("silent");
+        }
+    }
+
+    @Test
+    void aGivenAddressIsLeftOutWhileItsMemberDoesNotRespond() throws Exception {
+        String addresses = apollo.member.members().getFirst().name() + "=alive:1,silent=silent:2,unnamed:3";
+        try (var listing = new ApolloFixture(Map.of(ApolloProtocolModule.SERVICE_ADDRESSES, addresses))) {
+            addSilentMember(listing);
+            assertThat(listing.json("/services/config").toString())
+                    .contains("http://alive:1/", "http://unnamed:3/")
+                    .doesNotContain("silent");
+        }
+    }
+
+    private static void addSilentMember(ApolloFixture apollo) throws Exception {
         var joined = new CompletableFuture<Object>();
         var modules = Features.stateMachines().numbers();
         apollo.member.write(
@@ -172,13 +195,5 @@ class ClientCallsTest {
                 joined::complete);
         joined.get(60, TimeUnit.SECONDS);
         assertThat(apollo.member.members()).hasSize(2);
-        var port = apollo.port.uri("/");
-        try (var socket = new Socket(port.getHost(), port.getPort())) {
-            // The client uses the host that this member advertises.
-            String request = "GET /services/config HTTP/1.1\r\nHost: client:8080\r\n\r\n";
-            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-            var response = new Scanner(socket.getInputStream(), StandardCharsets.UTF_8).useDelimiter("]");
-            assertThat(response.next()).contains("http://client:8080/").doesNotContain("silent");
-        }
     }
 }

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -126,8 +127,10 @@ class LauncherTest {
                         "apollo.meta=http://127.0.0.1:8080,http://127.0.0.1:18080,http://127.0.0.1:28080\n",
                         "grouplist=127.0.0.1:8091;127.0.0.1:18091;127.0.0.1:28091\n",
                         "endpoints 127.0.0.1:8081;127.0.0.1:18081;127.0.0.1:28081\n");
-        assertThat(ProcessCluster.page("http://127.0.0.1:18080", "/services/config"))
-                .contains("http://127.0.0.1:8080/", "http://127.0.0.1:18080/", "http://127.0.0.1:28080/");
+        ProcessCluster.await(
+                "Apollo's clients learn of all members",
+                () -> Stream.of(":8080/", ":18080/", ":28080/")
+                        .allMatch(ProcessCluster.page("http://127.0.0.1:18080", "/services/config")::contains));
 
         assertThat(launcher("stop", "m1", "--kill", "--data", data.toString()).exitCode())
                 .isZero();
@@ -139,6 +142,10 @@ class LauncherTest {
                 "Consul's API serves without m1",
                 () -> ProcessCluster.page("http://127.0.0.1:28500", "/v1/catalog/services?consistent")
                         .startsWith("{"));
+        ProcessCluster.await("Apollo's clients are not sent to m1", () -> {
+            String services = ProcessCluster.page("http://127.0.0.1:18080", "/services/config");
+            return services.contains(":28080/") && !services.contains(":8080/");
+        });
     }
 
     @Test

@@ -19,11 +19,17 @@ public final class ServiceRoutes {
 
     private final Member member;
     private final String scheme;
-    private final List<String> addresses;
+    private final List<Address> addresses;
+
+    /// Where clients reach a member.
+    ///
+    /// @param member its name; empty for an address that is always listed
+    /// @param host with the port
+    public record Address(String member, String host) {}
 
     /// @param scheme `http` or `https`, as clients connect
-    /// @param addresses `host:port` of all members; empty if they use the port that the client used
-    public ServiceRoutes(Member member, String scheme, List<String> addresses) {
+    /// @param addresses of all members; empty if they use the port that the client used
+    public ServiceRoutes(Member member, String scheme, List<Address> addresses) {
         this.member = member;
         this.scheme = scheme;
         this.addresses = addresses;
@@ -62,7 +68,10 @@ public final class ServiceRoutes {
                 .map(url -> URI.create(url).getHost())
                 .toList();
         if (!addresses.isEmpty()) {
-            hosts.addAll(addresses);
+            var names = alive.stream().map(Member.MemberView::name).toList();
+            addresses.stream()
+                    .filter(each -> each.member().isEmpty() || names.contains(each.member()))
+                    .forEach(each -> hosts.add(each.host()));
         } else if (others.contains(address.getHost())) {
             String port = address.getPort() < 0 ? "" : ":" + address.getPort();
             others.forEach(host -> hosts.add(host + port));
