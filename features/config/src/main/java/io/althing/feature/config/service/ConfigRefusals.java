@@ -77,6 +77,14 @@ public final class ConfigRefusals {
                 NO_MASTER_KEY);
     }
 
+    /// No repetition helps: the operator has not turned secrets on.
+    static StatusRuntimeException secretsOff(NamespaceId namespace) {
+        return error(
+                Status.FAILED_PRECONDITION.withDescription("the file for " + namespace.path()
+                        + " has a secret, and secrets need a master key: start each member with --secret-keys"),
+                NO_MASTER_KEY);
+    }
+
     /// The state with which a file was prepared is old.
     static StatusRuntimeException notChecked() {
         return error(Status.ABORTED.withDescription("the configuration has changed: try again"), Reason.NOT_CHECKED);

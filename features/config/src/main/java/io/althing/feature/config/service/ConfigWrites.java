@@ -87,6 +87,7 @@ final class ConfigWrites {
     private CompletableFuture<Long> prepare(ConfigReader reader, Caller caller, ConfigRequest request) {
         var authorizer = member.store().authorizer();
         GrpcErrors.throwIfFailed(authorizer.check(request.onBehalfOf(caller)));
+        request.operations().forEach(preparer::checkMarks);
         var operations = new KnownSecrets(secrets, reader, id -> ConfigAccess.mayReadSecrets(authorizer, caller, id))
                 .hide(request.operations());
         var withoutKey = OperationPreparer.withoutKey(reader, operations);

@@ -59,6 +59,25 @@ final class OperationPreparer {
         };
     }
 
+    /// Refuses files whose author expects an encryption that cannot happen.
+    ///
+    /// @throws StatusRuntimeException if a mark is mistyped, or the member has no master keys at all
+    void checkMarks(ConfigOperation operation) {
+        var file = file(operation);
+        if (file == null) {
+            return;
+        }
+        long line = Secrets.lineOfMistypedMark(file.text());
+        if (line > 0) {
+            throw ConfigRefusals.notValid(
+                    namespace(operation),
+                    "has a mistyped mark in line " + line + ": write a secret exactly as " + Secrets.clear("TEXT"));
+        }
+        if (!secrets.isOn() && Secrets.hasClear(file.text())) {
+            throw ConfigRefusals.secretsOff(namespace(operation));
+        }
+    }
+
     /// The namespaces that get a secret and have no key for it.
     static List<NamespaceId> withoutKey(ConfigReader reader, List<ConfigOperation> operations) {
         return operations.stream()

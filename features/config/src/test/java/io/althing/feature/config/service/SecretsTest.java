@@ -157,6 +157,20 @@ class SecretsTest {
     }
 
     @Test
+    void aMistypedMarkIsRefusedWithoutRepeatingTheSecret() throws Exception {
+        for (String value : List.of(
+                "{ALTHING-ENCRYPT}hunter2{/ALTHING-ENCRYPT}",
+                "{althing-encrypt:hunter2}",
+                "{althing_encrypt}hunter2{/althing_encrypt}",
+                "{ althing-encrypt }hunter2",
+                "hunter2{/Althing-Encrypt}",
+                "{althing-encrypt}b{/althing-encrypt}{althing-encrypted}hunter2")) {
+            var error = error(publish(Caller.ANONYMOUS, ORDERS, "a=1\nb=" + value));
+            assertThat(error).as(value).hasMessageContaining("line 2").hasMessageNotContaining("hunter2");
+        }
+    }
+
+    @Test
     void aTextThatLooksLikeASecretIsNone() throws Exception {
         String text = "key: ${secret:changeme}\njwt: {secret: abc, ttl: 3}\nb=${cipher:1:none}\nc={cipher}AQB4\n";
         assertThat(storedAgain(text)).isEqualTo(text);

@@ -43,6 +43,10 @@ public final class Secrets {
     private static final Pattern CLEAR =
             Pattern.compile(Pattern.quote(CLEAR_START) + "(.*?)(" + Pattern.quote(CLEAR_END) + "|\\z)", Pattern.DOTALL);
 
+    /// What begins like a mark, and is none.
+    private static final Pattern MISTYPED = Pattern.compile(
+            "(?!" + Pattern.quote(CLEAR_START) + "|" + Pattern.quote(CLEAR_END) + ")\\{ ?/?(?i:althing[-_ ]?encrypt)");
+
     /// Nonce and tag alone have 38 characters. A shorter text, such as `${cipher:1:none}`, is none.
     private static final Pattern ENCRYPTED = Pattern.compile("\\{cipher:([1-9][0-9]{0,8}):([A-Za-z0-9_-]{38,})}");
 
@@ -105,6 +109,12 @@ public final class Secrets {
     /// Whether a text has a mark of a secret that is not encrypted yet.
     public static boolean hasClear(String text) {
         return text.contains(CLEAR_START) || text.contains(CLEAR_END);
+    }
+
+    /// Returns the number of the first line with a mistyped mark, from 1; 0 if there is none.
+    public static long lineOfMistypedMark(String text) {
+        var matcher = MISTYPED.matcher(text);
+        return matcher.find() ? text.substring(0, matcher.end()).lines().count() : 0;
     }
 
     /// Returns the positions in a text that belong to a marked or an encrypted secret.
