@@ -92,6 +92,8 @@ class ConfigRoundTripTest {
             "a.json",
             "a..json",
             "a.txt",
+            "application",
+            "application.json",
             "a;b",
             "a#b",
             "a+b",
@@ -406,16 +408,70 @@ class ConfigRoundTripTest {
         for (String file : List.of("orders.properties", "orders", "orders.yaml")) {
             write(folder.resolve("default/imported/default/default/" + file), "name=" + file);
         }
-        ctl("config", "import", folder.toString());
+        ctl("config", "import", "--for", "nacos", folder.toString());
         for (String file : List.of("orders.properties", "orders", "orders.yaml")) {
             assertThat(ok(nacos("GET", "/v1/cs/configs?group=imported&dataId=" + file, "")))
                     .isEqualTo("name=" + file);
         }
         write(folder.resolve("default/imported/default/default/orders..json"), "{}");
-        assertThat(CliRunner.of(cluster)
-                        .run("config", "import", folder.toString())
-                        .err())
-                .contains("orders..json", "the same namespace");
+        assertThat(refusal(folder)).contains("orders..json", "the same namespace");
+    }
+
+    private static String refusal(Path folder, String... options) {
+        var arguments = Stream.concat(Stream.of("config", "import", folder.toString()), Stream.of(options));
+        var ran = CliRunner.of(cluster).run(arguments.toArray(String[]::new));
+        assertThat(ran.code()).as(ran.out()).isNotZero();
+        return ran.err();
+    }
+
+    @Test
+    void apolloReadsTheFilesOfItsFolder(@TempDir Path folder) throws Exception {
+        Path files = folder.resolve("default/pay/default/default");
+        write(files.resolve("application.properties"), "t=1");
+        write(files.resolve("db.properties"), "t=2");
+        write(files.resolve("application.yml"), "t: 3");
+        assertThat(refusal(folder)).contains("application.properties", "--for apollo", "--for spring", "--for nacos");
+        ctl("config", "import", "--for", "apollo", folder.toString());
+        assertThat(item("pay", "default", "application", "t")).isEqualTo("1");
+        assertThat(item("pay", "default", "db.properties", "t")).isEqualTo("2");
+        assertThat(item("pay", "default", "application.yml", "content")).isEqualTo("t: 3");
+
+        write(files.resolve("db.properties"), "t=4");
+        assertThat(refusal(folder, "--for", "nacos")).contains("leave out --for");
+        assertThat(ctl("config", "import", folder.toString())).contains("released 1 file ");
+        assertThat(item("pay", "default", "db", "t")).isEqualTo("4");
+    }
+
+    @Test
+    void springReadsTheFilesOfItsFolder(@TempDir Path folder) throws Exception {
+        write(folder.resolve("default/bill/default/default/application.yml"), "t: 1");
+        write(folder.resolve("default/bill/test/default/application.properties"), "t=2");
+        assertThat(refusal(folder)).contains("--for spring");
+        ctl("config", "import", "--for", "spring", folder.toString());
+        assertThat(spring("bill", "default").get("t").getAsString()).isEqualTo("1");
+        assertThat(spring("bill", "test").get("t").getAsString()).isEqualTo("2");
+        assertThat(ctl("config", "get", "--app", "bill")).isEqualTo("t: 1");
+        assertThat(ctl("config", "import", folder.toString())).contains("has these files already");
+        ctl("config", "export", "--app", "bill", folder.toString());
+        assertThat(ctl("config", "import", folder.toString())).contains("has these files already");
+
+        write(folder.resolve("default/bill/default/default/application-dev.yml"), "t: 3");
+        assertThat(refusal(folder, "--for", "spring")).contains("application-dev.yml", "environment");
+    }
+
+    @Test
+    void aFileOfAnotherFormatDoesNotReplaceANamespaceUnasked(@TempDir Path folder) throws Exception {
+        publish(ConfigName.of("formats", "application"), Format.PROPERTIES, "t=1");
+        write(folder.resolve("default/formats/default/default/application.yml"), "t: 2");
+        assertThat(refusal(folder)).contains("--for apollo");
+    }
+
+    @Test
+    void aSecretWithoutAMasterKeyIsAnErrorOfTheRequest() throws Exception {
+        String content = "content=" + encoded("a={althing-encrypt}b{/althing-encrypt}");
+        var response = nacos("POST", "/v1/cs/configs?group=keyless&dataId=d", content);
+        assertThat(response.statusCode()).isBetween(400, 499);
+        assertThat(response.body()).contains("--secret-keys");
     }
 
     @Test

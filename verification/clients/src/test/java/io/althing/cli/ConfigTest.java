@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -87,17 +88,53 @@ class ConfigTest {
         assertThat(folder.resolve("default/git/test/default/routes..json")).hasContent("{}");
         assertThat(ran("config", "import", folder.toString()).out()).contains("has these files already");
 
-        Path file = folder.resolve("default/git/default/default/application..properties");
-        Path misnamed = Files.move(file, file.resolveSibling("application.properties"));
-        assertThat(cliRunner.run("config", "import", folder.toString()).err())
-                .contains("rename the file to application..properties");
-        Files.delete(misnamed);
+        Path file = folder.resolve("default/git/default/default/application.properties");
+        assertThat(file).hasContent("a=1");
         Files.writeString(file, "a=2\n");
         Files.writeString(file.resolveSibling("new.yaml"), "b: 1\n");
         assertThat(ran("config", "diff", folder.toString()).out()).contains("-a=1", "+a=2", "+b: 1");
         assertThat(ran("config", "import", folder.toString()).out()).contains("released 2 files as release");
         assertThat(ran("config", "get", "--app", "git", "-n", "new.yaml").out()).isEqualTo("b: 1\n");
         assertThat(ran("config", "get", "--app", "git").out()).isEqualTo("a=2\n");
+    }
+
+    @Test
+    void aFolderCanHaveAReadmeButNoMisplacedConfiguration(@TempDir Path folder) throws IOException {
+        Files.writeString(folder.resolve("README.md"), "Ours");
+        Files.writeString(folder.resolve("LICENSE"), "Ours");
+        assertThat(cliRunner.run("config", "import", folder.toString()).err()).contains("has no files at");
+        Path files = Files.createDirectories(folder.resolve("default/readme/default/default"));
+        Files.writeString(files.resolve("a.yaml"), "a: 1");
+        Files.writeString(folder.resolve("default/readme/README.md"), "Ours");
+        assertThat(ran("config", "import", folder.toString()).out()).contains("released 1 file ");
+        for (String misplaced : List.of("a.yaml", "default/readme/nginx.conf")) {
+            Path file = Files.writeString(folder.resolve(misplaced), "a: 1");
+            assertThat(cliRunner.run("config", "import", folder.toString()).err())
+                    .contains(misplaced + " is not at");
+            Files.delete(file);
+        }
+    }
+
+    @Test
+    void aFileWithMarkedSecretsIsImportedOnlyIfItDiffers(@TempDir Path folder) throws IOException {
+        Path keys = Files.writeString(folder.resolve(".keys"), "2020-01-01 " + "A".repeat(43) + "=");
+        Files.setPosixFilePermissions(keys, PosixFilePermissions.fromString("rw-------"));
+        Path file = Files.createDirectories(folder.resolve("default/sec/default/default"))
+                .resolve("db.conf");
+        try (TestCluster withKeys = TestCluster.start(1, "--secret-keys=file:" + keys)) {
+            cliRunner = CliRunner.of(withKeys);
+            for (String text : List.of("a=1\nb=<2>", "a=1\nb=<3>", "a=<1>\nb=<3>", "a=<1>\nb=<3>\n# more")) {
+                Files.writeString(file, text.replace("<", "{althing-encrypt}").replace(">", "{/althing-encrypt}"));
+                assertThat(ran("config", "import", folder.toString()).out())
+                        .as(text)
+                        .contains("released 1 file");
+                assertThat(ran("config", "import", folder.toString()).out())
+                        .as(text)
+                        .contains("has these files already");
+                assertThat(ran("config", "get", "--app", "sec", "-n", "db.conf").out())
+                        .isEqualTo(text.replaceAll("[<>]", ""));
+            }
+        }
     }
 
     @Test

@@ -8,83 +8,153 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// A folder of configuration, such as in a Git repository: one file for each namespace, at
 /// `ORGANISATION/APPLICATION/ENVIRONMENT/CLUSTER/`.
 ///
-/// A file has the name of its namespace. If that does not end like its format, the ending follows
-/// after two dots: `application..properties`. Characters that file systems do not accept are
-/// encoded as `%3A`.
+/// A file has the name of its namespace. Only the ending of `NAME.properties`, `application.yml`
+/// and `application.json` may or may not belong to that name: Nacos' clients ask for the name with
+/// it, and those of Spring without it. So an export lists the names in [#LIST] beside the files. An
+/// ending after two dots, as in `routes..json`, never belongs to the name. Characters that file
+/// systems do not accept are encoded as `%3A`.
 record ConfigFolder(Path folder) {
+    /// A file with names of namespaces, one in each line.
+    static final String LIST = ".namespaces";
+
+    static final String LAYOUT = "ORGANISATION/APPLICATION/ENVIRONMENT/CLUSTER/FILE";
+
     private static final int NAMES = 5;
     private static final String ADDED = "..";
     private static final String NOT_IN_PATHS = "%\\:*?\"<>|";
 
-    /// Returns the files by namespace. Hidden files and folders are ignored.
+    /// A file of the folder.
     ///
-    /// @throws IllegalArgumentException if a file is at another depth, or two are the same namespace
-    Map<ConfigName, ConfigFile> read() throws IOException {
-        Map<ConfigName, ConfigFile> files =
-                new TreeMap<>((one, other) -> one.path().compareTo(other.path()));
-        Map<ConfigName, Path> paths = new HashMap<>();
+    /// @param path within the folder
+    /// @param shorter the namespace without the ending, if the file may also stand for that one
+    record Entry(
+            Path path,
+            ConfigFile file,
+            ConfigName name,
+            @Nullable ConfigName shorter) {}
+
+    /// Returns the files in the order of their paths, without hidden ones and documents.
+    ///
+    /// @throws IllegalArgumentException if another file is at a wrong depth
+    List<Entry> read() throws IOException {
+        List<Entry> entries = new ArrayList<>();
         try (Stream<Path> all = Files.walk(folder)) {
-            for (Path each : all.filter(Files::isRegularFile).toList()) {
+            for (Path each : all.filter(Files::isRegularFile).sorted().toList()) {
                 Path relative = folder.relativize(each);
-                if (Stream.iterate(relative, Objects::nonNull, Path::getParent)
-                        .noneMatch(part -> String.valueOf(part.getFileName()).startsWith("."))) {
-                    ConfigName name = name(relative);
-                    Path other = paths.put(name, relative);
-                    if (other != null) {
-                        throw new IllegalArgumentException(
-                                "the files " + other + " and " + relative + " are the same namespace: delete one");
-                    }
-                    Format format = Format.ofFile(decoded(String.valueOf(relative.getFileName())));
-                    files.put(name, new ConfigFile(format, Files.readString(each)));
+                if (!isHidden(relative) && !isDocument(relative)) {
+                    entries.add(entry(relative));
                 }
             }
         }
-        return files;
+        return entries;
     }
 
-    private static ConfigName name(Path relative) {
+    private static boolean isHidden(Path relative) {
+        return Stream.iterate(relative, Objects::nonNull, Path::getParent)
+                .anyMatch(part -> String.valueOf(part.getFileName()).startsWith("."));
+    }
+
+    /// Whether a file is one that repositories have, such as `LICENSE`, and no misplaced namespace.
+    private static boolean isDocument(Path relative) {
+        String file = String.valueOf(relative.getFileName());
+        return relative.getNameCount() == 1
+                ? Format.ofFile(file) == Format.TEXT
+                : relative.getNameCount() != NAMES && file.endsWith(".md");
+    }
+
+    private Entry entry(Path relative) throws IOException {
         if (relative.getNameCount() != NAMES) {
-            throw new IllegalArgumentException("the file " + relative
-                    + " is not at ORGANISATION/APPLICATION/ENVIRONMENT/CLUSTER/FILE: move it, or give another folder");
+            throw new IllegalArgumentException(
+                    "the file " + relative + " is not at " + LAYOUT + ": move it, or give another folder");
         }
         List<String> names = Stream.iterate(0, i -> i + 1)
                 .limit(NAMES)
                 .map(i -> decoded(relative.getName(i).toString()))
                 .toList();
-        String file = names.getLast();
-        String added = ADDED + Format.ofFile(file).extension();
-        String name = file.endsWith(added) ? file.substring(0, file.length() - added.length()) : file;
-        return new ConfigName(names.get(0), names.get(1), names.get(2), names.get(3), name);
+        String own = names.getLast();
+        var file = new ConfigFile(Format.ofFile(own), Files.readString(folder.resolve(relative)));
+        String added = ADDED + file.format().extension();
+        if (own.endsWith(added)) {
+            return new Entry(relative, file, name(names, own.substring(0, own.length() - added.length())), null);
+        }
+        String shorter = shorter(own);
+        Path list = folder.resolve(relative).resolveSibling(LIST);
+        List<String> listed = Files.exists(list) ? Files.readAllLines(list) : List.of();
+        if (shorter == null || listed.contains(own)) {
+            return new Entry(relative, file, name(names, own), null);
+        }
+        return listed.contains(shorter)
+                ? new Entry(relative, file, name(names, shorter), null)
+                : new Entry(relative, file, name(names, own), name(names, shorter));
     }
 
-    void write(ConfigName name, ConfigFile file) throws IOException {
-        Path target = folder.resolve(path(name, file.format()));
-        Files.createDirectories(target.getParent());
-        Files.writeString(target, file.text());
+    private static ConfigName name(List<String> folders, String name) {
+        return new ConfigName(folders.get(0), folders.get(1), folders.get(2), folders.get(3), name);
     }
 
-    /// Returns the path of a namespace within the folder.
-    static Path path(ConfigName name, Format format) {
+    /// Returns the name of a file without its ending if some clients ask for that; else null.
+    private static @Nullable String shorter(String file) {
+        String name = file.substring(0, Math.max(0, file.lastIndexOf('.')));
+        boolean isAskedFor = switch (Format.ofFile(file)) {
+            case PROPERTIES -> !name.isEmpty();
+            case YAML, JSON -> name.equals("application");
+            case TOML, XML, HTML, TEXT -> false;
+        };
+        return isAskedFor ? name : null;
+    }
+
+    /// @param all the namespaces of the export
+    void write(ConfigName name, ConfigFile file, Set<ConfigName> all) throws IOException {
         String own = name.name();
-        boolean isClear = Format.ofFile(own) == format && !own.contains(ADDED);
-        String file = isClear ? own : own + ADDED + format.extension();
-        return Path.of(
+        // A second file beside the imported one would be the same namespace.
+        boolean isYml =
+                file.format() == Format.YAML && Files.exists(folderOf(name).resolve(encoded(own + ".yml")));
+        String usual = own + "." + (isYml ? "yml" : file.format().extension());
+        String chosen;
+        if (Format.ofFile(own) == file.format() && !own.contains(ADDED)) {
+            chosen = own;
+        } else if (own.equals(shorter(usual))
+                && !usual.contains(ADDED)
+                && all.stream().noneMatch(other -> other.name().equals(usual) && isBeside(other, name))) {
+            chosen = usual;
+        } else {
+            chosen = own + ADDED + file.format().extension();
+        }
+        Files.writeString(Files.createDirectories(folderOf(name)).resolve(encoded(chosen)), file.text());
+    }
+
+    private boolean isBeside(ConfigName one, ConfigName other) {
+        return folderOf(one).equals(folderOf(other));
+    }
+
+    /// Writes the [#LIST] of each cluster, so that the files mean the same for any import.
+    void writeLists(Set<ConfigName> all) throws IOException {
+        for (var each :
+                all.stream().collect(Collectors.groupingBy(this::folderOf)).entrySet()) {
+            Files.write(
+                    Files.createDirectories(each.getKey()).resolve(LIST),
+                    each.getValue().stream().map(ConfigName::name).sorted().toList());
+        }
+    }
+
+    private Path folderOf(ConfigName name) {
+        return folder.resolve(
                 encoded(name.organisation()),
                 encoded(name.application()),
                 encoded(name.environment()),
-                encoded(name.cluster()),
-                encoded(file));
+                encoded(name.cluster()));
     }
 
     private static String encoded(String name) {

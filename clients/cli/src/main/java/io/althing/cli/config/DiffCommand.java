@@ -34,6 +34,7 @@ final class DiffCommand extends ClusterCommand {
     }
 
     private final Releases releases = new Releases();
+    private final FolderComparison comparison = new FolderComparison();
     private @Nullable Path folder;
 
     DiffCommand(Terminal terminal) {
@@ -49,6 +50,7 @@ final class DiffCommand extends ClusterCommand {
         arguments
                 .parameter("FOLDER", "as `config export` writes it", Path.class, value -> folder = value)
                 .arity("0..1");
+        comparison.declare(arguments);
         arguments.together(releases);
     }
 
@@ -57,7 +59,7 @@ final class DiffCommand extends ClusterCommand {
         Path compared = folder;
         boolean isNamespace = releases.namespaceOptions.isGiven();
         if (compared != null && !isNamespace) {
-            List<FolderCommands.Difference> differences = FolderCommands.compare(althing, compared);
+            List<FolderComparison.Difference> differences = comparison.compare(althing, compared);
             differences.forEach(
                     each -> show(each.name(), each.before(), each.file().text()));
             if (differences.isEmpty()) {

@@ -3,22 +3,19 @@ package io.althing.cli.config;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.config.FolderComparison.Difference;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.config.ConfigAdmin.Publication;
 import io.althing.client.config.ConfigAdmin.Release;
 import io.althing.client.config.ConfigAdmin.Summary;
-import io.althing.client.config.ConfigFile;
 import io.althing.client.config.ConfigName;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Commands that copy configuration between the cluster and a folder.
 final class FolderCommands {
@@ -27,63 +24,8 @@ final class FolderCommands {
 
     private FolderCommands() {}
 
-    /// A file of a folder that differs from the current release.
-    ///
-    /// @param release the current one; 0 if there is none
-    /// @param before the text of the current release
-    record Difference(ConfigName name, ConfigFile file, long release, String before) {}
-
-    /// Compares a folder with the cluster. Namespaces without a file in the folder are left out.
-    static List<Difference> compare(Althing althing, Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
-            throw CommandFailure.misused("there is no folder " + folder);
-        }
-        Map<ConfigName, ConfigFile> files;
-        try {
-            files = new ConfigFolder(folder).read();
-        } catch (IllegalArgumentException e) {
-            throw CommandFailure.misused(String.valueOf(e.getMessage()));
-        } catch (CharacterCodingException _) {
-            throw CommandFailure.misused("the folder " + folder + " has files that are not text in UTF-8");
-        }
-        List<Difference> differences = new ArrayList<>();
-        files.forEach((name, file) -> {
-            List<Release> current = althing.configAdmin().describe(name).await().releases();
-            if (current.isEmpty()) {
-                checkNotMisnamed(althing, name, files.keySet());
-                differences.add(new Difference(name, file, 0, ""));
-                return;
-            }
-            Release release = current.getFirst();
-            boolean isSame =
-                    release.file().text().equals(file.text()) && release.file().format() == file.format();
-            if (!isSame) {
-                // Labels belong to protocols, and are not in the folder.
-                var labelled = new ConfigFile(
-                        file.format(), file.text(), release.file().labels());
-                differences.add(new Difference(
-                        name, labelled, release.revision(), release.file().text()));
-            }
-        });
-        return differences;
-    }
-
-    /// The file `application.properties` is probably meant for the namespace `application` if only
-    /// that one exists. A new namespace beside it would reach none of its programs.
-    private static void checkNotMisnamed(Althing althing, ConfigName name, Set<ConfigName> inFolder) {
-        String ending = "." + ConfigFile.Format.PROPERTIES.extension();
-        if (!name.name().endsWith(ending) || name.name().equals(ending)) {
-            return;
-        }
-        ConfigName shorter =
-                ConfigName.parse(name.path().substring(0, name.path().length() - ending.length()));
-        if (!inFolder.contains(shorter)
-                && !althing.configAdmin().describe(shorter).await().releases().isEmpty()) {
-            throw CommandFailure.failed("the file " + name + " would be a new namespace beside " + shorter.name()
-                    + ": to change that one, rename the file to "
-                    + ConfigFolder.path(shorter, ConfigFile.Format.PROPERTIES).getFileName()
-                    + "; to have both, export that one into the folder, too");
-        }
+    private static String files(int count) {
+        return count + (count == 1 ? " file" : " files");
     }
 
     static final class Export extends ClusterCommand {
@@ -107,14 +49,20 @@ final class FolderCommands {
         @Override
         protected void execute(Althing althing) throws IOException {
             int count = 0;
-            for (Summary each : filter.list(althing)) {
+            var target = new ConfigFolder(folder);
+            Set<ConfigName> all = filter.list(althing).stream()
+                    .filter(each -> each.release() != 0)
+                    .map(Summary::name)
+                    .collect(Collectors.toSet());
+            target.writeLists(all);
+            for (ConfigName name : all) {
                 for (Release release :
-                        althing.configAdmin().describe(each.name()).await().releases()) {
-                    new ConfigFolder(folder).write(each.name(), release.file());
+                        althing.configAdmin().describe(name).await().releases()) {
+                    target.write(name, release.file(), all);
                     count++;
                 }
             }
-            commonOptions.print("wrote " + count + " files to " + folder, "files", count);
+            commonOptions.print("wrote " + files(count) + " to " + folder, "files", count);
         }
     }
 
@@ -122,6 +70,7 @@ final class FolderCommands {
         private Path folder = Path.of("");
 
         private String reason = "";
+        private final FolderComparison comparison = new FolderComparison();
 
         Import(Terminal terminal) {
             super(terminal);
@@ -134,14 +83,15 @@ final class FolderCommands {
                     "import",
                     "Release the files of a folder that differ from the current releases, together."
                             + " `config diff FOLDER` shows them before. Namespaces without a file in the folder stay.");
-            arguments.parameter("FOLDER", "", Path.class, value -> folder = value);
+            arguments.parameter("FOLDER", "with files at " + ConfigFolder.LAYOUT, Path.class, value -> folder = value);
+            comparison.declare(arguments);
             arguments.option(
                     "--reason", "TEXT", "shown in the history, such as the Git commit", value -> reason = value);
         }
 
         @Override
         protected void execute(Althing althing) throws IOException {
-            List<Difference> differences = compare(althing, folder);
+            List<Difference> differences = comparison.compare(althing, folder);
             if (differences.isEmpty()) {
                 commonOptions.print("the cluster has these files already", "released", 0);
                 return;
@@ -162,7 +112,7 @@ final class FolderCommands {
                         each -> commonOptions.print(EscapedText.cell(each.name().path())));
             }
             commonOptions.print(
-                    "released " + differences.size() + " files as release " + revision,
+                    "released " + files(differences.size()) + " as release " + revision,
                     "released",
                     differences.size(),
                     "release",

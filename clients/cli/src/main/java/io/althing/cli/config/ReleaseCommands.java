@@ -35,7 +35,10 @@ final class ReleaseCommands {
         @Override
         public void declare(Arguments arguments) {
             super.declare(arguments);
-            arguments.name("get", "Print the file as clients get it, with inherited items.");
+            arguments.name(
+                    "get",
+                    "Print the file as clients get it, with inherited items,"
+                            + " and with secrets in the clear if you may read them.");
         }
 
         @Override
