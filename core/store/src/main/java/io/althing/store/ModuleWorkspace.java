@@ -110,10 +110,7 @@ final class ModuleWorkspace implements Workspace {
     @Override
     public long grantLease(Duration ttl) {
         // Derived from what all members have in common. Clients choose random ids, hence the check.
-        long id = 1L << 62 | nextRevision() << 10;
-        while (hasLease(id)) {
-            id++;
-        }
+        long id = pendingState.leases().firstFreeId(1L << 62 | nextRevision() << 10);
         grantLease(id, ttl, pendingState.membership().featureLevel() >= FeatureLevel.OWN_LEASES);
         return id;
     }

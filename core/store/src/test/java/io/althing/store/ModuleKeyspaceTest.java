@@ -23,6 +23,9 @@ import io.althing.store.watch.StoreWatcher;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -366,5 +369,23 @@ class ModuleKeyspaceTest {
                 .hasMessageContaining("class path");
         store = Store.open(home.open(), MODULES);
         assertThatThrownBy(() -> store.keys(8)).hasMessageContaining("state machine module 8");
+    }
+
+    @Test
+    void timersGetTheFreeIdsInOrder() {
+        apply(RESIDENT.request("timer t 1000"));
+        long first = Long.parseLong(pairs(RESIDENT).getFirst().substring("t=".length())) + 1024;
+        var taken = List.of(first + 1, first + 2, first + 40);
+        taken.forEach(id -> apply(Command.GrantLease.ofSeconds(id, 10)));
+
+        apply(RESIDENT.request(
+                IntStream.range(10, 60).mapToObj(i -> "timer a" + i + " 1000").collect(Collectors.joining(";"))));
+
+        assertThat(store.keys(RESIDENT.number()).range(ALL, 50))
+                .extracting(pair -> Long.valueOf(pair.value().toString()))
+                .isEqualTo(LongStream.range(first, first + 53)
+                        .boxed()
+                        .filter(id -> !taken.contains(id))
+                        .toList());
     }
 }

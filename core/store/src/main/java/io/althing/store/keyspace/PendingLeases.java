@@ -37,6 +37,28 @@ public final class PendingLeases {
         return leases.get(LeaseEntry.keyOf(id));
     }
 
+    /// Returns the least id from this positive one on that no lease has. It bisects: to try one id
+    /// after the other would be quadratic for a command that grants many leases.
+    public long firstFreeId(long from) {
+        if (get(from) == null) {
+            return from;
+        }
+        var all = leases.current();
+        int before = all.rank(LeaseEntry.keyOf(from));
+        // So many ids in a row are taken at least, and at most.
+        int least = 1;
+        int most = all.size() - before;
+        while (least < most) {
+            int count = (least + most + 1) >>> 1;
+            if (all.rank(LeaseEntry.keyOf(from + count)) - before == count) {
+                least = count;
+            } else {
+                most = count - 1;
+            }
+        }
+        return from + least;
+    }
+
     /// Grants a lease that a client has requested.
     public void grant(long id, long ttlMillis, long index) {
         grant(new LeaseEntry(id, ttlMillis, index, false), false);
