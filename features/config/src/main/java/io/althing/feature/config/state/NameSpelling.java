@@ -12,16 +12,16 @@ import java.util.Optional;
 /// Finds how a stored name is spelled, for protocols that do not distinguish upper from lower case
 /// of the letters A to Z. The spelling that is asked for is preferred.
 ///
-/// It needs no index: it follows the sorted keys letter by letter, in both cases.
+/// It needs no index: each read skips from a spelling to the next stored key, and from there to the
+/// next spelling. It serves reads and is not used while the log is applied.
 public final class NameSpelling {
-    /// Of one search. A name needs at most two for each byte, unless many other names begin with
-    /// the same letters in different cases.
-    private static final int READS_MAX = 4_096;
+    /// Of one search, which reads one key for each place where other names branch off. If there are
+    /// more of those, only the spelling that is asked for is found.
+    private static final int READS_MAX = 128;
 
     private static final int CASE_BIT = 0x20;
 
     private final KeyspaceView keys;
-    private int reads;
 
     NameSpelling(KeyspaceView keys) {
         this.keys = keys;
@@ -48,37 +48,58 @@ public final class NameSpelling {
         // The zero byte at the end is that of the name.
         byte[] key = Arrays.copyOf(prefix, prefix.length + letters.length + 1);
         System.arraycopy(letters, 0, key, prefix.length, letters.length);
-        reads = 0;
-        return exists(key, key.length) || respell(key, prefix.length)
-                ? Optional.of(new String(key, prefix.length, letters.length, StandardCharsets.UTF_8))
-                : Optional.empty();
+        if (!keys.rangeWithoutValues(KeyRange.prefix(Bytes.wrap(key)), 1).isEmpty()) {
+            return Optional.of(name);
+        }
+        toUpperCase(key, prefix.length);
+        Bytes end = KeyRange.prefix(Bytes.wrap(prefix)).to();
+        for (int reads = 1; reads < READS_MAX; reads++) {
+            var next = keys.rangeWithoutValues(new KeyRange(Bytes.wrap(key.clone()), end), 1);
+            if (next.isEmpty()) {
+                break;
+            }
+            byte[] stored = next.getFirst().key().array();
+            if (!skipTo(stored, key, prefix.length)) {
+                break;
+            }
+            if (stored.length >= key.length && Arrays.equals(key, 0, key.length, stored, 0, key.length)) {
+                return Optional.of(new String(key, prefix.length, letters.length, StandardCharsets.UTF_8));
+            }
+        }
+        return Optional.empty();
     }
 
-    /// Changes the case of letters from this position on until a stored key begins with the key.
-    private boolean respell(byte[] key, int from) {
+    /// Changes the key to its first spelling that the stored key begins with, or that follows the
+    /// stored key. Returns false if there is none.
+    ///
+    /// @param from where the name begins
+    private static boolean skipTo(byte[] stored, byte[] key, int from) {
+        toUpperCase(key, from);
         int at = from;
-        while (at < key.length && !isLetter(key[at])) {
+        while (at < key.length && at < stored.length && key[at] == upperCase(stored[at])) {
+            key[at] = stored[at];
             at++;
         }
-        if (at == key.length) {
-            return exists(key, key.length);
+        if (at == key.length || at == stored.length || Byte.compareUnsigned(key[at], stored[at]) > 0) {
+            return true;
         }
-        for (int i = 0; i < 2; i++) {
-            if (exists(key, at + 1) && respell(key, at + 1)) {
+        for (; at >= from; at--) {
+            if (key[at] >= 'A' && key[at] <= 'Z' && (key[at] | CASE_BIT) > Byte.toUnsignedInt(stored[at])) {
+                key[at] ^= CASE_BIT;
+                toUpperCase(key, at + 1);
                 return true;
             }
-            key[at] ^= CASE_BIT;
         }
         return false;
     }
 
-    private static boolean isLetter(byte each) {
-        return each >= 'a' && each <= 'z' || each >= 'A' && each <= 'Z';
+    private static void toUpperCase(byte[] key, int from) {
+        for (int at = from; at < key.length; at++) {
+            key[at] = upperCase(key[at]);
+        }
     }
 
-    private boolean exists(byte[] key, int length) {
-        return ++reads <= READS_MAX
-                && !keys.rangeWithoutValues(KeyRange.prefix(Bytes.wrap(Arrays.copyOf(key, length))), 1)
-                        .isEmpty();
+    private static byte upperCase(byte each) {
+        return each >= 'a' && each <= 'z' ? (byte) (each ^ CASE_BIT) : each;
     }
 }
