@@ -42,6 +42,13 @@ final class ConsulInvariants {
         for (KeyValue pair : range(ConsulKeys.queryNames())) {
             require(keys.get(pair.value()) != null, "the query named " + ConsulKeys.text(pair.key()) + " exists");
         }
+        for (KeyValue pair : range(ConsulKeys.foldedQueryNames())) {
+            var query = view.query(ConsulKeys.id(pair.value()));
+            require(
+                    query != null
+                            && ConsulKeys.foldedQueryName(query.value().name()).equals(pair.key()),
+                    "a query is named " + ConsulKeys.text(pair.key()) + " in some case");
+        }
         require(view.events().size() <= ConsulModule.EVENTS_MAX, "only the last events are stored");
         require(
                 keys.count(KeyRange.prefix(ConsulKeys.DELETIONS)) <= KvWriter.DELETION_FOLDERS_MAX,

@@ -4,6 +4,7 @@ import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.module.AsciiCase;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
@@ -28,6 +29,7 @@ final class ConsulKeys {
     private static final byte ENTRY = 'k';
     private static final byte LOCK_DELAY = 'd';
     private static final byte QUERY_NAME = 'n';
+    private static final byte FOLDED_QUERY_NAME = 'N';
 
     private ConsulKeys() {}
 
@@ -68,6 +70,15 @@ final class ConsulKeys {
 
     static KeyRange queryNames() {
         return KeyRange.prefix(queryName(""));
+    }
+
+    /// The same for all spellings of a name. The queries of earlier builds have no such key.
+    static Bytes foldedQueryName(String name) {
+        return join(FOLDED_QUERY_NAME, AsciiCase.lower(name));
+    }
+
+    static KeyRange foldedQueryNames() {
+        return KeyRange.prefix(foldedQueryName(""));
     }
 
     /// For the deletion of a key in this folder.

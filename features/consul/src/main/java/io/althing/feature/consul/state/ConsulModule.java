@@ -6,11 +6,13 @@ import io.althing.store.command.Command;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.module.AsciiCase;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 
 /// The state machine of Consul's keys, sessions, events and prepared queries.
 public final class ConsulModule implements StateMachineModule {
@@ -107,6 +109,9 @@ public final class ConsulModule implements StateMachineModule {
     private static ConsulResponse putQuery(ConsulRequest.PutQuery request, Workspace keys) {
         var view = new ConsulView(keys);
         var query = request.query();
+        if (query.name().length() > PreparedQuery.NAME_LENGTH_MAX) {
+            return ConsulResponse.Failed.of(Reason.QUERY_NAME_TOO_LONG);
+        }
         var before = view.query(query.id());
         if (before == null ? request.replaces() != null : !before.value().name().equals(request.replaces())) {
             return ConsulResponse.Failed.of(before == null ? Reason.NO_SUCH_QUERY : Reason.QUERY_EXISTS);
@@ -124,30 +129,46 @@ public final class ConsulModule implements StateMachineModule {
             }
             lease = session.value().lease();
         }
-        if (before != null && before.value().hasName()) {
-            keys.delete(ConsulKeys.queryName(before.value().name()));
+        if (before != null) {
+            deleteName(before.value(), keys);
         }
         var record = RecordCodec.write(new ByteWriter(256), query);
         keys.put(queryKey, Bytes.wrap(record.toByteArray()), lease);
         if (query.hasName()) {
             keys.put(ConsulKeys.queryName(query.name()), queryKey, lease);
+            keys.put(ConsulKeys.foldedQueryName(query.name()), queryKey, lease);
         }
         keys.put(ConsulKeys.LAST_QUERY_CHANGE, Bytes.EMPTY);
         return done(keys);
     }
 
-    private static void deleteQuery(PreparedQuery query, Workspace keys) {
+    private static void deleteName(PreparedQuery query, Workspace keys) {
         if (query.hasName()) {
             keys.delete(ConsulKeys.queryName(query.name()));
         }
+        // Among the queries of earlier builds, another one may have the same name in another case.
+        var folded = keys.get(ConsulKeys.foldedQueryName(query.name()));
+        if (folded != null && folded.value().equals(ConsulKeys.query(query.id()))) {
+            keys.delete(folded.key());
+        }
+    }
+
+    private static void deleteQuery(PreparedQuery query, Workspace keys) {
+        deleteName(query, keys);
         keys.delete(ConsulKeys.query(query.id()));
         keys.put(ConsulKeys.LAST_QUERY_CHANGE, Bytes.EMPTY);
     }
 
     @Override
     public List<RangePermission> permissions(Command.ModuleRequest moduleRequest) {
-        if (!(RequestCodec.decode(moduleRequest) instanceof ConsulRequest.Execute(var operations))) {
-            return RangePermission.writing(moduleRequest.names());
+        var request = RequestCodec.decode(moduleRequest);
+        if (!(request instanceof ConsulRequest.Execute(var operations))) {
+            var names = new TreeSet<>(moduleRequest.names());
+            if (request instanceof ConsulRequest.PutQuery(var query, var _)) {
+                // The query answers for its name in any case.
+                names.add(ConsulView.nameOfQuery(AsciiCase.lower(query.name())));
+            }
+            return RangePermission.writing(List.copyOf(names));
         }
         var permissions = new ArrayList<RangePermission>(operations.size());
         for (int i = 0; i < operations.size(); i++) {

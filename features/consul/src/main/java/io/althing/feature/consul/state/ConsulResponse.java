@@ -56,6 +56,8 @@ public sealed interface ConsulResponse extends ModuleResponse {
         QUERY_EXISTS,
         /// Another query has this name.
         QUERY_NAME_TAKEN,
+        /// The name has more than [PreparedQuery#NAME_LENGTH_MAX] characters.
+        QUERY_NAME_TOO_LONG,
         /// The operations read more than one response can have.
         RESULT_TOO_LARGE
     }

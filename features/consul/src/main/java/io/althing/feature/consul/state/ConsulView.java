@@ -3,11 +3,10 @@ package io.althing.feature.consul.state;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
+import io.althing.store.module.AsciiCase;
 import io.althing.store.module.KeyspaceView;
-import io.althing.store.module.Spellings;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -181,8 +180,12 @@ public final class ConsulView {
     }
 
     /// Finds the query with this name, else the template with the longest name that it begins with.
-    /// Ignores the case of ASCII letters.
+    /// Ignores the case of ASCII letters. Finds none for a name that is longer than
+    /// [PreparedQuery#NAME_LENGTH_MAX].
     public @Nullable Versioned<PreparedQuery> queryFor(String name) {
+        if (name.length() > PreparedQuery.NAME_LENGTH_MAX) {
+            return null;
+        }
         for (int end = name.length(); end >= 0; end--) {
             var query = queryNamed(name.substring(0, end));
             if (query != null
@@ -196,14 +199,12 @@ public final class ConsulView {
     /// Prefers the exact spelling: earlier builds accepted names that differ only in case.
     @Nullable
     Versioned<PreparedQuery> queryNamed(String name) {
-        Bytes exact = ConsulKeys.queryName(name);
-        var pair = keys.get(exact);
+        var pair = keys.get(ConsulKeys.queryName(name));
         if (pair == null) {
-            pair = Spellings.of(keys, exact, ConsulKeys.queryName("").length(), Integer.MAX_VALUE).stream()
-                    .map(keys::get)
-                    .filter(Objects::nonNull)
-                    .findFirst()
-                    .orElse(null);
+            pair = keys.get(ConsulKeys.queryName(AsciiCase.lower(name)));
+        }
+        if (pair == null) {
+            pair = keys.get(ConsulKeys.foldedQueryName(name));
         }
         return pair == null ? null : query(ConsulKeys.id(pair.value()));
     }

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// @param dnsTtl a duration as Consul writes it, such as `10s`; empty for none
 public record PreparedQuery(
         UUID id, String name, @Nullable UUID session, String token, Template template, Target target, String dnsTtl) {
+    /// The most characters in the name of a query, and in a name that a template answers for.
+    public static final int NAME_LENGTH_MAX = 512;
+
     /// Whether the query answers for all names that begin with its own. Its other fields may then refer
     /// to the requested name.
     ///

@@ -113,4 +113,26 @@ class EventsAndQueriesTest {
         assertThat(consul.view().revisionOfQueries()).isGreaterThan(before);
         assertThat(put(query(1, "web", false, session.id()), null)).isEqualTo(failed(Reason.NO_SUCH_SESSION));
     }
+
+    @Test
+    void aLongNameIsRefusedAndFindsNothing() {
+        String longest = "a".repeat(PreparedQuery.NAME_LENGTH_MAX);
+        put(query(1, longest, true, null), null);
+        assertThat(put(query(2, "a".repeat(50_000), false, null), null)).isEqualTo(failed(Reason.QUERY_NAME_TOO_LONG));
+        assertThat(consul.view().queryFor(longest)).isNotNull();
+        assertThat(consul.view().queryFor(longest + "a")).isNull();
+    }
+
+    @Test
+    void aNameIsTakenInEveryCaseUntilItsQueryIsRenamedOrEnds() {
+        var session = consul.session();
+        put(query(1, "Web", false, null), null);
+        assertThat(put(query(2, "WEB", false, null), null)).isEqualTo(failed(Reason.QUERY_NAME_TAKEN));
+        put(query(1, "Db", false, session.id()), "Web");
+        assertThat(consul.view().queryFor("web")).isNull();
+        assertThat(consul.view().queryFor("dB")).isNotNull();
+        consul.expire(session.lease());
+        assertThat(put(query(2, "DB", false, null), null)).isInstanceOf(ConsulResponse.Done.class);
+        consul.module.checkInvariants(consul.store.keys(ConsulModule.NUMBER));
+    }
 }

@@ -1,5 +1,6 @@
 package io.althing.feature.registry.state;
 
+import io.althing.feature.registry.state.RegistryKeys.SpellingIndex;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.Workspace;
 
@@ -19,7 +20,9 @@ final class ChangeRevisions {
     /// follow the spellings that they know, so one of these must change, too.
     void serviceCameOrWent(String service) {
         services();
-        RegistryKeys.spellings(keys, 2, RegistryKeys.SERVICE, service).forEach(this::service);
+        SpellingIndex.find(keys, RegistryKeys.SERVICE, service).stream()
+                .limit(2)
+                .forEach(this::service);
     }
 
     void node(String node) {

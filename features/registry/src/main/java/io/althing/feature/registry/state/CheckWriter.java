@@ -1,5 +1,6 @@
 package io.althing.feature.registry.state;
 
+import io.althing.feature.registry.state.RegistryKeys.SpellingIndex;
 import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.CheckDefinition;
 import io.althing.feature.registry.state.model.CheckKind;
@@ -29,6 +30,7 @@ final class CheckWriter {
         var old = CheckRecord.find(check.id(), keys);
         if (old == null) {
             keys.put(RegistryKeys.instanceOf(check.id()), Bytes.utf8(check.instance()));
+            SpellingIndex.add(RegistryKeys.instanceOf(check.id()), keys);
         }
         return write(old, check, false);
     }
@@ -138,7 +140,7 @@ final class CheckWriter {
     void delete(KeyValue pair) {
         var id = CheckRecord.decode(pair).check().id();
         keys.delete(pair.key());
-        keys.delete(RegistryKeys.instanceOf(id));
+        SpellingIndex.delete(RegistryKeys.instanceOf(id), keys);
         keys.endLease(pair.lease());
         deleteActive(RegistryKeys.key(RegistryKeys.ACTIVE_CHECK, id.node(), id.name()));
         damping.forget(id);

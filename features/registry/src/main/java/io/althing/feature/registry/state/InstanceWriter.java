@@ -1,5 +1,6 @@
 package io.althing.feature.registry.state;
 
+import io.althing.feature.registry.state.RegistryKeys.SpellingIndex;
 import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.Instance;
@@ -67,7 +68,9 @@ final class InstanceWriter {
         keys.put(RegistryKeys.instance(instance.service(), id), InstanceRecord.encode(after), lease);
         if (before == null) {
             keys.put(RegistryKeys.serviceOf(id), Bytes.utf8(instance.service()));
+            SpellingIndex.add(RegistryKeys.serviceOf(id), keys);
             if (keys.count(InstanceChange.range(instance.service())) == 1) {
+                SpellingIndex.add(RegistryKeys.key(RegistryKeys.SERVICE, instance.service()), keys);
                 revisions.serviceCameOrWent(instance.service());
             }
         }
@@ -183,7 +186,7 @@ final class InstanceWriter {
         var id = instance.definition().id();
         String service = instance.definition().service();
         keys.delete(RegistryKeys.instance(service, id));
-        keys.delete(RegistryKeys.serviceOf(id));
+        SpellingIndex.delete(RegistryKeys.serviceOf(id), keys);
         deleteAll(RegistryView.changesOfDrain(id));
         deleteAll(ExpiryBrake.overdue(service, id));
         var override = keys.get(RegistryKeys.override(service, id));
@@ -193,7 +196,7 @@ final class InstanceWriter {
         countTags(service, instance.definition().tags(), List.of());
         changed(instance.definition());
         if (keys.count(InstanceChange.range(service)) == 0) {
-            keys.delete(RegistryKeys.key(RegistryKeys.SERVICE, service));
+            SpellingIndex.delete(RegistryKeys.key(RegistryKeys.SERVICE, service), keys);
             ExpiryBrake.forget(service, keys);
             revisions.serviceCameOrWent(service);
         }

@@ -1,5 +1,6 @@
 package io.althing.feature.registry.state;
 
+import io.althing.feature.registry.state.RegistryKeys.SpellingIndex;
 import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.Health;
@@ -33,7 +34,7 @@ final class RecordChanges {
         instances.on(name).forEach(this::deleteInstance);
         keys.range(RegistryKeys.range(RegistryKeys.CHECK, name), ALL).forEach(this::deleteCheck);
         linkedLeases.nodeEnded(name);
-        keys.delete(RegistryKeys.key(RegistryKeys.NODE, name));
+        SpellingIndex.delete(RegistryKeys.key(RegistryKeys.NODE, name), keys);
         keys.delete(RegistryKeys.key(RegistryKeys.NODE_CHANGE, name));
         revisions.nodes();
     }

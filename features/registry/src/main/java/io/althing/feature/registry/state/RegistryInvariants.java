@@ -1,5 +1,6 @@
 package io.althing.feature.registry.state;
 
+import io.althing.feature.registry.state.RegistryKeys.SpellingIndex;
 import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.InstanceId;
@@ -8,6 +9,7 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.module.KeyspaceView;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -38,7 +40,23 @@ final class RegistryInvariants {
             long count = tags.getOrDefault(pair.key(), 0L);
             require(count == RegistryKeys.number(pair.value()), pair.key() + " counts " + count + " instances");
         }
+        checkSpellings();
         indexes.forEach(key -> require(keys.get(key) != null, "index " + key + " exists"));
+    }
+
+    private void checkSpellings() {
+        var expected = SpellingIndex.KINDS.stream()
+                .flatMap(kind -> keys.range(RegistryKeys.range(kind), Integer.MAX_VALUE).stream())
+                .map(pair -> SpellingIndex.entryOf(pair.key()))
+                .filter(Objects::nonNull)
+                .sorted()
+                .toList();
+        var entries = keys.range(RegistryKeys.range(RegistryKeys.SPELLING), Integer.MAX_VALUE).stream()
+                .map(KeyValue::key)
+                .toList();
+        require(
+                keys.get(RegistryKeys.SPELLINGS_COMPLETE) == null || entries.equals(expected),
+                "the index of spellings is " + expected);
     }
 
     private void check(KeyValue pair) {
@@ -76,8 +94,8 @@ final class RegistryInvariants {
                 expect(RegistryKeys.instance(InstanceRecord.service(key), InstanceRecord.id(key)));
                 expect(RegistryKeys.key(RegistryKeys.LOSSES, InstanceRecord.service(key)));
             }
-            case RegistryKeys.TAG -> {
-                // Compared with the instances at the end.
+            case RegistryKeys.TAG, RegistryKeys.SPELLING -> {
+                // Compared at the end with what they follow from.
             }
             case RegistryKeys.LOSSES -> {
                 require(pair.lease() != 0, key + " is attached to a lease");

@@ -5,12 +5,15 @@ import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.data.KeyValue;
+import io.althing.store.module.AsciiCase;
 import io.althing.store.module.KeyspaceView;
-import io.althing.store.module.Spellings;
+import io.althing.store.module.Workspace;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// The keys of the module's keyspace. The first byte is the kind; a zero byte ends each name, as names
 /// have no control characters.
@@ -67,6 +70,10 @@ final class RegistryKeys {
     /// has no name.
     static final char OVERDUE = 'o';
 
+    /// The kind of another key, its names with the last in lower case, then the last as it is
+    /// spelled; see [SpellingIndex].
+    static final char SPELLING = 'u';
+
     /// The kind of the keys below.
     static final char REVISION = 'r';
 
@@ -81,6 +88,9 @@ final class RegistryKeys {
 
     /// The last change of the set of services and their tags.
     static final Bytes SERVICES_CHANGE = Bytes.utf8("rs");
+
+    /// Exists once the [SpellingIndex] has all names.
+    static final Bytes SPELLINGS_COMPLETE = Bytes.utf8("ru");
 
     private RegistryKeys() {}
 
@@ -104,14 +114,6 @@ final class RegistryKeys {
     /// All keys of the kind that begin with these names.
     static KeyRange range(char kind, String... names) {
         return KeyRange.prefix(key(kind, names));
-    }
-
-    /// The spellings of the last name that keys of the kind have after the other names, sorted.
-    static List<String> spellings(KeyspaceView keys, int limit, char kind, String... names) {
-        int exactBytes = key(kind, Arrays.copyOf(names, names.length - 1)).length();
-        return Spellings.of(keys, key(kind, names), exactBytes, limit).stream()
-                .map(key -> names(key).getLast())
-                .toList();
     }
 
     static char kind(Bytes key) {
@@ -177,5 +179,84 @@ final class RegistryKeys {
 
     static Bytes instanceOf(CheckId id) {
         return key(INSTANCE_OF_CHECK, id.node(), id.name());
+    }
+
+    /// Finds services, nodes, instances and checks in any case, with three reads whatever is stored.
+    /// A name in lower case needs no entry, as its own key is found.
+    static final class SpellingIndex {
+        /// The kinds of keys whose last name has an entry.
+        static final List<Character> KINDS = List.of(SERVICE, NODE, SERVICE_OF_INSTANCE, INSTANCE_OF_CHECK);
+
+        private SpellingIndex() {}
+
+        /// The form in which the spellings of a name are equal. Services in Nacos's groups, which have
+        /// `@@` in their names, keep their case: it counts in Nacos, and DNS cannot ask for them.
+        static String folded(char kind, String name) {
+            return kind == SERVICE && name.contains("@@") ? name : AsciiCase.lower(name);
+        }
+
+        /// The spellings of the last name that keys of the kind have after the other names, sorted.
+        static List<String> find(KeyspaceView keys, char kind, String... names) {
+            var found = new TreeSet<String>();
+            String[] folded = names.clone();
+            int last = names.length - 1;
+            folded[last] = folded(kind, names[last]);
+            for (String[] each : List.of(names, folded)) {
+                if (keys.get(key(kind, each)) != null) {
+                    found.add(each[last]);
+                }
+            }
+            var entries = KeyRange.prefix(entry(kind, List.of(folded)));
+            for (KeyValue entry : keys.range(entries, RegistryRequest.SPELLINGS_MAX)) {
+                found.add(names(entry.key()).getLast());
+            }
+            return List.copyOf(found);
+        }
+
+        /// Follows the creation of a key of one of the [#KINDS].
+        static void add(Bytes key, Workspace keys) {
+            Bytes entry = entryOf(key);
+            if (entry != null && keys.get(entry) == null) {
+                keys.put(entry, Bytes.EMPTY);
+            }
+        }
+
+        /// Deletes a key of one of the [#KINDS] with its entry.
+        static void delete(Bytes key, Workspace keys) {
+            keys.delete(key);
+            Bytes entry = entryOf(key);
+            if (entry != null) {
+                keys.delete(entry);
+            }
+        }
+
+        /// Adds, once, the names that a build without the index has stored.
+        static void complete(Workspace keys) {
+            if (keys.get(SPELLINGS_COMPLETE) != null) {
+                return;
+            }
+            for (char kind : KINDS) {
+                keys.range(range(kind), Integer.MAX_VALUE).forEach(pair -> add(pair.key(), keys));
+            }
+            keys.put(SPELLINGS_COMPLETE, Bytes.EMPTY);
+        }
+
+        /// Returns null for a key that needs no entry.
+        static @Nullable Bytes entryOf(Bytes key) {
+            char kind = kind(key);
+            var names = new ArrayList<>(names(key));
+            String folded = folded(kind, names.getLast());
+            if (folded.equals(names.getLast())) {
+                return null;
+            }
+            names.add(names.size() - 1, folded);
+            return entry(kind, names);
+        }
+
+        private static Bytes entry(char kind, List<String> names) {
+            var all = new ArrayList<>(names);
+            all.addFirst(String.valueOf(kind));
+            return key(SPELLING, all.toArray(String[]::new));
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.althing.feature.registry.state;
 
+import io.althing.feature.registry.state.RegistryKeys.SpellingIndex;
 import io.althing.feature.registry.state.RequestLimits.RefusedException;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.command.Command;
@@ -49,6 +50,7 @@ public final class RegistryModule implements StateMachineModule {
                 return e.response(i);
             }
         }
+        SpellingIndex.complete(keys);
         return new RegistryResponse.Done(keys.revision());
     }
 

@@ -1,5 +1,6 @@
 package io.althing.feature.registry.state;
 
+import io.althing.feature.registry.state.RegistryKeys.SpellingIndex;
 import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.store.auth.RangePermission;
@@ -14,6 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Collects the names that a caller must be allowed to write: `service/NAME` for instances and their
 /// checks, `node/NAME` for nodes and their own.
+///
+/// Consul's clients and DNS find `ORDERS` when they ask for `orders`, so a caller that registers a
+/// name must also be allowed to write it in lower case. To ask for the spellings that exist instead
+/// would let the first caller decide.
 final class RegistryNames {
     private static final RangePermission ALL_KEYS =
             new RangePermission(RangePermission.Access.WRITE, new KeyRange(Bytes.EMPTY, null));
@@ -34,7 +39,10 @@ final class RegistryNames {
     /// not exist its node counts.
     void add(RegistryOperation operation) {
         switch (operation) {
-            case RegistryOperation.PutNode put -> addNode(put.node().name());
+            case RegistryOperation.PutNode(var node, var _) -> {
+                addNode(node.name());
+                addNode(SpellingIndex.folded(RegistryKeys.NODE, node.name()));
+            }
             case RegistryOperation.DeleteNode delete -> addNode(delete.node());
             case RegistryOperation.PutInstance put -> {
                 var key = RegistryKeys.serviceOf(put.instance().id());
@@ -42,6 +50,8 @@ final class RegistryNames {
                     addInstance(put.instance().id());
                 }
                 names.add(RegistryView.serviceName(put.instance().service()));
+                names.add(RegistryView.serviceName(SpellingIndex.folded(
+                        RegistryKeys.SERVICE, put.instance().service())));
                 added.put(key, put.instance().service());
             }
             case RegistryOperation.DeleteInstance delete -> addInstance(delete.instance());

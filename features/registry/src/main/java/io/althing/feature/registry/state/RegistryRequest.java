@@ -10,6 +10,9 @@ public record RegistryRequest(List<RegistryOperation> operations) {
     /// A request with more is refused: all members stand still while they apply it.
     public static final int OPERATIONS_MAX = 1_000;
 
+    /// The most services whose names differ only in case.
+    public static final int SPELLINGS_MAX = 16;
+
     public RegistryRequest {
         operations = List.copyOf(operations);
     }
@@ -20,7 +23,7 @@ public record RegistryRequest(List<RegistryOperation> operations) {
 
     /// The command that carries this request. While authentication is on, the caller must be allowed
     /// to write the key `service/NAME` for an instance and its checks, and `node/NAME` for a node and
-    /// its own checks.
+    /// its own checks. To register an instance or a node, it needs that key in lower case, too.
     public Command.ModuleRequest command() {
         return RegistryCodec.command(this);
     }

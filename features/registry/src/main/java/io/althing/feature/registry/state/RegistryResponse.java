@@ -12,7 +12,7 @@ public sealed interface RegistryResponse extends ModuleResponse {
     /// Nothing took effect.
     ///
     /// @param operation the position of the operation that failed
-    /// @param name of the node, instance or check that is the reason
+    /// @param name of the node, service, instance or check that is the reason
     record Refused(Reason reason, int operation, String name) implements RegistryResponse {
         @Override
         public boolean isRefusal() {
@@ -33,6 +33,8 @@ public sealed interface RegistryResponse extends ModuleResponse {
         INVALID,
         /// The record would take more than 64 KiB, or the request has more than
         /// [RegistryRequest#OPERATIONS_MAX] operations.
-        TOO_LARGE
+        TOO_LARGE,
+        /// [RegistryRequest#SPELLINGS_MAX] services have this name in other cases.
+        TOO_MANY_SPELLINGS
     }
 }

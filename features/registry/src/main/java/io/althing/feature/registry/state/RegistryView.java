@@ -1,5 +1,6 @@
 package io.althing.feature.registry.state;
 
+import io.althing.feature.registry.state.RegistryKeys.SpellingIndex;
 import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.CheckKind;
@@ -83,7 +84,7 @@ public final class RegistryView {
     /// The names of the services that equal a name if the case of ASCII letters is ignored, as Consul
     /// and DNS ignore it. The latest [#revisionOfService] of these grows when one comes or goes.
     public List<String> spellingsOfService(String name) {
-        return RegistryKeys.spellings(keys, ALL, RegistryKeys.SERVICE, name);
+        return SpellingIndex.find(keys, RegistryKeys.SERVICE, name);
     }
 
     /// The name itself if there is such a node or none in any case; else that of a node in another case.
@@ -104,9 +105,8 @@ public final class RegistryView {
     }
 
     private String spelling(char kind, String... names) {
-        List<String> others = keys.get(RegistryKeys.key(kind, names)) == null
-                ? RegistryKeys.spellings(keys, 1, kind, names)
-                : List.of();
+        List<String> others =
+                keys.get(RegistryKeys.key(kind, names)) == null ? SpellingIndex.find(keys, kind, names) : List.of();
         return others.isEmpty() ? names[names.length - 1] : others.getFirst();
     }
 

@@ -1,5 +1,6 @@
 package io.althing.feature.registry.state;
 
+import io.althing.feature.registry.state.RegistryKeys.SpellingIndex;
 import io.althing.feature.registry.state.RegistryResponse.Reason;
 import io.althing.feature.registry.state.RequestLimits.RefusedException;
 import io.althing.feature.registry.state.model.Check;
@@ -120,6 +121,7 @@ final class RegistryWriter {
         var before = keys.get(key);
         if (before == null || !before.value().equals(value)) {
             keys.put(key, value);
+            SpellingIndex.add(key, keys);
             changes.revisions.nodes();
             changes.revisions.node(node.name());
             changes.instances.nodeChanged(node);
@@ -132,6 +134,11 @@ final class RegistryWriter {
         checkRevision(view.instance(id), put.ifRevision(), id.name());
         if (put.lease() != 0) {
             checkLease(put.lease(), id.name());
+        }
+        var spellings = view.spellingsOfService(put.instance().service());
+        if (spellings.size() >= RegistryRequest.SPELLINGS_MAX
+                && !spellings.contains(put.instance().service())) {
+            throw new RefusedException(Reason.TOO_MANY_SPELLINGS, put.instance().service());
         }
         changes.restartOverdueChecks(id, put.instance().service());
         changes.brake.returned(put.instance().service(), id, ExpiryBrake.OWNER);

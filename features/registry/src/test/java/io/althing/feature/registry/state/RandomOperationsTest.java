@@ -17,6 +17,7 @@ import io.althing.store.command.Command;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -80,7 +81,7 @@ class RandomOperationsTest {
         return switch (random.nextInt(20)) {
             case 0, 1, 2 -> new RegistryOperation.PutNode(node(nodeName(), "10.0.0." + random.nextInt(3)), ANY);
             case 3 -> random.nextInt(8) == 0 ? new RegistryOperation.DeleteNode(nodeName(), ANY) : operation();
-            case 4, 5, 6, 7, 8 -> put("s" + random.nextInt(2), instance, lease, "t" + random.nextInt(3));
+            case 4, 5, 6, 7, 8 -> put(one(new String[] {"s", "S"}), instance, lease, "t" + random.nextInt(3));
             case 9 ->
                 random.nextInt(4) == 0
                         ? new RegistryOperation.LoseOwner(lease)
@@ -107,11 +108,11 @@ class RandomOperationsTest {
     /// One of `count` names, of which one has a meaning for the registry.
     private String name(String prefix, int count, String special) {
         int number = random.nextInt(count);
-        return number == 0 ? special : prefix + number;
+        return number == 0 ? special : (number % 2 == 0 ? prefix : prefix.toUpperCase(Locale.ROOT)) + number;
     }
 
     private String nodeName() {
-        return "n" + random.nextInt(2);
+        return one(new String[] {"n", "N"});
     }
 
     private Health health() {

@@ -89,14 +89,15 @@ final class AgentChecks {
     private static void report(ApiCall call, Health health, String text) {
         AgentNodes.findReportedCheck(call, call.part(0), (view, id) -> {
             var known = view.check(id);
-            if (known != null) {
-                requireReported(known.value());
-            }
             int outputMax = known == null
                     ? CheckDefinition.OUTPUT_BYTES_MAX
                     : known.value().definition().outputBytesMax();
             String output = text.substring(0, Math.min(text.length(), outputMax));
             var operation = new RegistryOperation.ReportHealth(id, health, output);
+            RegistryProposer.checkPermission(call, RegistryRequest.of(operation));
+            if (known != null) {
+                requireReported(known.value());
+            }
             boolean isHeartbeat = known != null
                     && known.value().health() == health
                     && known.value().output().equals(output)
@@ -119,7 +120,6 @@ final class AgentChecks {
     }
 
     private static void renew(ApiCall call, long lease, RegistryOperation.ReportHealth operation) {
-        RegistryProposer.checkPermission(call, RegistryRequest.of(operation));
         call.environment()
                 .member()
                 .keepAlive(

@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.CheckId;
@@ -86,11 +87,10 @@ final class AgentServices {
                 keys -> {
                     var reader = new RegistryReader(call, new RegistryView(keys));
                     var instance = reader.view().instance(new InstanceId(node, call.part(0)));
-                    if (instance == null) {
+                    if (instance == null
+                            || !reader.maySeeService(
+                                    instance.value().definition().service())) {
                         throw ApiException.notFound("unknown service ID: " + call.part(0));
-                    }
-                    if (!reader.maySeeService(instance.value().definition().service())) {
-                        throw ApiException.permissionDenied();
                     }
                     JsonObject json = describe(call, instance);
                     String hash = hash(json);
@@ -159,6 +159,10 @@ final class AgentServices {
             var view = new RegistryView(store.keys(RegistryModule.NUMBER));
             var known = view.instance(instance);
             if (known == null) {
+                // As for a deregistration, only who may write the node learns which IDs it lacks.
+                RegistryProposer.checkPermission(
+                        call,
+                        RegistryRequest.of(new RegistryOperation.DeleteInstance(instance, RegistryOperation.ANY)));
                 throw ApiException.notFound("unknown service ID: " + instance.name());
             }
             Runnable set = () -> Maintenance.set(call, isEnabled, check, instance.name(), "Service Maintenance Mode");

@@ -20,6 +20,7 @@ import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.kv.TransactionStep.OnKeys;
 import io.althing.protocol.consul.kv.TransactionStep.OnRegistry;
 import io.althing.protocol.consul.registry.KnownSpellings;
+import io.althing.protocol.consul.registry.RegistryProposer;
 import io.althing.store.StoreView;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -197,6 +198,7 @@ final class TransactionCall {
                     case CHANGED -> "failed to change " + subject + ", index is stale";
                     case NO_SUCH_NODE, NO_SUCH_INSTANCE, NO_SUCH_CHECK ->
                         "failed to change " + subject + ", \"" + refused.name() + "\" doesn't exist";
+                    case TOO_MANY_SPELLINGS -> RegistryProposer.error(refused).getMessage();
                     case NO_SUCH_LEASE, CHECK_IS_CRITICAL, INVALID, TOO_LARGE ->
                         "failed to change " + subject + ": " + refused.reason();
                 });
@@ -228,7 +230,8 @@ final class TransactionCall {
             case NO_SUCH_SESSION ->
                 operation.session() == null ? "missing session" : "invalid session \"" + operation.session() + "\"";
             case RESULT_TOO_LARGE -> "the result is too large: read fewer keys";
-            case SESSION_EXISTS, NO_SUCH_QUERY, QUERY_EXISTS, QUERY_NAME_TAKEN -> "refused: " + reason;
+            case SESSION_EXISTS, NO_SUCH_QUERY, QUERY_EXISTS, QUERY_NAME_TAKEN, QUERY_NAME_TOO_LONG ->
+                "refused: " + reason;
         };
     }
 

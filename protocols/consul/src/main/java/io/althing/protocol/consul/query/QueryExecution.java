@@ -71,6 +71,7 @@ final class QueryExecution {
     }
 
     private static PreparedQuery find(ApiCall call, StoreView store) {
+        QueryRoutes.checkLength(call.part(0));
         var query = PreparedSearch.find(store, call.part(0));
         if (query == null) {
             throw QueryRoutes.notFound();

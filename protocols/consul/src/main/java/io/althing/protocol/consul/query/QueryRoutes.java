@@ -47,12 +47,20 @@ public final class QueryRoutes {
 
     private static PreparedQuery parse(ApiCall call, UUID id) {
         var query = QueryJson.parse(BodySchema.QUERY.read(call), id);
+        checkLength(query.name());
         if (!query.token().isEmpty()
                 && call.environment().member().store().auth().isEnabled()) {
             throw ApiException.badRequest("Token is not supported: a query runs with the permissions of its caller,"
                     + " so let that user read the service");
         }
         return query;
+    }
+
+    static void checkLength(String name) {
+        if (name.length() > PreparedQuery.NAME_LENGTH_MAX) {
+            throw ApiException.badRequest("the name of a query has at most " + PreparedQuery.NAME_LENGTH_MAX
+                    + " characters, not " + name.length());
+        }
     }
 
     private static void update(ApiCall call) {

@@ -73,6 +73,9 @@ public final class RegistryProposer {
                         "Invalid name or number: " + name + ". Names have 1 to 512 bytes and no control"
                                 + " characters");
             case TOO_LARGE -> new ApiException(413, "the registration of " + name + " takes more than 64 KiB");
+            case TOO_MANY_SPELLINGS ->
+                ApiException.badRequest(RegistryRequest.SPELLINGS_MAX + " services have the name " + name
+                        + " in other cases: use one of their spellings");
             case NO_SUCH_LEASE, CHANGED, CHECK_IS_CRITICAL ->
                 new ApiException(500, "refused: " + refusal.reason() + " " + name);
         };

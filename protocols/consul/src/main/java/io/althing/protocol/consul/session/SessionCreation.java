@@ -140,7 +140,7 @@ final class SessionCreation {
                     case NO_SUCH_NODE -> "Missing node registration: there is no node \"" + node + "\"";
                     case NO_SUCH_CHECK -> "Missing check '" + refused.name() + "' registration";
                     case CHECK_IS_CRITICAL -> "Check '" + refused.name() + "' is in critical state";
-                    case NO_SUCH_INSTANCE, NO_SUCH_LEASE, CHANGED, INVALID, TOO_LARGE ->
+                    case NO_SUCH_INSTANCE, NO_SUCH_LEASE, CHANGED, INVALID, TOO_LARGE, TOO_MANY_SPELLINGS ->
                         "the session was refused: " + refused.reason() + " " + refused.name();
                 });
     }

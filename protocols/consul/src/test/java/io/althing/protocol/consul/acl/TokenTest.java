@@ -217,7 +217,7 @@ class TokenTest {
         assertThat(CONSUL.put("/v1/catalog/register?token=root:1", registration).body())
                 .isEqualTo("true");
         assertThat(get("/v1/health/checks/probed", "root:1").body()).contains("s3cret");
-        assertThat(get("/v1/health/checks/probed", "null:1").body()).contains("http://a:***@b/");
+        assertThat(get("/v1/health/checks/probed", "null:1").body()).contains("http://***@b/");
     }
 
     @Test
@@ -227,5 +227,59 @@ class TokenTest {
                                 .POST(query))
                         .body())
                 .startsWith("Token is not supported");
+    }
+
+    private static void allowAnn(String... keys) throws Exception {
+        for (String key : keys) {
+            var permission = new RangePermission(RangePermission.Access.WRITE, KeyRange.single(Bytes.utf8(key)));
+            var applied = new CompletableFuture<Object>();
+            CONSUL.member.write(
+                    new Command.Authenticated("root", new AuthChange.GrantPermission("web", permission)),
+                    applied::complete);
+            applied.get(10, TimeUnit.SECONDS);
+        }
+    }
+
+    private static List<Integer> writeInUpperCase() throws Exception {
+        var query = HttpRequest.BodyPublishers.ofString("{\"Name\": \"NEAR\", \"Service\": {\"Service\": \"web\"}}");
+        return List.of(
+                register("ORDERS", "ann:1").statusCode(),
+                CONSUL.put("/v1/catalog/register?token=ann:1", "{\"Node\": \"HOST\", \"Address\": \"10.0.0.1\"}")
+                        .statusCode(),
+                CONSUL.send(HttpRequest.newBuilder(CONSUL.uri("/v1/query?token=ann:1"))
+                                .POST(query))
+                        .statusCode());
+    }
+
+    @Test
+    void aNameWithUpperCaseNeedsThePermissionInLowerCaseToo() throws Exception {
+        allowAnn("service/ORDERS", "node/HOST", "query/NEAR");
+        assertThat(writeInUpperCase()).containsExactly(403, 403, 403);
+        allowAnn("service/orders", "node/host", "query/near");
+        assertThat(writeInUpperCase()).containsExactly(200, 200, 200);
+    }
+
+    @Test
+    void anAnonymousClientDoesNotLearnWhichIdsExist() throws Exception {
+        String check = "{\"Name\": \"db\", \"TCP\": \"127.0.0.1:1\", \"Interval\": \"1h\"}";
+        assertThat(CONSUL.put("/v1/agent/check/register?token=root:1", check).statusCode())
+                .isEqualTo(200);
+        for (String id : List.of("db", "absent")) {
+            for (String path : List.of(
+                    "service/maintenance/%s?enable=true",
+                    "service/maintenance/%s?enable=false",
+                    "service/deregister/%s",
+                    "check/deregister/%s",
+                    "check/pass/%s")) {
+                assertThat(CONSUL.put("/v1/agent/" + path.formatted(id), "").statusCode())
+                        .as(path, id)
+                        .isEqualTo(403);
+            }
+            for (String path : List.of("service/", "health/service/id/", "health/service/name/")) {
+                assertThat(CONSUL.get("/v1/agent/" + path + id).statusCode())
+                        .as(path + id)
+                        .isEqualTo(404);
+            }
+        }
     }
 }

@@ -165,7 +165,7 @@ class IgnoredOptionsTest {
         served("PUT agent/service/register {'Name':'login','Check':{'HTTP':'http://ann:s3cret@a/','Interval':'1h',"
                 + "'Header':{'Authorization':['s3cret']},'Body':'s3cret'}}");
         for (String path : new String[] {"health/service/login", "health/checks/login", "agent/checks"}) {
-            assertThat(served("GET " + path)).contains("http://ann:***@a/").doesNotContain("s3cret");
+            assertThat(served("GET " + path)).contains("http://***@a/").doesNotContain("s3cret");
         }
     }
 

@@ -127,4 +127,12 @@ class CaseOfNamesTest {
                     .contains("\"p1\"");
         }
     }
+
+    @Test
+    void theNameOfAQueryHasALimitedLength() throws Exception {
+        String name = "a".repeat(513);
+        assertThat(createQuery("{'Name':'" + name + "','Service':{'Service':'pay'}}"))
+                .isEqualTo(400);
+        assertThat(CONSUL.get("/v1/query/" + name + "/execute").body()).contains("at most 512 characters");
+    }
 }

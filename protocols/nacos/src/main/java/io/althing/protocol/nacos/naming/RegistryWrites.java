@@ -94,6 +94,10 @@ final class RegistryWrites {
             case TOO_LARGE ->
                 result.completeExceptionally(new IllegalArgumentException("too large: an instance can have 64 KiB of"
                         + " metadata, and a batch " + RegistryRequest.OPERATIONS_MAX + " instances"));
+            case TOO_MANY_SPELLINGS ->
+                result.completeExceptionally(
+                        new IllegalArgumentException(RegistryRequest.SPELLINGS_MAX + " services have the name \""
+                                + refused.name() + "\" in other cases: use one of their spellings"));
             case NO_SUCH_LEASE -> result.completeExceptionally(refusal("the connection was lost: connect again"));
             case NO_SUCH_CHECK, CHANGED, CHECK_IS_CRITICAL ->
                 result.completeExceptionally(refusal(refused.reason() + " " + refused.name()));

@@ -1,5 +1,6 @@
 package io.althing.feature.registry.service.nativeapi;
 
+import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryResponse;
 import io.althing.platform.grpc.GrpcErrors;
 import io.grpc.Status;
@@ -23,6 +24,9 @@ final class RegistryErrors {
                 Status.INVALID_ARGUMENT.withDescription(
                         "'" + refused.name() + "' has an invalid name or an invalid number");
             case TOO_LARGE -> Status.INVALID_ARGUMENT.withDescription(refused.name() + " is larger than 64 KiB");
+            case TOO_MANY_SPELLINGS ->
+                Status.FAILED_PRECONDITION.withDescription(RegistryRequest.SPELLINGS_MAX + " services have the name "
+                        + refused.name() + " in other cases: use one of their spellings");
         };
         return error(status, refused.reason().name());
     }

@@ -49,9 +49,10 @@ public record CheckDefinition(
         options = Copies.of(options);
     }
 
-    /// The target for people to read: `***` stands for the password of a URL.
+    /// The target for people to read: `***` stands for all between the scheme and the last `@`. A
+    /// user's name may be a token, and a password may have `/`, `?` or `#` without an escape.
     public String targetWithoutPassword() {
-        return target.replaceFirst("^((?:[^:/]*://)?+[^:/?#]*):[^/?#]*@", "$1:***@");
+        return target.replaceFirst("(?s)^([A-Za-z][A-Za-z0-9+.-]*+://)?+.*@", "$1***@");
     }
 
     /// The longest output that the check keeps, in bytes: 4,096 unless an option names fewer.

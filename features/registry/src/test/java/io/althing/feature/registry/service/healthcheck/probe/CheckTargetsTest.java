@@ -189,4 +189,27 @@ class CheckTargetsTest {
     void aCheckCanLimitItsOutput() throws Exception {
         assertThat(output(Health.PASSING, url, Map.of("output-bytes-max", "8"))).isEqualTo("HTTP GET");
     }
+
+    @Test
+    void readersSeeNoPartOfALogin() {
+        Map.of(
+                        "http://u:S3/CRET@h/", "http://***@h/",
+                        "http://u:S3CRET#1@h/", "http://***@h/",
+                        "http://TOKEN@h/", "http://***@h/",
+                        "u:S3@CRET@h:80", "***@h:80",
+                        "http://h:80/a", "http://h:80/a")
+                .forEach((target, shown) -> assertThat(new CheckDefinition(
+                                        CheckKind.HTTP,
+                                        target,
+                                        new TreeMap<>(),
+                                        Duration.ZERO,
+                                        Duration.ZERO,
+                                        1,
+                                        1,
+                                        1,
+                                        Duration.ZERO,
+                                        "")
+                                .targetWithoutPassword())
+                        .isEqualTo(shown));
+    }
 }

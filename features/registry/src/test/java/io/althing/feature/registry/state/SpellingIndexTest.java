@@ -1,0 +1,121 @@
+package io.althing.feature.registry.state;
+
+import static io.althing.feature.registry.state.RegistryFixture.put;
+import static io.althing.feature.registry.state.RegistryFixture.putNode;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.feature.registry.state.model.CheckId;
+import io.althing.feature.registry.state.model.Health;
+import io.althing.feature.registry.state.model.InstanceId;
+import io.althing.store.Store;
+import io.althing.store.command.Command;
+import io.althing.store.command.ModuleResponse;
+import io.althing.store.engine.MemoryDirectory;
+import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.StateMachineModule;
+import io.althing.store.module.StateMachineModules;
+import io.althing.store.module.Workspace;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class SpellingIndexTest {
+    private final RegistryFixture registry = new RegistryFixture();
+
+    /// The letter `a` ten times, in upper case where the number has a bit.
+    private static String spelled(int number) {
+        return Integer.toBinaryString(1024 | number)
+                .substring(1)
+                .replace('0', 'a')
+                .replace('1', 'A');
+    }
+
+    private static RegistryOperation register(String service) {
+        return put(service, new InstanceId("n", service), 0);
+    }
+
+    @Test
+    void namesThatBeginAlikeInManyCasesCostNoReads() {
+        registry.done(putNode("n"));
+        for (int i = 0; i < 1024; i++) {
+            registry.done(register(spelled(i) + "a".repeat(200) + i));
+        }
+        var reads = new AtomicInteger();
+        var keys = registry.store.keys(RegistryModule.NUMBER);
+        var view = new RegistryView((KeyspaceView) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {KeyspaceView.class}, (_, method, arguments) -> {
+                    reads.incrementAndGet();
+                    return method.invoke(keys, arguments);
+                }));
+
+        assertThat(view.spellingsOfService("a".repeat(210) + "x")).isEmpty();
+        assertThat(view.spellingsOfService("a".repeat(50_000))).isEmpty();
+        assertThat(view.spellingsOfService("A".repeat(210) + 5)).containsExactly(spelled(5) + "a".repeat(200) + 5);
+        assertThat(reads).hasValueLessThan(10);
+    }
+
+    @Test
+    void aNameHasALimitedNumberOfSpellings() {
+        registry.done(putNode("n"));
+        for (int i = 0; i < RegistryRequest.SPELLINGS_MAX; i++) {
+            registry.done(register(spelled(i)));
+        }
+        assertThat(registry.refusal(register(spelled(99)))).isEqualTo(RegistryResponse.Reason.TOO_MANY_SPELLINGS);
+        registry.done(put(spelled(3), new InstanceId("n", "second"), 0));
+        registry.done(new RegistryOperation.DeleteInstance(new InstanceId("n", spelled(1)), RegistryOperation.ANY));
+        registry.done(register(spelled(99)));
+        assertThat(registry.view().spellingsOfService(spelled(500))).hasSize(RegistryRequest.SPELLINGS_MAX);
+    }
+
+    @Test
+    void servicesInGroupsOfNacosKeepTheirCase() {
+        registry.done(putNode("n"), register("t@@G@@web"), register("t@@g@@web"));
+        assertThat(registry.view().spellingsOfService("t@@G@@web")).containsExactly("t@@G@@web");
+        assertThat(registry.view().spellingsOfService("t@@g@@web")).containsExactly("t@@g@@web");
+    }
+
+    /// Leaves no index behind its first request.
+    private static final class Upgraded implements StateMachineModule {
+        @Override
+        public int number() {
+            return RegistryModule.NUMBER;
+        }
+
+        @Override
+        public String name() {
+            return "registry";
+        }
+
+        @Override
+        public ModuleResponse apply(Command.ModuleRequest request, Workspace keys) {
+            boolean isFirst = keys.count(RegistryFixture.ALL_KEYS) == 0;
+            var response = new RegistryModule().apply(request, keys);
+            if (isFirst) {
+                keys.range(RegistryKeys.range(RegistryKeys.SPELLING), 100).forEach(pair -> keys.delete(pair.key()));
+                keys.delete(RegistryKeys.SPELLINGS_COMPLETE);
+            }
+            return response;
+        }
+    }
+
+    @Test
+    void theFirstWriteIndexesTheNamesOfAnEarlierBuild() {
+        var store = Store.open(new MemoryDirectory().open(), StateMachineModules.of(new Upgraded()));
+        var instance = new InstanceId("Host", "Web-1");
+        var check = new CheckId("Host", "Disk");
+        var earlier = RegistryRequest.of(putNode("Host"), put("Web", instance, 0), put(check, "", Health.PASSING));
+        store.apply(1, 1, List.of(earlier.command()));
+        store.publish();
+        assertThat(new RegistryView(store.keys(RegistryModule.NUMBER)).spellingsOfService("Web"))
+                .containsExactly("Web");
+
+        store.apply(1, 2, List.of(RegistryRequest.of(putNode("other")).command()));
+        store.publish();
+
+        var view = new RegistryView(store.keys(RegistryModule.NUMBER));
+        assertThat(view.spellingsOfService("web")).containsExactly("Web");
+        assertThat(view.spelling(new InstanceId("HOST", "web-1"))).isEqualTo(instance);
+        assertThat(view.spelling(new CheckId("host", "DISK"))).isEqualTo(check);
+    }
+}
