@@ -47,6 +47,11 @@ final class KeyRangeSet {
         return part.contains(asked.from()) && includesEnd(part.to(), asked.to());
     }
 
+    /// Whether the set has a key of a range that is not empty.
+    boolean overlaps(KeyRange range) {
+        return parts.stream().anyMatch(part -> part.contains(range.from()) || range.contains(part.from()));
+    }
+
     private static boolean reaches(@Nullable Bytes end, Bytes from) {
         return end == null || end.compareTo(from) >= 0;
     }

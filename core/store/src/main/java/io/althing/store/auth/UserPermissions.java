@@ -38,6 +38,11 @@ public final class UserPermissions {
         return isRoot || reads.includes(range);
     }
 
+    /// Whether at least one key of the range may be read. The range must not be empty.
+    public boolean mayReadPartOf(KeyRange range) {
+        return isRoot || reads.overlaps(range);
+    }
+
     /// Whether every key of the range may be written.
     public boolean mayWrite(KeyRange range) {
         return isRoot || writes.includes(range);

@@ -55,6 +55,11 @@ public final class Authorizer {
         return authorize(caller, userPermissions -> userPermissions.mayWrite(range));
     }
 
+    /// Checks that the caller may read at least one key of a range that is not empty.
+    public @Nullable Failure checkReadPartOf(Caller caller, KeyRange range) {
+        return authorize(caller, userPermissions -> userPermissions.mayReadPartOf(range));
+    }
+
     /// Checks an operation on clients' keys.
     public @Nullable Failure check(Caller caller, KeyOperation keyOperation) {
         return authorize(caller, userPermissions -> allows(userPermissions, keyOperation));

@@ -10,6 +10,9 @@ import io.althing.store.command.AuthChange;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ForeignPrograms;
+import io.althing.testkit.process.ServerProgram;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,11 +24,14 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.retry.RetryOneTime;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.data.Stat;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/// Curator in a cluster with authentication. Each user has a role for the prefix `/USER/`.
+/// Curator and kazoo in a cluster with authentication. Each user has a role for the prefix `/USER/`.
 class CuratorRolesTest {
     private static TestCluster cluster;
 
@@ -39,7 +45,7 @@ class CuratorRolesTest {
         }
         var changes = new ArrayList<AuthChange>(
                 List.of(new AuthChange.AddUser("root", hashed.get()), new AuthChange.GrantRole("root", "root")));
-        for (String user : List.of("app", "orders", "stock", "team/app")) {
+        for (String user : List.of("app", "orders", "stock", "team/app", "python", "group/python", "deep/er/app")) {
             var range = KeyRange.prefix(Bytes.utf8("/" + user + "/"));
             changes.add(new AuthChange.AddUser(user, hashed.get()));
             changes.add(new AuthChange.AddRole(user));
@@ -84,7 +90,7 @@ class CuratorRolesTest {
             assertThat(client.getData().forPath("/a/b")).containsExactly(1);
             assertThat(client.getChildren().forPath("/")).containsExactlyInAnyOrder("a", "lock");
             var outside = client.usingNamespace(null);
-            for (String path : List.of("/", "/ap", "/apple", "/app-2")) {
+            for (String path : List.of("/ap", "/apple", "/app-2")) {
                 assertThatThrownBy(() -> outside.checkExists().forPath(path))
                         .isInstanceOf(KeeperException.NoAuthException.class);
                 assertThatThrownBy(() -> outside.setData().forPath(path))
@@ -97,11 +103,65 @@ class CuratorRolesTest {
     void aNestedNamespaceNeedsNoRoleForItsParentOnceItExists() throws Exception {
         try (var root = client(null, "root");
                 var client = client("team/app", "team/app")) {
-            root.create().creatingParentsIfNeeded().forPath("/team/app");
+            root.create().forPath("/team");
 
             assertThat(client.create().creatingParentsIfNeeded().forPath("/a/b"))
                     .isEqualTo("/a/b");
         }
+    }
+
+    @Test
+    void ancestorsOfAPrefixShowOnlyWhetherTheyExist() throws Exception {
+        try (var root = client(null, "root");
+                var client = client(null, "deep/er/app");
+                var stranger = client(null)) {
+            root.create().forPath("/deep", new byte[] {1});
+            var zooKeeper = client.getZookeeperClient().getZooKeeper();
+
+            assertThat(zooKeeper.exists("/", false)).isEqualTo(new Stat());
+            assertThat(zooKeeper.exists("/deep", false)).isEqualTo(new Stat());
+            assertThat(zooKeeper.exists("/deep/er", false)).isNull();
+            List<ThrowingCallable> refused = List.of(
+                    () -> zooKeeper.exists("/deep", true),
+                    () -> zooKeeper.exists("/dee", false),
+                    () -> zooKeeper.exists("/deep/other", false),
+                    () -> zooKeeper.getData("/deep", false, null),
+                    () -> zooKeeper.getChildren("/", false),
+                    () -> client.setData().forPath("/"),
+                    () -> client.create().forPath("/deep/er"),
+                    () -> stranger.checkExists().forPath("/"));
+            refused.forEach(each -> assertThatThrownBy(each).isInstanceOf(KeeperException.NoAuthException.class));
+        }
+    }
+
+    @Test
+    void kazooCreatesThePathOfItsPrefix(@TempDir Path folder) throws Exception {
+        Path python = ForeignPrograms.pythonWith("kazoo");
+        try (var root = client(null, "root")) {
+            root.create().forPath("/group");
+        }
+        String script = """
+                import sys
+                from kazoo.client import KazooClient
+                for user in ("python", "group/python"):
+                    client = KazooClient(sys.argv[1], auth_data=[("digest", user + ":secret")])
+                    client.start(timeout=60)
+                    top = "/" + user
+                    client.ensure_path(top + "/a/b")
+                    client.delete(top, recursive=True)
+                    print(client.create(top + "/a/b", makepath=True))
+                    client.delete(top, recursive=True)
+                    print(client.Lock(top + "/lock").acquire(timeout=60))
+                    client.stop()
+                """;
+        Path output = folder.resolve("output");
+        Process process = new ProcessBuilder(
+                        python.toString(), "-c", script, "127.0.0.1:" + cluster.protocolPort(0, "zookeeper"))
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        ServerProgram.awaitEnd(process);
+        assertThat(output).content().isEqualTo("/python/a/b\nTrue\n/group/python/a/b\nTrue\n");
     }
 
     @Test

@@ -1,10 +1,10 @@
 package io.althing.compatibility.programs;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.althing.compatibility.Ensemble;
 import io.althing.testkit.FreePorts;
+import io.althing.testkit.process.ForeignPrograms;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -110,7 +110,6 @@ class ProgramsTest {
 
     @Test
     void kazoosLocksExcludeEachOther() throws Exception {
-        assumeTrue(python("import kazoo").isBlank(), "python3 with kazoo is needed (pip install kazoo)");
         String script = new String(
                 ProgramsTest.class.getResourceAsStream("kazoo_lock.py").readAllBytes(), StandardCharsets.UTF_8);
         assertThat(python(script, address)).isEqualTo("5 holders, 1 at a time\n");
@@ -121,17 +120,13 @@ class ProgramsTest {
         Path file = folder.resolve("script.py");
         Files.writeString(file, script);
         Path output = folder.resolve("output");
-        List<String> command = new ArrayList<>(List.of("python3", file.toString()));
+        List<String> command =
+                new ArrayList<>(List.of(ForeignPrograms.pythonWith("kazoo").toString(), file.toString()));
         command.addAll(List.of(arguments));
-        Process process;
-        try {
-            process = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(output.toFile())
-                    .start();
-        } catch (IOException e) {
-            return "no python3: " + e.getMessage();
-        }
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
         if (!process.waitFor(PYTHON_SECONDS, TimeUnit.SECONDS)) {
             process.destroyForcibly().waitFor();
         }

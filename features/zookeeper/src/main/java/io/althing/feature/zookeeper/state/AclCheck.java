@@ -45,6 +45,11 @@ public final class AclCheck {
                 : authorizer.checkRead(caller, keysBelow(path));
     }
 
+    /// Whether the roles of a caller let it read some path below this one.
+    public static boolean hasRoleBelow(Authorizer authorizer, Caller caller, String path) {
+        return authorizer.checkReadPartOf(caller, keysBelow(path)) == null;
+    }
+
     static KeyRange keysBelow(String path) {
         return KeyRange.prefix(Bytes.utf8(path.equals(TreeKeys.ROOT) ? path : path + "/"));
     }

@@ -113,6 +113,12 @@ final class Credentials {
                 || users.stream().anyMatch(user -> store.authorizer().checkAuthenticated(Caller.of(user)) == null);
     }
 
+    /// Whether a path is an ancestor of one that the roles let this client read.
+    boolean hasRoleBelow(String path) {
+        var authorizer = member.store().authorizer();
+        return users.stream().anyMatch(user -> AclCheck.hasRoleBelow(authorizer, Caller.of(user), path));
+    }
+
     /// To be checked before the node is looked up: a client without a role for it must not learn
     /// whether it exists.
     boolean hasRoleToRead(String path) {

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.jute.Record;
 import org.apache.zookeeper.data.ClientInfo;
+import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.proto.AddWatchRequest;
 import org.apache.zookeeper.proto.CheckWatchesRequest;
 import org.apache.zookeeper.proto.ExistsRequest;
@@ -202,7 +203,10 @@ final class ReadRequests {
         if (path.indexOf('\0') >= 0) {
             throw new RefusedException(ZooKeeperError.BAD_ARGUMENTS);
         }
-        var node = find(path, withWatch);
+        // kazoo creates a path from its deepest ancestor that exists. So a client learns whether the
+        // ancestors of its own nodes exist, and nothing else about them.
+        boolean isOnlyAncestor = !withWatch && !credentials.hasRoleToRead(path) && credentials.hasRoleBelow(path);
+        var node = isOnlyAncestor ? snapshot(false).tree().find(path) : find(path, withWatch);
         if (node != null && !credentials.isAllowed(node.acl(), AclEntry.READ)) {
             throw new RefusedException(ZooKeeperError.NO_AUTH);
         }
@@ -212,7 +216,7 @@ final class ReadRequests {
         if (node == null) {
             throw new RefusedException(ZooKeeperError.NO_NODE);
         }
-        return new ExistsResponse(Records.stat(node.stat()));
+        return new ExistsResponse(isOnlyAncestor ? new Stat() : Records.stat(node.stat()));
     }
 
     private Record acl(String path) throws RefusedException {
