@@ -9,6 +9,7 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.HttpStatus;
 import io.althing.platform.grpc.JsonRoute;
 import io.althing.platform.grpc.ResponseBudget;
@@ -28,6 +29,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -41,6 +43,9 @@ import org.jspecify.annotations.Nullable;
 public final class JsonGateway implements AutoCloseable {
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final String LOGIN_HINT = "; log in: POST a JSON object with `name` and `password` to"
+            + " /v3/auth/authenticate, and send the `token` of the response as the header Authorization";
 
     private static final int REASON_CHARS_MAX = 200;
 
@@ -121,6 +126,16 @@ public final class JsonGateway implements AutoCloseable {
     /// Whether a path begins like one of the routes, such as with `/v3`, though it may not be served.
     public boolean isResponsibleFor(String path) {
         return roots.contains(root(path));
+    }
+
+    /// Returns the JSON of the error for a path that is not served, with the nearest one that is;
+    /// empty unless the path begins like those of strict routes.
+    public Optional<String> unknownPathError(String path) {
+        List<String> served = routes.values().stream()
+                .filter(route -> route.isStrict() && root(route.path()).equals(root(path)))
+                .map(JsonRoute::path)
+                .toList();
+        return served.isEmpty() ? Optional.empty() : Optional.of(error(KnownNames.path(path, served)));
     }
 
     private static String root(String path) {
@@ -297,7 +312,7 @@ public final class JsonGateway implements AutoCloseable {
                 if (status.isOk()) {
                     sink.answer(HttpStatus.of(Status.Code.OK), "", NO_ACTION);
                 } else {
-                    sink.answer(HttpStatus.of(status.getCode()), error(status), NO_ACTION);
+                    sink.answer(HttpStatus.of(status.getCode()), error(withLoginHint(status)), NO_ACTION);
                 }
             } else if (route.isStream()) {
                 if (!status.isOk()) {
@@ -305,6 +320,13 @@ public final class JsonGateway implements AutoCloseable {
                 }
                 sink.end();
             }
+        }
+
+        /// The text still begins with etcd's, which clients look for.
+        private Status withLoginHint(Status status) {
+            String text = String.valueOf(status.getDescription());
+            boolean needsLogin = text.equals(GrpcErrors.USER_EMPTY) || text.equals(GrpcErrors.INVALID_TOKEN);
+            return route.isStrict() && needsLogin ? status.withDescription(text + LOGIN_HINT) : status;
         }
 
         @Override

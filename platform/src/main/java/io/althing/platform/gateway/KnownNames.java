@@ -12,11 +12,13 @@ import io.althing.platform.settings.Spelling;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
+import java.util.regex.Pattern;
 
-/// Refuses fields, values of enums and query parameters that a request does not have. Protobuf's
-/// parser can do the first two, but says neither where they are nor what is right.
+/// Refuses fields, values of enums and query parameters that a request does not have, and bytes
+/// that are not Base64. Protobuf's parser says neither where they are nor what is right.
 final class KnownNames {
     private static final int QUOTED_CHARS_MAX = 64;
+    private static final Pattern BASE64_DIGITS = Pattern.compile("[A-Za-z0-9+/_-]*");
 
     private KnownNames() {}
 
@@ -52,7 +54,34 @@ final class KnownNames {
         } else if (field.getJavaType() == FieldDescriptor.JavaType.ENUM && !value.isJsonNull()) {
             checkEnum(
                     field.getEnumType(), value instanceof JsonPrimitive ? value.getAsString() : value.toString(), path);
+        } else if (field.getJavaType() == FieldDescriptor.JavaType.BYTE_STRING
+                && !value.isJsonNull()
+                && !isBase64(value)) {
+            throw Status.INVALID_ARGUMENT
+                    .withDescription("the field " + path + " holds bytes: send them as a string in Base64")
+                    .asRuntimeException();
         }
+    }
+
+    /// Protobuf's parser takes both alphabets, with any padding.
+    private static boolean isBase64(JsonElement value) {
+        if (!(value instanceof JsonPrimitive)) {
+            return false;
+        }
+        String text = value.getAsString();
+        int length = text.length();
+        while (length > 0 && text.charAt(length - 1) == '=') {
+            length--;
+        }
+        return length % 4 != 1 && BASE64_DIGITS.matcher(text).region(0, length).matches();
+    }
+
+    /// Returns the error for a path that is not served.
+    static Status path(String given, List<String> served) {
+        String folder = given.substring(0, given.lastIndexOf('/') + 1);
+        var beside = served.stream().filter(each -> each.startsWith(folder)).toList();
+        return Status.NOT_FOUND.withDescription("there is no call " + cut(given) + hint(given, served) + " Possible: "
+                + String.join(", ", beside.isEmpty() ? served : beside));
     }
 
     private static void checkEnum(EnumDescriptor type, String given, String path) {
@@ -76,11 +105,16 @@ final class KnownNames {
     }
 
     private static StatusRuntimeException refusal(String problem, String given, List<String> known) {
-        String hint = Spelling.nearest(given, known.stream())
+        String all = known.isEmpty() ? " This request has no fields." : " Possible: " + String.join(", ", known);
+        return Status.INVALID_ARGUMENT
+                .withDescription(problem + hint(given, known) + all)
+                .asRuntimeException();
+    }
+
+    private static String hint(String given, List<String> known) {
+        return Spelling.nearest(given, known.stream())
                 .map(nearest -> "; did you mean " + nearest + "?")
                 .orElse(".");
-        String all = known.isEmpty() ? " This request has no fields." : " Possible: " + String.join(", ", known);
-        return Status.INVALID_ARGUMENT.withDescription(problem + hint + all).asRuntimeException();
     }
 
     private static String cut(String text) {

@@ -14,6 +14,9 @@ public final class GrpcErrors {
     /// The description of the error for a call without a user while authentication is on.
     public static final String USER_EMPTY = "etcdserver: user name is empty";
 
+    /// The description of the error for a token that has expired, or that no member has issued.
+    public static final String INVALID_TOKEN = "etcdserver: invalid auth token";
+
     public static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
 
     private static final Metadata.Key<String> NOT_EXECUTED =
@@ -157,7 +160,7 @@ public final class GrpcErrors {
     }
 
     public static StatusRuntimeException invalidToken() {
-        return error(Status.UNAUTHENTICATED, "etcdserver: invalid auth token");
+        return error(Status.UNAUTHENTICATED, INVALID_TOKEN);
     }
 
     public static StatusRuntimeException authRevisionIsOld() {

@@ -99,7 +99,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             send(context, false, isHead, text(HttpResponseStatus.BAD_REQUEST, "malformed request\n"));
         } else if (services.isGatewayPath().test(path) || isGrpcWeb(request)) {
             if (gateway == null || !isGrpcWeb(request) && !gateway.serves(path)) {
-                send(context, isKept, isHead, HttpPages.noSuchCall());
+                send(context, isKept, isHead, HttpPages.noSuchCall(gateway, path));
             } else if (isCertificateIgnored.getAsBoolean()) {
                 send(context, isKept, isHead, text(HttpResponseStatus.BAD_REQUEST, CERTIFICATE_IGNORED));
             } else {

@@ -2,6 +2,7 @@ package io.althing.server.listener;
 
 import io.althing.node.Member;
 import io.althing.node.Outcome;
+import io.althing.platform.gateway.JsonGateway;
 import io.althing.server.telemetry.DebugVars;
 import io.althing.server.telemetry.EtcdMetrics;
 import io.althing.server.telemetry.MetricsPage;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The pages for monitoring: version, health, metrics, variables. Responses may come later, from
 /// another thread.
@@ -76,9 +78,14 @@ final class HttpPages {
         }
     }
 
-    /// The response of etcd's gateway.
-    static Page noSuchCall() {
-        return new Page(HttpResponseStatus.NOT_FOUND, JSON, "{\"code\":5,\"message\":\"Not Found\",\"details\":[]}");
+    /// The response of etcd's gateway, unless this one can name the nearest call.
+    ///
+    /// @param gateway null if it is turned off
+    static Page noSuchCall(@Nullable JsonGateway gateway, String path) {
+        String body = Optional.ofNullable(gateway)
+                .flatMap(served -> served.unknownPathError(path))
+                .orElse("{\"code\":5,\"message\":\"Not Found\",\"details\":[]}");
+        return new Page(HttpResponseStatus.NOT_FOUND, JSON, body);
     }
 
     static Page notFound() {
