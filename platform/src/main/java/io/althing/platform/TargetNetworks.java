@@ -94,15 +94,34 @@ public record TargetNetworks(List<Network> networks) {
 
     /// As [#resolve], but returns all addresses of the host that are allowed: at least one.
     public List<InetAddress> resolveAll(String host) throws IOException {
-        if (networks.isEmpty()) {
-            throw new IOException("Althing may not connect to " + host + ": the operator allows no networks");
-        }
+        checkWithoutLookup(host);
         InetAddress[] addresses = InetAddress.getAllByName(host);
         List<InetAddress> allowed = Stream.of(addresses).filter(this::isAllowed).toList();
         if (!allowed.isEmpty()) {
             return allowed;
         }
-        throw new IOException("Althing may not connect to " + addresses[0].getHostAddress()
+        throw outside(addresses[0]);
+    }
+
+    /// Refuses an IP address that is not allowed, and any host if no network is. Does not block.
+    ///
+    /// @throws IOException with the reason
+    public void checkWithoutLookup(String host) throws IOException {
+        if (networks.isEmpty()) {
+            throw new IOException("Althing may not connect to " + host + ": the operator allows no networks");
+        }
+        try {
+            InetAddress address = InetAddress.ofLiteral(host);
+            if (!isAllowed(address)) {
+                throw outside(address);
+            }
+        } catch (IllegalArgumentException _) {
+            // It is a name.
+        }
+    }
+
+    private static IOException outside(InetAddress address) {
+        return new IOException("Althing may not connect to " + address.getHostAddress()
                 + ": it is not in the networks that the operator allows");
     }
 }

@@ -196,6 +196,46 @@ class PagesTest {
         }
     }
 
+    @Test
+    void nativeJsonMakesNoChoiceForTheCaller() throws Exception {
+        String begin = "/althing/v1/transactions/begin";
+        try (AlthingServer server = start()) {
+            assertRefused(server, begin, "{'application':'a'}", "`kind` is missing", "SAGA, TCC");
+            assertRefused(server, begin, "{'application':'a','kind':null}", "`kind` is missing");
+            String saga = "{'id':'t','application':'a','kind':'SAGA','more':true}".replace('\'', '"');
+            assertThat(ask(clients(server), "POST", begin, saga)).startsWith("HTTP/1.1 200");
+            String decide = "/althing/v1/transactions/decide";
+            assertRefused(server, decide, "{'id':'t'}", "`commit` is missing");
+            assertThat(ask(clients(server), "POST", "/althing/v1/transactions/get", "{\"id\":\"t\"}"))
+                    .contains("\"kind\":\"SAGA\"", "\"state\":\"ACTIVE\"");
+            assertThat(ask(clients(server), "POST", decide, "{\"id\":\"t\",\"commit\":false}"))
+                    .startsWith("HTTP/1.1 200");
+        }
+    }
+
+    @Test
+    void errorsOfNativeJsonNameTheNextStep() throws Exception {
+        String begin = "/althing/v1/transactions/begin";
+        try (AlthingServer server = start()) {
+            for (String input : List.of("'{amount: 1}'", "{'amount':1}", "'abcde'")) {
+                assertRefused(server, begin, "{'branches':[{'input':" + input + "}]}", "branches[0].input", "Base64");
+            }
+            for (String input : List.of("'+/8='", "'-_8'", "''", "null")) {
+                assertRefused(server, begin, "{'branches':[{'input':" + input + "}]}", "`kind` is missing");
+            }
+            assertThat(ask(clients(server), "POST", "/althing/v1/transactions/begn", "{}"))
+                    .startsWith("HTTP/1.1 404")
+                    .contains("did you mean " + begin + "?");
+            assertThat(ask(clients(server), "POST", "/althing/v1/transactions/commit-everything", "{}"))
+                    .contains("/althing/v1/transactions/decide")
+                    .doesNotContain("/locks/");
+            assertThat(ask(clients(server), "POST", "/v3/kv/rang", "{}")).contains("\"Not Found\"");
+            String saga =
+                    "{'application':'a','kind':'SAGA','branches':[{'name':'a','forward':{'target':'http://bank/'}}]}";
+            assertRefused(server, begin, saga, "allows no networks", "--participant-networks");
+        }
+    }
+
     /// @param body with apostrophes for quotation marks
     private static void assertRefused(AlthingServer server, String path, String body, String... reasons)
             throws IOException {

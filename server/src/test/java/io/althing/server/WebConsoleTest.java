@@ -165,6 +165,16 @@ class WebConsoleTest {
                     .contains("user name is empty");
             assertThat(post("/ui/metrics", "{}", JSON, "Authorization: made.up"))
                     .contains("invalid auth token");
+            String list = "/althing/v1/transactions/list";
+            assertThat(post(list, "{}")).contains("etcdserver: user name is empty", "/v3/auth/authenticate");
+            assertThat(post(list, "{}", "Authorization: root:r"))
+                    .contains("etcdserver: invalid auth token", "/v3/auth/authenticate");
+            assertThat(post(list, "{}", "Authorization: " + token())).startsWith("HTTP/1.1 200");
+            assertThat(post("/v3/kv/range", "{\"key\":\"YQ==\"}")).contains("\"etcdserver: user name is empty\"");
+            String outside = "{'application':'a','kind':'MESSAGE','check':{'target':'http://10.0.0.1/'}}";
+            assertThat(post("/althing/v1/transactions/begin", outside.replace('\'', '"')))
+                    .as("strangers do not learn which networks are allowed")
+                    .contains("user name is empty");
             assertThat(get("/ui/")).startsWith("HTTP/1.1 200");
             assertThat(post("/ui/cluster", "{}", JSON, "Authorization: " + token()))
                     .contains("\"members\"");

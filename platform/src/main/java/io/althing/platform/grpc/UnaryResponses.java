@@ -68,7 +68,7 @@ public final class UnaryResponses {
         CompletableFuture<T> result;
         try {
             result = request.get();
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | StatusRuntimeException e) {
             call.onError(GrpcErrors.of(e));
             return;
         }

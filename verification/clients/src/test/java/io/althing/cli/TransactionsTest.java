@@ -21,8 +21,9 @@ import org.junit.jupiter.api.Timeout;
 @AlthingTest
 @Timeout(60)
 class TransactionsTest {
-    /// The cluster allows no networks, so that the calls fail.
-    private static final Branch STEP = Branch.of("pay", Target.url("http://127.0.0.1:1/pay"));
+    /// No such program is connected, so that the calls fail.
+    private static final Branch STEP =
+            Branch.of("pay", Target.worker("bank", "pay").timeout(Duration.ofMillis(100)));
 
     private static final RetryPolicy RETRY = new RetryPolicy(Duration.ofMillis(1), Duration.ofSeconds(1), 1, 0);
 
@@ -53,7 +54,7 @@ class TransactionsTest {
                 .doesNotContain("order-1");
         assertThat(ran("tx", "show", "order-1").out())
                 .contains("saga of shop: committing")
-                .contains("pay", "pending, stuck", "http://127.0.0.1:1/pay", "Althing may not connect to 127.0.0.1");
+                .contains("pay", "pending, stuck", "worker:bank", "no program with the name bank");
         assertThat(ran("tx", "show", "order-1", "-o", "json").out()).contains("\"stuck\":true");
         ran("tx", "retry", "order-1");
         assertThat(cliRunner.run("tx", "resolve", "order-1", "pay").err()).contains("--reason");

@@ -27,6 +27,7 @@ import io.althing.api.v1.ConfigSource;
 import io.althing.api.v1.ConfigStatus;
 import io.althing.api.v1.ConfigsGrpc;
 import io.althing.api.v1.ConsumerGroup;
+import io.althing.api.v1.CounterChange;
 import io.althing.api.v1.CountersGrpc;
 import io.althing.api.v1.CreateZnode;
 import io.althing.api.v1.DescribeNamespaceRequest;
@@ -56,6 +57,7 @@ import io.althing.api.v1.SettleRequest;
 import io.althing.api.v1.Settlement;
 import io.althing.api.v1.TakeRequest;
 import io.althing.api.v1.TopicMessage;
+import io.althing.api.v1.TransactionKind;
 import io.althing.api.v1.TransactionsGrpc;
 import io.althing.api.v1.WriteZnodesRequest;
 import io.althing.api.v1.ZnodeOperation;
@@ -181,6 +183,7 @@ class ConsoleCoordinationTest {
         queue(cron, ResourceKind.ELECTION, "scheduler");
         CountersGrpc.newBlockingStub(channel)
                 .change(ChangeCounterRequest.newBuilder()
+                        .setChange(CounterChange.ADD)
                         .setName("orders/id")
                         .setRequest(++requests)
                         .setOperand(41_000)
@@ -542,10 +545,14 @@ class ConsoleCoordinationTest {
 
     @Test
     void aTransactionThatIsStuckIsFinishedByHand() throws IOException {
-        // The cluster allows no networks for participants, so that the call fails.
-        var call = BranchCall.newBuilder().setTarget("http://127.0.0.1/pay").build();
+        // No such program is connected, so that the call fails.
+        var call = BranchCall.newBuilder()
+                .setTarget("worker:bank")
+                .setTimeoutMillis(100)
+                .build();
         var begin = BeginTransactionRequest.newBuilder()
                 .setId("order-7")
+                .setKind(TransactionKind.SAGA)
                 .setApplication("shop")
                 .setRetry(RetryPolicy.newBuilder().setStuckAfter(1))
                 .addBranches(BranchSpec.newBuilder().setName("pay").setForward(call))
@@ -565,7 +572,7 @@ class ConsoleCoordinationTest {
                     .click();
             Locator branch = page.locator("[data-branch=pay]");
             assertThat(branch).containsText("pending, stuck");
-            assertThat(branch).containsText("may not connect to 127.0.0.1");
+            assertThat(branch).containsText("no program with the name bank");
             ConsoleBrowser.picture(page, "transactions");
             branch.getByText("Finish by hand").click();
             Locator dialog = page.getByRole(AriaRole.DIALOG);

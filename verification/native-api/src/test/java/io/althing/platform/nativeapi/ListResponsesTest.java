@@ -8,6 +8,7 @@ import io.althing.api.v1.AcquireRequest;
 import io.althing.api.v1.AuditGrpc;
 import io.althing.api.v1.AuditRecord;
 import io.althing.api.v1.ChangeCounterRequest;
+import io.althing.api.v1.CounterChange;
 import io.althing.api.v1.CountersGrpc;
 import io.althing.api.v1.ForceReleaseRequest;
 import io.althing.api.v1.ListAuditRequest;
@@ -106,6 +107,7 @@ class ListResponsesTest {
         });
         var counters = CountersGrpc.newBlockingStub(fixture.channel());
         counters.change(ChangeCounterRequest.newBuilder()
+                .setChange(CounterChange.ADD)
                 .setName("n")
                 .setRequest(9)
                 .setOperand(5)

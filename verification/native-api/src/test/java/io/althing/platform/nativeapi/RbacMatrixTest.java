@@ -12,6 +12,7 @@ import io.althing.api.v1.AwaitRequest;
 import io.althing.api.v1.BeginTransactionRequest;
 import io.althing.api.v1.BeginZnodeImportRequest;
 import io.althing.api.v1.BranchSpec;
+import io.althing.api.v1.CanaryRule;
 import io.althing.api.v1.CancelRequest;
 import io.althing.api.v1.CancelScheduledRequest;
 import io.althing.api.v1.ChangeCanaryRequest;
@@ -19,11 +20,13 @@ import io.althing.api.v1.ChangeCounterRequest;
 import io.althing.api.v1.Claimant;
 import io.althing.api.v1.CloseSessionRequest;
 import io.althing.api.v1.CommitRequest;
+import io.althing.api.v1.ConfigFile;
 import io.althing.api.v1.ConfigHistoryRequest;
 import io.althing.api.v1.ConfigNamespace;
 import io.althing.api.v1.ConfigSource;
 import io.althing.api.v1.ConsumeRequest;
 import io.althing.api.v1.ConsumerGroup;
+import io.althing.api.v1.CounterChange;
 import io.althing.api.v1.DecideTransactionRequest;
 import io.althing.api.v1.DeleteDraftRequest;
 import io.althing.api.v1.DeleteGroupRequest;
@@ -43,7 +46,9 @@ import io.althing.api.v1.GetTransactionRequest;
 import io.althing.api.v1.GetZnodeRequest;
 import io.althing.api.v1.ImportZnodesRequest;
 import io.althing.api.v1.Instance;
+import io.althing.api.v1.InstanceHealth;
 import io.althing.api.v1.InstanceId;
+import io.althing.api.v1.InstanceState;
 import io.althing.api.v1.KeepSessionAliveRequest;
 import io.althing.api.v1.ListAuditRequest;
 import io.althing.api.v1.ListCountersRequest;
@@ -62,6 +67,7 @@ import io.althing.api.v1.ListZooKeeperSessionsRequest;
 import io.althing.api.v1.LookActivityRequest;
 import io.althing.api.v1.LookRequest;
 import io.althing.api.v1.MoveLeaderRequest;
+import io.althing.api.v1.NamespaceSettings;
 import io.althing.api.v1.OpenSessionRequest;
 import io.althing.api.v1.ParticipateRequest;
 import io.althing.api.v1.ProclaimRequest;
@@ -505,10 +511,18 @@ class RbacMatrixTest {
                 "althing.v1.Services/SetState",
                 new Rule(
                         Needs.WRITE,
-                        SetInstanceStateRequest.newBuilder().setId(id).build()));
+                        SetInstanceStateRequest.newBuilder()
+                                .setId(id)
+                                .setState(InstanceState.UP)
+                                .build()));
         rules.put(
                 "althing.v1.Services/ReportHealth",
-                new Rule(Needs.WRITE, ReportHealthRequest.newBuilder().setId(id).build()));
+                new Rule(
+                        Needs.WRITE,
+                        ReportHealthRequest.newBuilder()
+                                .setId(id)
+                                .setHealth(InstanceHealth.PASSING)
+                                .build()));
         rules.put(
                 "althing.v1.Services/Drain",
                 new Rule(
@@ -540,7 +554,9 @@ class RbacMatrixTest {
                 Map.entry(
                         "Publish",
                         PublishConfigRequest.newBuilder()
-                                .addConfigs(PublishedConfig.newBuilder().setNamespace(id))
+                                .addConfigs(PublishedConfig.newBuilder()
+                                        .setFile(ConfigFile.getDefaultInstance())
+                                        .setNamespace(id))
                                 .build()),
                 Map.entry(
                         "Rollback",
@@ -552,25 +568,39 @@ class RbacMatrixTest {
                         RemoveConfigRequest.newBuilder().setNamespace(id).build()),
                 Map.entry(
                         "StartCanary",
-                        StartCanaryRequest.newBuilder().setNamespace(id).build()),
+                        StartCanaryRequest.newBuilder()
+                                .setFile(ConfigFile.getDefaultInstance())
+                                .setRule(CanaryRule.getDefaultInstance())
+                                .setNamespace(id)
+                                .build()),
                 Map.entry(
                         "ChangeCanary",
-                        ChangeCanaryRequest.newBuilder().setNamespace(id).build()),
+                        ChangeCanaryRequest.newBuilder()
+                                .setRule(CanaryRule.getDefaultInstance())
+                                .setNamespace(id)
+                                .build()),
                 Map.entry(
                         "EndCanary",
-                        EndCanaryRequest.newBuilder().setNamespace(id).build()),
+                        EndCanaryRequest.newBuilder()
+                                .setPromote(false)
+                                .setNamespace(id)
+                                .build()),
                 Map.entry(
                         "DeleteDraft",
                         DeleteDraftRequest.newBuilder().setNamespace(id).build()),
                 Map.entry(
                         "ReviewDraft",
-                        ReviewDraftRequest.newBuilder().setNamespace(id).build()),
+                        ReviewDraftRequest.newBuilder()
+                                .setApprove(false)
+                                .setNamespace(id)
+                                .build()),
                 Map.entry(
                         "ReleaseDraft",
                         ReleaseDraftRequest.newBuilder().setNamespace(id).build()),
                 Map.entry(
                         "PutSettings",
                         PutNamespaceSettingsRequest.newBuilder()
+                                .setSettings(NamespaceSettings.getDefaultInstance())
                                 .setNamespace(id)
                                 .build()));
         writes.forEach((call, request) -> rules.put("althing.v1.Configs/" + call, new Rule(Needs.WRITE, request)));
@@ -582,7 +612,10 @@ class RbacMatrixTest {
                 "althing.v1.Configs/SaveDraft",
                 new Rule(
                         Needs.READ_AND_WRITE,
-                        SaveDraftRequest.newBuilder().setNamespace(id).build()));
+                        SaveDraftRequest.newBuilder()
+                                .setFile(ConfigFile.getDefaultInstance())
+                                .setNamespace(id)
+                                .build()));
         rules.put(
                 "althing.v1.Configs/Report",
                 new Rule(
@@ -627,9 +660,16 @@ class RbacMatrixTest {
                                 .setBranch(branch)
                                 .build(),
                         "ReportTry",
-                        ReportTryRequest.newBuilder().setId("k").setBranch("k").build(),
+                        ReportTryRequest.newBuilder()
+                                .setDone(false)
+                                .setId("k")
+                                .setBranch("k")
+                                .build(),
                         "Decide",
-                        DecideTransactionRequest.newBuilder().setId("k").build(),
+                        DecideTransactionRequest.newBuilder()
+                                .setCommit(false)
+                                .setId("k")
+                                .build(),
                         "Retry",
                         RetryBranchRequest.newBuilder().setId("k").build(),
                         "Resolve",
@@ -640,6 +680,7 @@ class RbacMatrixTest {
                                 .build(),
                         "EnterBarrier",
                         EnterBarrierRequest.newBuilder()
+                                .setUndo(false)
                                 .setId("k")
                                 .setBranch("k")
                                 .setAction("try")
@@ -676,6 +717,10 @@ class RbacMatrixTest {
                         CommitRequest.newBuilder().addMessages(publishTo("k")).build())
                 .forEach((method, request) ->
                         rules.put("althing.v1.Messaging/" + method, new Rule(Needs.WRITE, request)));
+        consumerRules(rules);
+    }
+
+    private static void consumerRules(Map<String, Rule> rules) {
         // To consume, a caller reads the topic and changes what its group has left of it.
         Map.of(
                         "Consume",
@@ -691,7 +736,7 @@ class RbacMatrixTest {
                         SettleRequest.newBuilder()
                                 .setTopic("k")
                                 .setGroup("k")
-                                .addSettle(Settlement.getDefaultInstance())
+                                .addSettle(Settlement.newBuilder().setOutcome(Settlement.Outcome.ACKNOWLEDGED))
                                 .build(),
                         "Extend",
                         ExtendRequest.newBuilder()
@@ -700,7 +745,11 @@ class RbacMatrixTest {
                                 .setHandle("1-0-0-1")
                                 .build(),
                         "Seek",
-                        SeekRequest.newBuilder().setTopic("k").setGroup("k").build(),
+                        SeekRequest.newBuilder()
+                                .setTimeMillis(0)
+                                .setTopic("k")
+                                .setGroup("k")
+                                .build(),
                         "ReplayDeadLetters",
                         ReplayDeadLettersRequest.newBuilder()
                                 .setTopic("k")
@@ -742,6 +791,7 @@ class RbacMatrixTest {
                 new Rule(
                         Needs.WRITE,
                         ChangeCounterRequest.newBuilder()
+                                .setChange(CounterChange.ADD)
                                 .setName("k")
                                 .setRequest(1)
                                 .build()));

@@ -230,7 +230,10 @@ class TransactionsServiceTest {
                             .setDone(true)
                             .build());
             transactions()
-                    .decide(DecideTransactionRequest.newBuilder().setId("t").build());
+                    .decide(DecideTransactionRequest.newBuilder()
+                            .setId("t")
+                            .setCommit(false)
+                            .build());
             assertThat(awaitEnd("t").getSummary().getState()).isEqualTo(TransactionState.ROLLED_BACK);
             assertThat(calls).extracting(ParticipantCall::getAction).containsExactly("undo", "undo");
             assertThat(calls).extracting(ParticipantCall::getTried).containsOnly(TryState.TRY_DONE);
@@ -276,7 +279,10 @@ class TransactionsServiceTest {
                         .build());
         assertFails(
                 () -> transactions()
-                        .decide(DecideTransactionRequest.newBuilder().setId("t").build()),
+                        .decide(DecideTransactionRequest.newBuilder()
+                                .setId("t")
+                                .setCommit(false)
+                                .build()),
                 Status.Code.FAILED_PRECONDITION,
                 "DECIDED",
                 "already decided");
@@ -296,7 +302,11 @@ class TransactionsServiceTest {
         transactions()
                 .begin(begin("t", TransactionKind.TCC, branch("a", "worker:shop"))
                         .build());
-        transactions().decide(DecideTransactionRequest.newBuilder().setId("t").build());
+        transactions()
+                .decide(DecideTransactionRequest.newBuilder()
+                        .setId("t")
+                        .setCommit(false)
+                        .build());
         var enter = EnterBarrierRequest.newBuilder().setId("t").setBranch("a");
         assertFails(
                 () -> transactions()
@@ -306,7 +316,9 @@ class TransactionsServiceTest {
                 "NOTHING_TO_UNDO",
                 "never done");
         assertFails(
-                () -> transactions().enterBarrier(enter.clone().setAction("try").build()),
+                () -> transactions()
+                        .enterBarrier(
+                                enter.clone().setAction("try").setUndo(false).build()),
                 Status.Code.FAILED_PRECONDITION,
                 "TOO_LATE",
                 "undone before");
@@ -322,7 +334,11 @@ class TransactionsServiceTest {
                         .setId("t")
                         .setCommit(true)
                         .build());
-        var confirm = EnterBarrierRequest.newBuilder().setId("t").setBranch("a").setAction("confirm");
+        var confirm = EnterBarrierRequest.newBuilder()
+                .setId("t")
+                .setBranch("a")
+                .setAction("confirm")
+                .setUndo(false);
         assertFails(
                 () -> transactions().enterBarrier(confirm.build()),
                 Status.Code.FAILED_PRECONDITION,
@@ -335,6 +351,58 @@ class TransactionsServiceTest {
         var saga = begin("t", TransactionKind.SAGA, branch("a", "http://ann:secret@127.0.0.1/pay"))
                 .build();
         assertFails(() -> transactions().begin(saga), Status.Code.INVALID_ARGUMENT, "", "user or password");
+    }
+
+    @Test
+    void anAddressOutsideTheAllowedNetworksIsRefusedAtOnce() {
+        transactions().begin(begin("open", TransactionKind.TCC).build());
+        for (String target : List.of("http://10.1.2.3/pay", "https://[fd00::1]/", "grpc://127.0.0.2:1")) {
+            var outside = branch("a", target);
+            var allowed = branch("a", "http://127.0.0.1/");
+            var add = AddBranchRequest.newBuilder()
+                    .setId("open")
+                    .setBranch(outside)
+                    .build();
+            assertFails(
+                    () -> transactions().addBranch(add), Status.Code.INVALID_ARGUMENT, "", "--participant-networks");
+            for (var begin : List.of(
+                    begin(
+                            "t",
+                            TransactionKind.SAGA,
+                            outside.toBuilder().clearBackward().build()),
+                    begin(
+                            "t",
+                            TransactionKind.SAGA,
+                            allowed.toBuilder()
+                                    .setBackward(outside.getBackward())
+                                    .build()),
+                    begin("t", TransactionKind.MESSAGE).setCheck(outside.getForward()))) {
+                assertFails(
+                        () -> transactions().begin(begin.build()),
+                        Status.Code.INVALID_ARGUMENT,
+                        "",
+                        "--participant-networks");
+            }
+        }
+        assertFails(() -> get("t"), Status.Code.NOT_FOUND, "NO_SUCH_TRANSACTION", "");
+        transactions()
+                .begin(begin("named", TransactionKind.TCC, branch("a", "http://bank.invalid/"))
+                        .build());
+    }
+
+    @Test
+    void aWrongNameInAfterIsQuotedAsTheOneThatIsMissing() {
+        var saga = begin(
+                        "t",
+                        TransactionKind.SAGA,
+                        branch("withdraw", "worker:shop"),
+                        branch("deposit", "worker:shop", "withdrew"))
+                .build();
+        assertFails(
+                () -> transactions().begin(saga),
+                Status.Code.INVALID_ARGUMENT,
+                "WRONG_ORDER",
+                "`after` names withdrew");
     }
 
     @Test
@@ -371,6 +439,7 @@ class TransactionsServiceTest {
         transactions()
                 .decide(DecideTransactionRequest.newBuilder()
                         .setId("d")
+                        .setCommit(false)
                         .setReason("a test")
                         .setByHand(true)
                         .build());

@@ -20,6 +20,7 @@ import io.althing.node.Member;
 import io.althing.platform.activity.RevisionTimes;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.grpc.RequiredField;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.waiting.WaitingCalls;
 import io.althing.store.auth.Caller;
@@ -45,6 +46,7 @@ public final class CountersService extends CountersGrpc.CountersImplBase {
     public void change(ChangeCounterRequest request, StreamObserver<ChangeCounterResponse> call) {
         Caller caller = AuthenticationInterceptor.currentCaller();
         calls.checked(call, () -> {
+            RequiredField.check(request.hasChange(), "change", "ADD, SET, COMPARE_AND_SET or COUNT_DOWN");
             CoordinationRequest.ChangeCounter counterChange = new CoordinationRequest.ChangeCounter(
                     Bytes.utf8(request.getName()),
                     request.getRequest(),

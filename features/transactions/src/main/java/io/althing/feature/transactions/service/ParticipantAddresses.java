@@ -1,8 +1,10 @@
 package io.althing.feature.transactions.service;
 
+import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.platform.TargetNetworks;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -33,6 +35,24 @@ public final class ParticipantAddresses implements AutoCloseable {
     /// @param networks where participants may be
     public ParticipantAddresses(TargetNetworks networks) {
         this.networks = networks;
+    }
+
+    /// Refuses a call that could never be made, as far as that is known without a look-up: the
+    /// coordinator would repeat it for ever.
+    ///
+    /// @throws IllegalArgumentException if its target is a URL outside the networks
+    public void check(BranchCall call) {
+        String target = call.target();
+        if (target.startsWith("http") || target.startsWith("grpc")) {
+            try {
+                networks.checkWithoutLookup(URI.create(target).getHost());
+            } catch (IOException e) {
+                throw new IllegalArgumentException(
+                        e.getMessage()
+                                + ". Change the target, or add its network to --participant-networks of all members",
+                        e);
+            }
+        }
     }
 
     /// What to do with an address.

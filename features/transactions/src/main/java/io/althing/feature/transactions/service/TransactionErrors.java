@@ -30,8 +30,8 @@ final class TransactionErrors {
                 Status.FAILED_PRECONDITION.withDescription(name
                         + " has no call to make yet: the transaction is not decided, or other branches come first");
             case WRONG_ORDER ->
-                Status.INVALID_ARGUMENT.withDescription(
-                        name + " names a branch in `after` that was not added before it");
+                Status.INVALID_ARGUMENT.withDescription("`after` names " + name
+                        + ", but no earlier step has that name: correct it, or add that step first");
             case LOCKED -> Status.FAILED_PRECONDITION.withDescription("another transaction has locked the row " + name);
             case LOCKED_BY_ROLLBACK ->
                 Status.FAILED_PRECONDITION.withDescription(

@@ -33,6 +33,7 @@ import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.grpc.RequiredField;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.store.auth.Caller;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -137,19 +138,22 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
 
     @Override
     public void publish(PublishConfigRequest request, StreamObserver<ConfigChangeResponse> call) {
-        respond(
-                call,
-                caller -> change(
-                        caller,
-                        request.getReason(),
-                        request.getRequest(),
-                        request.getConfigsList().stream()
-                                .map(each -> new ConfigOperation.Publish(
-                                        ConfigMessages.namespace(each.getNamespace()),
-                                        ConfigMessages.file(each.getFile()),
-                                        each.hasIfRelease() ? each.getIfRelease() : ConfigOperation.ANY,
-                                        0))
-                                .toList()));
+        respond(call, caller -> {
+            for (var each : request.getConfigsList()) {
+                RequiredField.check(each.hasFile(), "file", "the format and text of the file");
+            }
+            return change(
+                    caller,
+                    request.getReason(),
+                    request.getRequest(),
+                    request.getConfigsList().stream()
+                            .map(each -> new ConfigOperation.Publish(
+                                    ConfigMessages.namespace(each.getNamespace()),
+                                    ConfigMessages.file(each.getFile()),
+                                    each.hasIfRelease() ? each.getIfRelease() : ConfigOperation.ANY,
+                                    0))
+                            .toList());
+        });
     }
 
     @Override
@@ -184,20 +188,22 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
     @Override
     public void startCanary(StartCanaryRequest request, StreamObserver<ConfigChangeResponse> call) {
         long after = request.getPromoteAfterMillis();
-        respond(
-                call,
-                caller -> change(
-                        caller,
-                        request.getReason(),
-                        request.getRequest(),
-                        new ConfigOperation.StartCanary(
-                                ConfigMessages.namespace(request.getNamespace()),
-                                canary(request.getName()),
-                                ConfigMessages.file(request.getFile()),
-                                ConfigMessages.rule(request.getRule()),
-                                request.getHaltAfterFailures(),
-                                after == 0 ? 0 : Math.addExact(clock.millis(), after),
-                                0)));
+        respond(call, caller -> {
+            RequiredField.check(request.hasFile(), "file", "the format and text of the file");
+            RequiredField.check(request.hasRule(), "rule", "the clients that get the canary");
+            return change(
+                    caller,
+                    request.getReason(),
+                    request.getRequest(),
+                    new ConfigOperation.StartCanary(
+                            ConfigMessages.namespace(request.getNamespace()),
+                            canary(request.getName()),
+                            ConfigMessages.file(request.getFile()),
+                            ConfigMessages.rule(request.getRule()),
+                            request.getHaltAfterFailures(),
+                            after == 0 ? 0 : Math.addExact(clock.millis(), after),
+                            0));
+        });
     }
 
     private static String canary(String name) {
@@ -206,35 +212,43 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
 
     @Override
     public void changeCanary(ChangeCanaryRequest request, StreamObserver<ConfigChangeResponse> call) {
-        respond(
-                call,
-                caller -> change(
-                        caller,
-                        request.getReason(),
-                        request.getRequest(),
-                        new ConfigOperation.ChangeCanaryRule(
-                                ConfigMessages.namespace(request.getNamespace()),
-                                canary(request.getName()),
-                                ConfigMessages.rule(request.getRule()))));
+        respond(call, caller -> {
+            RequiredField.check(request.hasRule(), "rule", "the clients that get the canary");
+            return change(
+                    caller,
+                    request.getReason(),
+                    request.getRequest(),
+                    new ConfigOperation.ChangeCanaryRule(
+                            ConfigMessages.namespace(request.getNamespace()),
+                            canary(request.getName()),
+                            ConfigMessages.rule(request.getRule())));
+        });
     }
 
     @Override
     public void endCanary(EndCanaryRequest request, StreamObserver<ConfigChangeResponse> call) {
-        respond(
-                call,
-                caller -> change(
-                        caller,
-                        request.getReason(),
-                        request.getRequest(),
-                        new ConfigOperation.EndCanary(
-                                ConfigMessages.namespace(request.getNamespace()),
-                                canary(request.getName()),
-                                request.getPromote())));
+        respond(call, caller -> {
+            RequiredField.check(
+                    request.hasPromote(),
+                    "promote",
+                    "true to release the canary for all clients, or to false to withdraw it");
+            return change(
+                    caller,
+                    request.getReason(),
+                    request.getRequest(),
+                    new ConfigOperation.EndCanary(
+                            ConfigMessages.namespace(request.getNamespace()),
+                            canary(request.getName()),
+                            request.getPromote()));
+        });
     }
 
     @Override
     public void saveDraft(SaveDraftRequest request, StreamObserver<SaveDraftResponse> call) {
-        respond(call, caller -> new DraftSaver(access).save(caller, request));
+        respond(call, caller -> {
+            RequiredField.check(request.hasFile(), "file", "the format and text of the file");
+            return new DraftSaver(access).save(caller, request);
+        });
     }
 
     @Override
@@ -251,16 +265,17 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
 
     @Override
     public void reviewDraft(ReviewDraftRequest request, StreamObserver<ConfigChangeResponse> call) {
-        respond(
-                call,
-                caller -> change(
-                        caller,
-                        request.getComment(),
-                        request.getRequest(),
-                        new ConfigOperation.ReviewDraft(
-                                ConfigMessages.namespace(request.getNamespace()),
-                                request.getDraft(),
-                                request.getApprove())));
+        respond(call, caller -> {
+            RequiredField.check(request.hasApprove(), "approve", "true to approve the draft, or to false to reject it");
+            return change(
+                    caller,
+                    request.getComment(),
+                    request.getRequest(),
+                    new ConfigOperation.ReviewDraft(
+                            ConfigMessages.namespace(request.getNamespace()),
+                            request.getDraft(),
+                            request.getApprove()));
+        });
     }
 
     @Override
@@ -280,16 +295,17 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
 
     @Override
     public void putSettings(PutNamespaceSettingsRequest request, StreamObserver<ConfigChangeResponse> call) {
-        respond(
-                call,
-                caller -> change(
-                        caller,
-                        request.getReason(),
-                        request.getRequest(),
-                        new ConfigOperation.PutSettings(
-                                ConfigMessages.namespace(request.getNamespace()),
-                                ConfigMessages.settings(request.getSettings()),
-                                request.hasIfRevision() ? request.getIfRevision() : ConfigOperation.ANY)));
+        respond(call, caller -> {
+            RequiredField.check(request.hasSettings(), "settings", "all settings that the namespace shall have");
+            return change(
+                    caller,
+                    request.getReason(),
+                    request.getRequest(),
+                    new ConfigOperation.PutSettings(
+                            ConfigMessages.namespace(request.getNamespace()),
+                            ConfigMessages.settings(request.getSettings()),
+                            request.hasIfRevision() ? request.getIfRevision() : ConfigOperation.ANY));
+        });
     }
 
     @Override

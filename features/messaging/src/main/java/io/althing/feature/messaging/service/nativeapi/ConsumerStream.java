@@ -11,6 +11,7 @@ import io.althing.feature.messaging.state.model.Delivery;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.ResponseBudget;
 import io.althing.store.auth.Caller;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -87,7 +88,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
         try {
             settle(unsettled, request.getSettleList());
             take(first);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | StatusRuntimeException e) {
             fail(e);
         }
     }

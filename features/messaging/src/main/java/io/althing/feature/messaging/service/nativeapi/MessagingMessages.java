@@ -15,6 +15,7 @@ import io.althing.feature.messaging.state.model.StoredMessage;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.platform.grpc.ByteStrings;
+import io.althing.platform.grpc.RequiredField;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -142,9 +143,14 @@ final class MessagingMessages {
                 .toList();
     }
 
+    static Settlement.Outcome outcome(Settlement settlement) {
+        RequiredField.check(settlement.hasOutcome(), "outcome", "ACKNOWLEDGED, REJECTED, GIVEN_UP or GIVEN_BACK");
+        return settlement.getOutcome();
+    }
+
     static MessagingOperation.OfSubscription settle(String topic, String group, Settlement settlement) {
         var handles = settlement.getHandlesList().stream().map(Handle::parse).toList();
-        return settle(topic, group, settlement.getOutcome(), settlement.getDelayMillis(), handles);
+        return settle(topic, group, outcome(settlement), settlement.getDelayMillis(), handles);
     }
 
     static MessagingOperation.OfSubscription settle(

@@ -43,6 +43,7 @@ import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.grpc.RequiredField;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
@@ -266,6 +267,10 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
     public void seek(SeekRequest request, StreamObserver<MessagingChangeResponse> call) {
         change(call, () -> {
             if (request.getOffsetsCount() == 0) {
+                RequiredField.check(
+                        request.hasTimeMillis(),
+                        "time_millis",
+                        "a time, 0 for the oldest message or -1 for those to come; or send `offsets`");
                 long millis = request.getTimeMillis() < 0 ? Long.MAX_VALUE : request.getTimeMillis();
                 return one(new MessagingOperation.SeekTime(request.getTopic(), request.getGroup(), millis));
             }

@@ -38,8 +38,9 @@ final class SettlementBatch {
     }
 
     /// @throws IllegalArgumentException if the settlement is invalid; the batch is unchanged then
+    /// @throws io.grpc.StatusRuntimeException likewise, if it has no outcome
     void add(Settlement settlement) {
-        var kind = new Kind(settlement.getOutcome(), settlement.getDelayMillis());
+        var kind = new Kind(MessagingMessages.outcome(settlement), settlement.getDelayMillis());
         var handles = settlement.getHandlesList().stream().map(Handle::parse).toList();
         // Checks the outcome and the number of handles.
         var _ = operation(kind, handles);

@@ -36,6 +36,7 @@ import io.althing.platform.Datacenters;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.grpc.RequiredField;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.waiting.CallbackExecutor;
 import io.althing.store.StoreView;
@@ -169,6 +170,7 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
     public void setState(SetInstanceStateRequest request, StreamObserver<SetInstanceStateResponse> call) {
         Caller caller = AuthenticationInterceptor.currentCaller();
         calls.checked(call, () -> {
+            RequiredField.check(request.hasState(), "state", "UP, STARTING, DRAINING or DOWN");
             var set = stateChange(
                     InstanceMessages.id(request.getId()),
                     InstanceMessages.state(request.getState()),
@@ -194,6 +196,7 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
     public void reportHealth(ReportHealthRequest request, StreamObserver<ReportHealthResponse> call) {
         Caller caller = AuthenticationInterceptor.currentCaller();
         calls.checked(call, () -> {
+            RequiredField.check(request.hasHealth(), "health", "PASSING, WARNING or CRITICAL");
             InstanceId id = InstanceMessages.id(request.getId());
             Check check = new Check(
                     InstanceMessages.checkId(id, 0),

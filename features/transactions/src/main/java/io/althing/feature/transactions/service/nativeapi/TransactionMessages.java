@@ -19,6 +19,7 @@ import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.feature.transactions.state.model.TryState;
 import io.althing.platform.grpc.ByteStrings;
+import io.althing.platform.grpc.RequiredField;
 import java.net.URI;
 import java.util.List;
 import java.util.Set;
@@ -35,6 +36,7 @@ final class TransactionMessages {
 
     /// @param id for a request without one
     static TransactionOperation.Begin begin(BeginTransactionRequest request, String id) {
+        RequiredField.check(request.hasKind(), "kind", "SAGA, TCC, XA or MESSAGE");
         var kind = kind(request.getKind());
         if (request.getSubmit() && kind != TransactionKind.SAGA && kind != TransactionKind.MESSAGE) {
             throw new IllegalArgumentException("`submit` would confirm the branches of " + kind

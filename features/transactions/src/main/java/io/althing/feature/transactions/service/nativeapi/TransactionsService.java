@@ -24,12 +24,14 @@ import io.althing.feature.transactions.service.http.HttpConnections;
 import io.althing.feature.transactions.state.TransactionOperation;
 import io.althing.feature.transactions.state.TransactionReader;
 import io.althing.feature.transactions.state.TransactionsModule;
+import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.TargetNetworks;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.grpc.RequiredField;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
@@ -40,10 +42,13 @@ import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// althing.v1.Transactions.
 public final class TransactionsService extends TransactionsGrpc.TransactionsImplBase
@@ -55,6 +60,7 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
     private final TransactionCoordinator coordinator;
     private final Workers workers;
     private final TopicTargets topics;
+    private final ParticipantAddresses addresses;
     private final List<Runnable> connections;
     private final WaitingCallMetrics waitingCallMetrics = new WaitingCallMetrics();
 
@@ -68,7 +74,7 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
         this.workers = new Workers(context);
         this.topics = new TopicTargets(MessagingAccess.of(context));
         context.waitingCalls().register("transaction", waitingCallMetrics);
-        var addresses = new ParticipantAddresses(participantNetworks);
+        this.addresses = new ParticipantAddresses(participantNetworks);
         var http = new HttpConnections(addresses);
         var grpc = new GrpcCaller(addresses, false);
         var encryptedGrpc = new GrpcCaller(addresses, true);
@@ -104,7 +110,7 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
     public void begin(BeginTransactionRequest request, StreamObserver<TransactionChangeResponse> call) {
         respond(call, caller -> {
             var begin = TransactionMessages.begin(request, UUID.randomUUID().toString());
-            return write(caller, begin, begin.branches());
+            return write(caller, begin, begin.branches(), begin.check());
         });
     }
 
@@ -112,12 +118,22 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
     public void addBranch(AddBranchRequest request, StreamObserver<TransactionChangeResponse> call) {
         respond(call, caller -> {
             var branch = TransactionMessages.spec(request.getBranch());
-            return write(caller, new TransactionOperation.AddBranch(request.getId(), branch, true), List.of(branch));
+            return write(
+                    caller, new TransactionOperation.AddBranch(request.getId(), branch, true), List.of(branch), null);
         });
     }
 
     private CompletableFuture<TransactionChangeResponse> write(
-            Caller caller, TransactionOperation operation, List<BranchSpec> branches) {
+            Caller caller, TransactionOperation operation, List<BranchSpec> branches, @Nullable BranchCall check) {
+        var calls = branches.stream().flatMap(each -> Stream.of(each.forward(), each.backward()));
+        try {
+            Stream.concat(calls, Stream.ofNullable(check))
+                    .filter(Objects::nonNull)
+                    .forEach(addresses::check);
+        } catch (IllegalArgumentException refusal) {
+            // Only a caller who is logged in learns which networks are allowed.
+            return access.read(caller, _ -> refusal).thenCompose(CompletableFuture::failedFuture);
+        }
         return response(
                 operation.transaction(),
                 topics.check(caller, branches).thenCompose(_ -> access.write(caller, operation)));
@@ -125,15 +141,18 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
 
     @Override
     public void reportTry(ReportTryRequest request, StreamObserver<TransactionChangeResponse> call) {
-        change(
-                call,
-                () -> new TransactionOperation.ReportTry(
-                        request.getId(), request.getBranch(), request.getDone(), request.getAnswer()));
+        change(call, () -> {
+            RequiredField.check(
+                    request.hasDone(), "done", "true if the try has succeeded, or to false if it was refused");
+            return new TransactionOperation.ReportTry(
+                    request.getId(), request.getBranch(), request.getDone(), request.getAnswer());
+        });
     }
 
     @Override
     public void decide(DecideTransactionRequest request, StreamObserver<TransactionChangeResponse> call) {
         respond(call, caller -> {
+            RequiredField.check(request.hasCommit(), "commit", "true to commit, or to false to roll back");
             var decide = new TransactionOperation.Decide(request.getId(), request.getCommit(), request.getReason());
             return response(
                     request.getId(),
@@ -158,10 +177,11 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
 
     @Override
     public void enterBarrier(EnterBarrierRequest request, StreamObserver<TransactionChangeResponse> call) {
-        change(
-                call,
-                () -> new TransactionOperation.EnterBarrier(
-                        request.getId(), request.getBranch(), request.getAction(), request.getUndo()));
+        change(call, () -> {
+            RequiredField.check(request.hasUndo(), "undo", "true for a compensation or cancel, and to false otherwise");
+            return new TransactionOperation.EnterBarrier(
+                    request.getId(), request.getBranch(), request.getAction(), request.getUndo());
+        });
     }
 
     @Override
