@@ -38,7 +38,7 @@ public final class MessagingErrors {
             case WRONG_TYPE ->
                 Status.FAILED_PRECONDITION.withDescription(
                         "the topic " + name + " does not accept messages of this type: see ctl topic list."
-                                + " A fifo topic needs an order key, a delay topic a time, and no other type takes them");
+                                + " A fifo topic needs an order key, and a delay topic a time");
             case NO_SUCH_TRANSACTION ->
                 Status.NOT_FOUND.withDescription(
                         "the transaction " + name + " has no prepared message, or was decided long ago");
