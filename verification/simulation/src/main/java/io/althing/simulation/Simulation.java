@@ -375,7 +375,8 @@ public final class Simulation {
         // leases until all is consumed.
         if (!messaging.isOver()
                 || cluster.leader().stream()
-                        .anyMatch(leader -> !leader.member().store().leases().isEmpty())) {
+                        .anyMatch(leader -> RegistryWorkload.hasLeasesToAwait(
+                                leader.member().store()))) {
             return false;
         }
         boolean isRequestOpen =
@@ -389,7 +390,7 @@ public final class Simulation {
         return isSame(all, each -> each.status().appliedIndex())
                 && isSame(all, each -> each.status().stateHash())
                 && recorder.calls().stream().allMatch(RecordedCall::isOver)
-                && all.stream().allMatch(each -> each.store().leases().isEmpty());
+                && all.stream().noneMatch(each -> RegistryWorkload.hasLeasesToAwait(each.store()));
     }
 
     private static <T> boolean isSame(List<T> all, Function<T, Object> what) {

@@ -10,6 +10,7 @@ import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.InstanceId;
+import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.simulation.workload.RecordedCall;
 import io.althing.simulation.workload.RecordedRenewals;
@@ -95,14 +96,22 @@ public final class RegistryCheck {
                 ServiceInstance instance = instance(put.instance().id());
                 yield instance != null
                         && instance.definition().equals(put.instance())
-                        && instance.state() == put.state()
+                        && hasOwnersState(instance, put.state())
                         && instance.lease() == put.lease();
             }
             case RegistryOperation.DeleteInstance delete -> instance(delete.instance()) == null;
             case RegistryOperation.SetState set -> {
                 ServiceInstance instance = instance(set.instance());
-                yield instance != null && instance.state() == set.state();
+                yield instance != null && hasOwnersState(instance, set.state());
             }
+            case RegistryOperation.OverrideState(var id, var state) -> {
+                ServiceInstance instance = instance(id);
+                InstanceState kept = state == InstanceState.STARTING ? InstanceState.UP : state;
+                yield instance != null && instance.state() == state && view.stateWhenUp(instance.definition()) == kept;
+            }
+            case RegistryOperation.DeleteOwnInstance delete -> instance(delete.instance()) == null;
+            case RegistryOperation.LoseOwner(var lease) ->
+                instances().stream().noneMatch(each -> each.lease() == lease);
             case RegistryOperation.ReportHealth report -> {
                 Registered<Check> check = view.check(report.check());
                 Health expected = view.isFlapping(report.check()) ? Health.CRITICAL : report.health();
@@ -113,6 +122,13 @@ public final class RegistryCheck {
             default -> true;
         };
         Checks.require(isDone, () -> "was confirmed and has no effect: " + request);
+    }
+
+    /// An operator's drain replaces each state of the owner but DRAINING.
+    private boolean hasOwnersState(ServiceInstance instance, InstanceState state) {
+        InstanceState ofOperator = view.stateWhenUp(instance.definition());
+        boolean isReplaced = ofOperator != InstanceState.UP && state != InstanceState.DRAINING;
+        return instance.state() == (isReplaced ? ofOperator : state);
     }
 
     private @Nullable ServiceInstance instance(InstanceId id) {

@@ -10,6 +10,7 @@ import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.RetryPolicy;
 import io.althing.feature.transactions.state.model.TransactionKind;
+import io.althing.simulation.check.Checks;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.store.data.Bytes;
 import java.util.ArrayList;
@@ -64,6 +65,7 @@ final class Applications {
         private final SimulatedTransaction transaction;
         private final int branches;
         private boolean isTriedWell = true;
+        private boolean isReportMissing;
 
         Run(int client, RandomGenerator random) {
             this.client = client;
@@ -177,13 +179,15 @@ final class Applications {
 
         private void addBranch(int branch) {
             var spec = spec(branch);
-            send(new AddBranch(transaction.id, spec), _ -> {
+            boolean isReported = transaction.kind == TransactionKind.TCC && random.nextInt(4) == 0;
+            send(new AddBranch(transaction.id, spec, isReported), _ -> {
                 var work = Objects.requireNonNull(transaction.branches.get(spec.name()));
                 work.isAdded = true;
                 // The participant may be slow, so that the transaction is rolled back meanwhile.
                 scheduler.after(random.nextLong(random.nextInt(8) == 0 ? 4 * SECOND : SECOND / 10), () -> {
                     boolean isDone = participants.begin(transaction, work);
                     if (isDone && random.nextBoolean()) {
+                        isReportMissing |= isReported;
                         next(branch);
                     } else {
                         send(new ReportTry(transaction.id, spec.name(), isDone, ""), _ -> next(branch));
@@ -204,6 +208,7 @@ final class Applications {
         private void decide(boolean isCommit) {
             send(new Decide(transaction.id, isCommit, ""), _ -> {
                 if (isCommit) {
+                    Checks.require(!isReportMissing, () -> transaction.id + " is committed without a promised report");
                     transaction.isCommitConfirmed = true;
                 } else {
                     transaction.isRollbackConfirmed = true;

@@ -24,6 +24,9 @@ final class RegistryRequests {
 
     private static final int INSTANCES = 3;
 
+    /// No owner has this lease.
+    private static final long OTHER_LEASE = 1;
+
     private final RandomGenerator random;
     private final long lease;
     private final String node;
@@ -120,7 +123,7 @@ final class RegistryRequests {
     }
 
     RegistryRequest change() {
-        return switch (random.nextInt(5)) {
+        return switch (random.nextInt(6)) {
             case 0 -> RegistryRequest.of(putNode());
             case 1 -> RegistryRequest.of(put(names.getFirst(), lease));
             case 2 ->
@@ -128,18 +131,28 @@ final class RegistryRequests {
                         put(RegistryObservations.REFUSED, lease),
                         new RegistryOperation.DeleteCheck(check("unknown"), RegistryOperation.ANY));
             case 3 -> RegistryRequest.of(new RegistryOperation.SetState(instance(one()), InstanceState.DRAINING));
+            // As another owner, which must not remove the instance.
+            case 4 -> RegistryRequest.of(new RegistryOperation.DeleteOwnInstance(instance(one()), OTHER_LEASE));
             default -> RegistryRequest.of(new RegistryOperation.ConfirmDrain(instance(one()), random.nextInt(3)));
         };
     }
 
     RegistryRequest drain(InstanceState state) {
-        return RegistryRequest.of(new RegistryOperation.SetState(instance(one()), state));
+        return RegistryRequest.of(
+                random.nextInt(3) == 0
+                        ? new RegistryOperation.OverrideState(instance(one()), state)
+                        : new RegistryOperation.SetState(instance(one()), state));
     }
 
     RegistryRequest leave() {
-        return new RegistryRequest(names.stream()
-                .<RegistryOperation>map(
-                        name -> new RegistryOperation.DeleteInstance(instance(name), RegistryOperation.ANY))
-                .toList());
+        return switch (random.nextInt(3)) {
+            case 0 -> RegistryRequest.of(new RegistryOperation.LoseOwner(lease));
+            case 1 -> RegistryRequest.of(new RegistryOperation.DeleteOwnInstance(instance(names.getFirst()), lease));
+            default ->
+                new RegistryRequest(names.stream()
+                        .<RegistryOperation>map(
+                                name -> new RegistryOperation.DeleteInstance(instance(name), RegistryOperation.ANY))
+                        .toList());
+        };
     }
 }

@@ -13,6 +13,7 @@ import io.althing.platform.feature.Features;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.simulation.script.SimConditions;
+import io.althing.store.StoreView;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.module.StateMachineModules;
@@ -53,6 +54,11 @@ public final class RegistryWorkload {
         for (int client = FIRST_CLIENT; client < FIRST_CLIENT + simConditions.registryClients(); client++) {
             open(client, scheduler.randomness().of("registry", client));
         }
+    }
+
+    /// A run does not wait for the timers that keep an operator's drain for an hour.
+    public static boolean hasLeasesToAwait(StoreView store) {
+        return store.leases().stream().anyMatch(lease -> lease.ttl().toHours() < 1);
     }
 
     private boolean isCutOff() {
