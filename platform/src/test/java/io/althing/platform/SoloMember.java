@@ -26,6 +26,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
@@ -242,6 +243,19 @@ public final class SoloMember implements Member, AutoCloseable {
                 .forEach((id, member) ->
                         members.add(new MemberView(id, member.name(), member.peerUrls(), member.clientUrls(), true)));
         return members;
+    }
+
+    /// Adds a member that has published its name, and is down since.
+    public void addFailedMember(long id, String name, String host) {
+        List<String> urls = List.of("http://" + host + ":1");
+        var written = new CompletableFuture<Outcome<List<CommandResult>>>();
+        List<Integer> modules = Features.stateMachines().numbers();
+        write(
+                List.of(
+                        new MembershipChange.Add(id, urls, true, 1),
+                        new MembershipChange.Publish(id, name, urls, List.of(), name, FeatureLevel.NEWEST, modules)),
+                written::complete);
+        written.join();
     }
 
     /// Members that a test has added have never responded.

@@ -42,6 +42,10 @@ public final class ConsulFixture implements AutoCloseable {
     public final ProtocolContext context = new ProtocolContext(member, TestOptions.DEFAULT);
     public final Protocol protocol;
     public final HttpClient client = HttpClient.newHttpClient();
+
+    /// Where the protocol believes that requests come from.
+    public volatile String clientAddress = "127.0.0.1";
+
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final Channel port;
 
@@ -74,7 +78,7 @@ public final class ConsulFixture implements AutoCloseable {
     }
 
     /// Does what the server does for a connection.
-    private static final class Connection extends SimpleChannelInboundHandler<FullHttpRequest> {
+    private final class Connection extends SimpleChannelInboundHandler<FullHttpRequest> {
         private final HttpEndpoint endpoint;
         private Runnable disconnected = () -> {};
 
@@ -92,7 +96,7 @@ public final class ConsulFixture implements AutoCloseable {
 
                 @Override
                 public ClientConnection client() {
-                    return new ClientConnection("127.0.0.1", "");
+                    return new ClientConnection(clientAddress, "");
                 }
 
                 @Override

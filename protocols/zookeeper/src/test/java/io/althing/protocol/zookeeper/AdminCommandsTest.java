@@ -32,6 +32,9 @@ class AdminCommandsTest {
         try (var server = new ZooKeeperFixture(Map.of(ZooKeeperProtocolModule.TEXT_COMMANDS, "*"))) {
             var client = server.client();
             client.exists("/watched", true);
+            assertThat(server.ask("srvr"))
+                    .containsPattern(
+                            "^Zookeeper version: [\\w.-]+, built on \\d\\d/\\d\\d/\\d{4} \\d\\d:\\d\\d \\w+\n");
             assertThat(value(server, "ruok", "command").getAsString()).isEqualTo("ruok");
             assertThat(value(server, "is_read_only", "read_only").getAsBoolean())
                     .isFalse();

@@ -26,14 +26,11 @@ import org.xbill.DNS.Type;
 class HealthCheckTest {
     private static final int SERVICES = 12;
 
-    private volatile int status = 200;
-
-    private static void register(HttpClient client, int port, String service, int target) throws Exception {
+    private static void register(HttpClient client, int port, String service, String check) throws Exception {
         String registration = """
-                {"Name": "%s", "Address": "127.0.0.1", "Port": %d,
-                 "Check": {"HTTP": "http://127.0.0.1:%d/", "Interval": "1s", "Timeout": "1s"}}""";
+                {"Name": "%s", "Address": "127.0.0.1", "Port": 80, "Check": {%s, "Interval": "1s"}}""";
         var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v1/agent/service/register"))
-                .PUT(HttpRequest.BodyPublishers.ofString(registration.formatted(service, target, target)))
+                .PUT(HttpRequest.BodyPublishers.ofString(registration.formatted(service, check)))
                 .build();
         HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
@@ -60,10 +57,10 @@ class HealthCheckTest {
     }
 
     @Test
-    void theOtherMembersTakeOverTheChecksOfAFailedOne() throws Exception {
+    void theOtherMembersTakeOverTheChecksOfAFailedOneExceptThoseOfItsLoopback() throws Exception {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
-            exchange.sendResponseHeaders(status, -1);
+            exchange.sendResponseHeaders(200, -1);
             exchange.close();
         });
         server.start();
@@ -75,16 +72,16 @@ class HealthCheckTest {
                         "--dns-listen-tcp=tcp://127.0.0.1:0",
                         "--health-check-networks=127.0.0.1");
                 HttpClient client = HttpClient.newHttpClient()) {
-            for (int i = 0; i < SERVICES; i++) {
-                register(
-                        client,
-                        cluster.protocolPort(0, "consul"),
-                        "web" + i,
-                        server.getAddress().getPort());
+            // The server keeps responding, but only the member that fails may check it. Any member may
+            // run an alias.
+            int port = cluster.protocolPort(2, "consul");
+            String url = "http://localhost:" + server.getAddress().getPort();
+            register(client, port, "web0", "\"HTTP\": \"" + url + "\"");
+            for (int i = 1; i < SERVICES; i++) {
+                register(client, port, "web" + i, "\"AliasService\": \"web0\"");
             }
             awaitFound(cluster.protocolPort(1, "dns"), SERVICES);
             cluster.stop(2);
-            status = 500;
             awaitFound(cluster.protocolPort(1, "dns"), 0);
         } finally {
             server.stop(0);

@@ -90,11 +90,12 @@ final class InstanceWriter {
             Health healthOfNode,
             KeyspaceView keys) {
         var id = instance.id();
+        var inherited = worst(healthOfNode, healthOfMember(instance, keys));
         return new ServiceInstance(
                 instance,
                 instance.address().isEmpty() ? nodeAddress : instance.address(),
                 state,
-                worst(healthOfNode, health(id.node(), id.name(), keys)),
+                worst(inherited, health(id.node(), id.name(), keys)),
                 lease,
                 ExpiryBrake.isOverdue(instance.service(), id, keys));
     }
@@ -230,8 +231,8 @@ final class InstanceWriter {
         return health(instance.definition().id().node(), "", keys);
     }
 
-    /// The worst health of the checks of an instance, or of the node's own. A [MemberCheck] counts as
-    /// one of the member's instance.
+    /// The worst health of the checks of an instance, or of the node's own. A [MemberCheck] is left
+    /// out: see [#healthOfMember].
     static Health health(String node, String instance, KeyspaceView keys) {
         var health = Health.PASSING;
         for (KeyValue pair : keys.range(RegistryKeys.range(RegistryKeys.CHECK, node, instance), ALL)) {
@@ -239,11 +240,22 @@ final class InstanceWriter {
                 health = worst(health, CheckRecord.health(pair));
             }
         }
-        if (instance.equals(MemberCheck.INSTANCE)) {
-            var pair = keys.get(RegistryKeys.check(new CheckId(node, MemberCheck.NAME), ""));
-            health = pair == null ? health : worst(health, CheckRecord.health(pair));
-        }
         return health;
+    }
+
+    /// What the [MemberCheck] of its node means for an instance.
+    private static Health healthOfMember(Instance instance, KeyspaceView keys) {
+        var pair = keys.get(RegistryKeys.check(new CheckId(instance.id().node(), MemberCheck.NAME), ""));
+        if (pair == null || !isFailedMember(pair)) {
+            return Health.PASSING;
+        }
+        var check = CheckRecord.decode(pair).check();
+        var node = NodeRecord.find(instance.id().node(), keys);
+        return node == null
+                        || MemberCheck.isIgnoredBy(
+                                instance, NodeRecord.registered(node).value(), check)
+                ? Health.PASSING
+                : check.health();
     }
 
     private static boolean isFailedMember(KeyValue check) {

@@ -151,10 +151,7 @@ final class RecordChanges {
             updateInstance(new InstanceId(id.node(), instance));
             return;
         }
-        if (id.name().equals(MemberCheck.NAME)) {
-            updateInstance(new InstanceId(id.node(), MemberCheck.INSTANCE));
-        }
-        if (healthOfNode(id) == healthBefore) {
+        if (!id.name().equals(MemberCheck.NAME) && healthOfNode(id) == healthBefore) {
             instances.nodeChecksChanged(id.node());
             return;
         }

@@ -10,12 +10,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.CheckKind;
 import io.althing.feature.registry.state.model.Health;
+import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.InstanceId;
+import io.althing.feature.registry.state.model.InstanceState;
+import io.althing.feature.registry.state.model.MemberCheck;
 import java.time.Duration;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ChecksTest {
     private static final InstanceId WEB = new InstanceId("n1", "web-1");
@@ -167,5 +173,31 @@ class ChecksTest {
         revision = registry.done(new RegistryOperation.DeleteCheck(CHECK, ANY));
         assertThat(registry.view().revisionOfChecksToRun()).isEqualTo(revision);
         assertThat(registry.view().checksToRun()).isEqualTo(List.of());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "10.0.0.1, '', CRITICAL",
+        "10.0.0.1, 10.0.0.1, CRITICAL",
+        "10.0.0.1, localhost, CRITICAL",
+        "10.0.0.1, 10.0.0.7, PASSING",
+        "127.0.0.1, '', PASSING",
+        "::1, ::1, PASSING"
+    })
+    void aFailedMemberCountsForTheInstancesOnItsMachine(String member, String address, Health expected) {
+        var instance = new Instance(WEB, "web", address, 80, List.of(), new TreeMap<>(), new TreeMap<>(), 1, 1, false);
+        var check = MemberCheck.passing("n1");
+        registry.done(
+                new RegistryOperation.PutNode(RegistryFixture.node("n1", member), RegistryOperation.ANY),
+                new RegistryOperation.PutInstance(instance, InstanceState.UP, 0, RegistryOperation.ANY),
+                new RegistryOperation.PutCheck(check, RegistryOperation.ANY));
+
+        registry.done(report(check.id(), Health.CRITICAL));
+        assertThat(registry.instance(WEB).health()).isEqualTo(expected);
+        putTtl(Health.PASSING, Duration.ZERO);
+        assertThat(registry.instance(WEB).health()).isEqualTo(expected);
+
+        registry.done(report(check.id(), Health.PASSING));
+        assertThat(registry.instance(WEB).health()).isEqualTo(Health.PASSING);
     }
 }

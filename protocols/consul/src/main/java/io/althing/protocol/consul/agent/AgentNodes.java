@@ -1,41 +1,113 @@
 package io.althing.protocol.consul.agent;
 
+import com.google.gson.JsonObject;
+import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.RegistryModule;
+import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.model.CheckId;
+import io.althing.feature.registry.state.model.Instance;
+import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.MemberCheck;
+import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.node.Member;
 import io.althing.node.Member.MemberView;
 import io.althing.protocol.consul.http.ApiCall;
+import io.althing.protocol.consul.http.ApiException;
+import io.althing.protocol.consul.registry.RegistryProposer;
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
-/// Finds the check that a client reports. Ids belong to the node of one member, as they belong to one
-/// agent in Consul. Only while a member is down do the others accept reports for its checks, so that
-/// the instances of its clients stay healthy.
+/// Finds the check or the instance that a client means. Ids belong to the node of one member, as they
+/// belong to one agent in Consul. Only while a member is down do the others stand in for it, so that
+/// its clients can keep their instances healthy, and remove them.
 final class AgentNodes {
     private AgentNodes() {}
 
     /// @param next takes the current registry and the check with this name, which may not exist
     static void findReportedCheck(ApiCall call, String name, BiConsumer<RegistryView, CheckId> next) {
         var own = new CheckId(call.agentNode(), name);
+        Predicate<RegistryView> isOwn = view -> view.check(own) != null || name.equals(MemberCheck.NAME);
+        findFailedMembers(call, isOwn, (view, nodes) -> {
+            List<CheckId> orphans = nodes.stream()
+                    .map(node -> new CheckId(node, name))
+                    .filter(id -> view.check(id) != null)
+                    .toList();
+            next.accept(view, orphans.size() == 1 ? orphans.getFirst() : own);
+        });
+    }
+
+    /// Finds an instance that a client removes or takes out of service. The id alone does not tell a
+    /// client of a failed member from one that repeats the removal of its own instance. The machine
+    /// does: Consul has one agent on each, so an id is unique there.
+    ///
+    /// @param next takes the current registry and the instance with this name, which may not exist
+    static void findInstance(ApiCall call, String name, BiConsumer<RegistryView, InstanceId> next) {
+        var own = new InstanceId(call.agentNode(), name);
+        Predicate<RegistryView> isOwn = view -> view.instance(own) != null || name.equals(MemberCheck.INSTANCE);
+        findFailedMembers(call, isOwn, (view, nodes) -> {
+            List<ServiceInstance> orphans = nodes.stream()
+                    .map(node -> view.instance(new InstanceId(node, name)))
+                    .filter(Objects::nonNull)
+                    .map(Registered::value)
+                    .toList();
+            List<ServiceInstance> ofClient = orphans.stream()
+                    .filter(orphan -> isMachineOfClient(call, orphan.host()))
+                    .toList();
+            if (orphans.isEmpty()) {
+                next.accept(view, own);
+            } else if (ofClient.size() == 1) {
+                next.accept(view, ofClient.getFirst().definition().id());
+            } else {
+                throw notOfClient(call, orphans.getFirst().definition());
+            }
+        });
+    }
+
+    /// Loopback tells nothing: all members of a cluster may share that machine.
+    private static boolean isMachineOfClient(ApiCall call, String host) {
+        InetAddress address = NetUtil.createInetAddressFromIpAddressString(host);
+        return address != null
+                && !address.isLoopbackAddress()
+                && address.equals(NetUtil.createInetAddressFromIpAddressString(call.clientAddress()));
+    }
+
+    private static ApiException notOfClient(ApiCall call, Instance orphan) {
+        InstanceId id = orphan.id();
+        RegistryProposer.checkPermission(
+                call, RegistryRequest.of(new RegistryOperation.DeleteInstance(id, RegistryOperation.ANY)));
+        var body = new JsonObject();
+        body.addProperty("Node", id.node());
+        body.addProperty("ServiceID", id.name());
+        return ApiException.notFound("Unknown service ID \"" + id.name() + "\" at this member. The member "
+                + id.node() + ", which is down, has an instance with this ID, but it may be that of another client."
+                + " To remove it, send PUT /v1/catalog/deregister with " + body
+                + "; to take it out of service, use \"althing ctl services drain\"");
+    }
+
+    /// @param isOwn whether the client means something on the node that it talks to
+    /// @param next takes the current registry and the nodes of the members that are down; none if the
+    ///     client means its own node
+    private static void findFailedMembers(
+            ApiCall call, Predicate<RegistryView> isOwn, BiConsumer<RegistryView, List<String>> next) {
         call.read(store -> {
             var view = new RegistryView(store.keys(RegistryModule.NUMBER));
-            if (view.check(own) != null || !call.otherAgent().isEmpty() || name.equals(MemberCheck.NAME)) {
-                next.accept(view, own);
+            if (isOwn.test(view) || !call.otherAgent().isEmpty()) {
+                next.accept(view, List.of());
                 return;
             }
             Member member = call.environment().member();
-            member.health(health -> call.read(later -> {
-                var current = new RegistryView(later.keys(RegistryModule.NUMBER));
-                List<CheckId> orphans = member.members().stream()
-                        .filter(other -> !health.isAlive(other.id()))
-                        .map(MemberView::name)
-                        .map(node -> new CheckId(node, name))
-                        .filter(id -> current.check(id) != null)
-                        .toList();
-                next.accept(current, orphans.size() == 1 ? orphans.getFirst() : own);
-            }));
+            member.health(health -> call.read(later -> next.accept(
+                    new RegistryView(later.keys(RegistryModule.NUMBER)),
+                    member.members().stream()
+                            .filter(other -> !health.isAlive(other.id()))
+                            .map(MemberView::name)
+                            .toList())));
         });
     }
 }

@@ -135,7 +135,8 @@ public final class AgentRoutes {
                         "dc",
                         call.environment().datacenter(),
                         "build",
-                        MemberNode.API_VERSION,
+                        // Nomad reads the version only if a revision follows.
+                        MemberNode.API_VERSION + ":althing",
                         "acls",
                         call.environment().member().store().auth().isEnabled() ? "1" : "0"))));
         json.addProperty("Status", isAlive ? STATUS_ALIVE : STATUS_FAILED);

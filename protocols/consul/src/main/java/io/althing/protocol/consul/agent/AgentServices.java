@@ -146,17 +146,16 @@ final class AgentServices {
     }
 
     private static void deregister(ApiCall call) {
-        var instance = new InstanceId(call.agentNode(), call.part(0));
-        var operation = new RegistryOperation.DeleteInstance(instance, RegistryOperation.ANY);
-        RegistryProposer.write(call, List.of(operation), call::respondOk);
+        AgentNodes.findInstance(call, call.part(0), (_, instance) -> {
+            var operation = new RegistryOperation.DeleteInstance(instance, RegistryOperation.ANY);
+            RegistryProposer.write(call, List.of(operation), call::respondOk);
+        });
     }
 
     private static void setMaintenance(ApiCall call) {
         boolean isEnabled = Maintenance.isEnabled(call);
-        var instance = new InstanceId(call.agentNode(), call.part(0));
-        call.read(store -> {
+        AgentNodes.findInstance(call, call.part(0), (view, instance) -> {
             var check = new CheckId(instance.node(), CheckJson.SERVICE_MAINTENANCE + instance.name());
-            var view = new RegistryView(store.keys(RegistryModule.NUMBER));
             var known = view.instance(instance);
             if (known == null) {
                 // As for a deregistration, only who may write the node learns which IDs it lacks.

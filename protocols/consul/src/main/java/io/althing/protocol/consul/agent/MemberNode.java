@@ -40,7 +40,6 @@ public final class MemberNode {
     private static final long PATIENCE_SECONDS = 10;
     private static final long RETRY_MILLIS = 200;
     private static final long REPEAT_MILLIS = 2_000;
-    private static final int SERVER_PORT = 8300;
 
     private final ProtocolContext context;
     private final String givenId;
@@ -125,7 +124,7 @@ public final class MemberNode {
                 .write(new RegistryRequest(operations).command().onBehalfOf(Caller.of(User.ROOT)), _ -> then.run());
     }
 
-    private static List<RegistryOperation> missing(RegistryView view, Node node) {
+    private List<RegistryOperation> missing(RegistryView view, Node node) {
         var instance = instance(node.name());
         var check = MemberCheck.passing(node.name());
         var knownNode = view.node(node.name());
@@ -167,7 +166,7 @@ public final class MemberNode {
     }
 
     private Node node(Member.MemberStatus status) {
-        String address = address(status.memberId());
+        String address = peerUrl().getHost().replaceAll("[\\[\\]]", "");
         var addresses = new TreeMap<>(Map.of("lan", address, "wan", address));
         if (address.matches("[0-9.]+")) {
             addresses.put("lan_ipv4", address);
@@ -180,22 +179,24 @@ public final class MemberNode {
         return new Node(status.name(), id, address, addresses, labels);
     }
 
-    /// The host at which other members reach this one.
-    private String address(long id) {
+    /// Where other members reach this one.
+    private URI peerUrl() {
+        long id = context.member().status().memberId();
         return context.member().members().stream()
                 .filter(member -> member.id() == id && !member.peerUrls().isEmpty())
                 .map(MemberView::peerUrls)
-                .map(urls -> URI.create(urls.getFirst()).getHost())
+                .map(urls -> URI.create(urls.getFirst()))
+                .filter(url -> url.getHost() != null)
                 .findFirst()
-                .orElse("127.0.0.1");
+                .orElse(URI.create("http://127.0.0.1"));
     }
 
-    private static Instance instance(String node) {
+    private Instance instance(String node) {
         return new Instance(
                 new InstanceId(node, MemberCheck.INSTANCE),
                 MemberCheck.INSTANCE,
                 "",
-                SERVER_PORT,
+                Math.max(0, peerUrl().getPort()),
                 List.of(),
                 Collections.emptySortedMap(),
                 Collections.emptySortedMap(),

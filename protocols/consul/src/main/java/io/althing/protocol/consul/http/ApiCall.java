@@ -58,6 +58,11 @@ public final class ApiCall {
         return caller;
     }
 
+    /// The IP address that the request came from.
+    public String clientAddress() {
+        return exchange.client().address();
+    }
+
     /// The registry that the request is about: that of this cluster, or a copy of another.
     public RegistryLocation registry() {
         return registry;

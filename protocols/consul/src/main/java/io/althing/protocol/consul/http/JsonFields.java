@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The fields of a JSON object in a request. As in Consul, `TaggedAddresses`, `taggedaddresses` and
 /// `tagged_addresses` are the same, a missing field and `null` too, and unknown fields are not read.
-/// A field with a value of another type is refused.
+/// A field with a value of another type is refused. As in Go, `null` in a list or a map of strings is
+/// the empty string.
 public final class JsonFields {
     private final Map<String, JsonElement> byName;
 
@@ -181,10 +182,10 @@ public final class JsonFields {
     public static List<String> texts(JsonElement value, String place) {
         List<String> texts = new ArrayList<>();
         for (JsonElement element : value.isJsonArray() ? value.getAsJsonArray() : List.of(value)) {
-            if (!value.isJsonArray() || !isText(element)) {
+            if (!value.isJsonArray() || !isText(element) && !element.isJsonNull()) {
                 throw refused(place, "a list of strings");
             }
-            texts.add(element.getAsString());
+            texts.add(element.isJsonNull() ? "" : element.getAsString());
         }
         return texts;
     }
@@ -199,10 +200,10 @@ public final class JsonFields {
     public SortedMap<String, String> textEntries(String name) {
         var texts = new TreeMap<String, String>();
         entries(name).forEach((key, value) -> {
-            if (!isText(value)) {
+            if (!isText(value) && !value.isJsonNull()) {
                 throw refused(place + name, "an object of strings");
             }
-            texts.put(key, value.getAsString());
+            texts.put(key, value.isJsonNull() ? "" : value.getAsString());
         });
         return texts;
     }

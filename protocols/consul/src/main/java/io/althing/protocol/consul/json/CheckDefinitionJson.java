@@ -256,9 +256,11 @@ final class CheckDefinitionJson {
         if (fields.number("OutputMaxSize", 0) > 0) {
             options.put("output-bytes-max", Integer.toString(fields.number("OutputMaxSize", 0)));
         }
-        fields.entries("Header")
-                .forEach((name, values) ->
-                        options.put(HEADER + name, String.join(", ", JsonFields.texts(values, "Header." + name))));
+        fields.entries("Header").forEach((name, values) -> {
+            if (!values.isJsonNull()) {
+                options.put(HEADER + name, String.join(", ", JsonFields.texts(values, "Header." + name)));
+            }
+        });
         return options;
     }
 }

@@ -160,7 +160,7 @@ public final class ServiceJson {
     private static SortedMap<String, TaggedAddress> parseTaggedAddresses(JsonFields fields) {
         var addresses = new TreeMap<String, TaggedAddress>();
         fields.entries("TaggedAddresses").forEach((name, value) -> {
-            var address = JsonFields.of(value, "TaggedAddresses." + name);
+            var address = JsonFields.of(value.isJsonNull() ? new JsonObject() : value, "TaggedAddresses." + name);
             addresses.put(name, new TaggedAddress(address.text("Address"), within("Port", address.number("Port", 0))));
         });
         return addresses;

@@ -44,8 +44,8 @@ final class InstanceSearch {
             var node = registry.node(id.node());
             if (node != null
                     && isDescribed(node.value(), instance.value())
-                    && isHealthy(id, registry.checks(id))
-                    && isHealthy(id, registry.checks(new InstanceId(id.node(), "")))) {
+                    && isHealthy(instance.value(), node.value(), registry.checks(id))
+                    && isHealthy(instance.value(), node.value(), registry.checks(new InstanceId(id.node(), "")))) {
                 found.add(instance);
             }
         }
@@ -73,10 +73,10 @@ final class InstanceSearch {
         return labels.entrySet().containsAll(required.entrySet());
     }
 
-    private boolean isHealthy(InstanceId id, List<Registered<Check>> checks) {
+    private boolean isHealthy(ServiceInstance instance, Node node, List<Registered<Check>> checks) {
         return checks.stream()
                 .map(Registered::value)
-                .filter(check -> !MemberCheck.isIgnoredBy(id, check))
+                .filter(check -> !MemberCheck.isIgnoredBy(instance.definition(), node, check))
                 .filter(check -> !target.ignoredChecks().contains(check.id().name()))
                 .allMatch(check ->
                         check.health() == Health.PASSING || check.health() == Health.WARNING && !target.onlyPassing());

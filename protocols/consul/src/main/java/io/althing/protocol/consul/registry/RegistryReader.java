@@ -161,9 +161,10 @@ public final class RegistryReader {
     /// The checks of an instance and of its node.
     public JsonArray checks(Registered<ServiceInstance> registered) {
         var checks = new JsonArray();
-        InstanceId id = registered.value().definition().id();
-        for (var check : nodeChecks.computeIfAbsent(id.node(), this::checksOfNode)) {
-            if (!MemberCheck.isIgnoredBy(id, check.value())) {
+        Instance instance = registered.value().definition();
+        for (var check : nodeChecks.computeIfAbsent(instance.id().node(), this::checksOfNode)) {
+            var node = MemberCheck.is(check.value()) ? view.node(instance.id().node()) : null;
+            if (node == null || !MemberCheck.isIgnoredBy(instance, node.value(), check.value())) {
                 checks.add(CheckJson.of(check, null));
             }
         }

@@ -30,6 +30,18 @@ final class AutopilotReports {
                 }));
     }
 
+    /// The limits by which [#health] judges. The cluster never removes a failed member by itself.
+    static void configuration(ApiCall call) {
+        long timeoutMillis = call.environment().member().status().electionTimeoutMillis();
+        var configuration = new JsonObject();
+        configuration.addProperty("CleanupDeadServers", false);
+        configuration.addProperty("LastContactThreshold", GoDuration.format(Duration.ofMillis(timeoutMillis)));
+        configuration.addProperty("MaxTrailingLogs", ClusterHealth.TRAILING_ENTRIES_MAX);
+        configuration.addProperty("MinQuorum", 0);
+        configuration.addProperty("ServerStabilizationTime", "0s");
+        call.respond(configuration);
+    }
+
     static void state(ApiCall call) {
         call.environment()
                 .member()

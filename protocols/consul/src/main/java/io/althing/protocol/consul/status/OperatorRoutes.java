@@ -31,7 +31,16 @@ public final class OperatorRoutes {
                 route("/v1/operator/raft/configuration", OperatorRoutes::configuration),
                 route("/v1/operator/autopilot/health", AutopilotReports::health),
                 route("/v1/operator/autopilot/state", AutopilotReports::state),
-                route("/v1/operator/usage", OperatorRoutes::usage));
+                route("/v1/operator/autopilot/configuration", AutopilotReports::configuration),
+                route("/v1/operator/usage", OperatorRoutes::usage),
+                ApiRoute.refused(
+                        "PUT",
+                        "/v1/operator/autopilot/configuration",
+                        "autopilot has no settings here: manage members with \"althing ctl member\""),
+                ApiRoute.refused(
+                        "DELETE",
+                        "/v1/operator/raft/peer",
+                        "members are not removed through this API: use \"althing ctl member remove\""));
     }
 
     private static ApiRoute route(String path, Consumer<ApiCall> handler) {

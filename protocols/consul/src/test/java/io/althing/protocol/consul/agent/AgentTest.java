@@ -307,4 +307,30 @@ class AgentTest {
         assertThat(CONSUL.put("/v1/agent/service/deregister/none", "").statusCode())
                 .isEqualTo(404);
     }
+
+    @Test
+    void nullInAListOrAMapIsTheEmptyValue() throws Exception {
+        register("""
+                {"Name": "web", "Tags": ["a", null], "Meta": {"zone": null}, "TaggedAddresses": {"lan": null},
+                 "Check": {"HTTP": "http://web/", "Interval": "1h", "Header": {"A": null, "B": [null]}}}""");
+
+        JsonObject web = CONSUL.json("/v1/agent/service/web").getAsJsonObject();
+        assertThat(web.get("Tags")).hasToString("[\"a\",\"\"]");
+        assertThat(web.get("Meta")).hasToString("{\"zone\":\"\"}");
+        assertThat(web.get("TaggedAddresses")).hasToString("{\"lan\":{\"Address\":\"\",\"Port\":0}}");
+        var view = new RegistryView(CONSUL.member.store().keys(RegistryModule.NUMBER));
+        assertThat(view.checksToRun().getFirst().definition().options()).isEqualTo(Map.of("header.B", ""));
+    }
+
+    @Test
+    void aMemberDescribesItselfAsAServerOfConsulDoes() throws Exception {
+        assertThat(CONSUL.get("/v1/status/peers").body()).contains("\"peer:1\"");
+        assertThat(CONSUL.get("/v1/catalog/service/consul").body()).contains("\"ServicePort\":1,");
+        assertThat(CONSUL.get("/v1/agent/self").body()).contains("\"build\":\"1.22.0:althing\"");
+        assertThat(CONSUL.get("/v1/operator/autopilot/configuration").body())
+                .contains("\"CleanupDeadServers\":false", "\"LastContactThreshold\":\"100ms\"");
+        assertThat(CONSUL.put("/v1/operator/autopilot/configuration", "{}").statusCode())
+                .isEqualTo(501);
+        assertThat(CONSUL.delete("/v1/operator/raft/peer?id=1").body()).contains("ctl member remove");
+    }
 }

@@ -80,8 +80,10 @@ public record TextCommands(
         return allowed.contains("*") || allowed.contains(word);
     }
 
+    /// Clients need a date here, and that for Go reads only the form of older ZooKeepers. Builds are
+    /// reproducible, so all of them have this date.
     private static String version() {
-        return "Zookeeper version: " + ServerFigures.VERSION + "\n";
+        return "Zookeeper version: " + ServerFigures.VERSION + ", built on 01/01/2026 00:00 GMT\n";
     }
 
     private static String hex(long number) {

@@ -122,7 +122,9 @@ public final class CheckSchedule implements AutoCloseable {
             }
             Health health = counts.count(result.health(), check.health(), definition);
             long now = System.nanoTime();
-            boolean isOutputDue = check.output().isEmpty() || now - outputNanos >= OUTPUT_INTERVAL_NANOS;
+            boolean isOutputDue = check.output().isEmpty()
+                    || check.output().startsWith(Assignment.NOT_RUN)
+                    || now - outputNanos >= OUTPUT_INTERVAL_NANOS;
             if (health != check.health() || isOutputDue && !result.output().equals(check.output())) {
                 outputNanos = now;
                 registry.report(id, health, result.output());

@@ -5,6 +5,8 @@ import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.model.Check;
+import io.althing.feature.registry.state.model.Health;
+import io.althing.node.ClusterHealth;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs this member's share of the registry's checks. Each check is run by one of the members that
 /// renew a lease; when a member fails, the others take its checks over as soon as the lease ends.
-/// Without checks there is a watch, and nothing else. Any thread.
+/// See [Assignment] for the exceptions. Without checks there is a watch, and nothing else. Any thread.
 public final class MemberChecks implements MetricsSource, AutoCloseable {
     private static final Duration LEASE_TTL = Duration.ofSeconds(5);
     private static final Duration RENEWAL_INTERVAL = Duration.ofMillis(1500);
@@ -52,6 +54,9 @@ public final class MemberChecks implements MetricsSource, AutoCloseable {
 
     /// Written under the lock.
     private volatile @Nullable Share share;
+
+    /// Written under the lock.
+    private volatile Assignment assignment = Assignment.NONE;
 
     private volatile boolean isClosed;
 
@@ -116,15 +121,8 @@ public final class MemberChecks implements MetricsSource, AutoCloseable {
             current = start();
             share = current;
         }
-        List<Long> members = view.checkRunners();
-        long self = member.status().memberId();
-        current.schedule()
-                .setChecks(
-                        members.contains(self)
-                                ? checks.stream()
-                                        .filter(check -> Distribution.memberFor(check.id(), members) == self)
-                                        .toList()
-                                : List.of());
+        assignment = Assignment.of(member.status().memberId(), checks, view.checkRunners(), member.members());
+        current.schedule().setChecks(assignment.toRun());
         refreshDelayNanos = Math.max(REFRESH_DELAY_NANOS, PAUSE_FACTOR * (System.nanoTime() - begin));
     }
 
@@ -152,6 +150,25 @@ public final class MemberChecks implements MetricsSource, AutoCloseable {
                 registry.write(runChecks);
             }
         });
+        if (!assignment.members().equals(member.members())) {
+            refreshLater();
+        } else if (!assignment.stranded().isEmpty()) {
+            member.health(health -> Thread.startVirtualThread(() -> reportStranded(health)));
+        }
+    }
+
+    /// A member without a lease may be about to get its first one, so the leader must miss it, too.
+    private void reportStranded(ClusterHealth health) {
+        if (health.leaderId() == 0) {
+            return;
+        }
+        assignment.stranded().stream()
+                .filter(each ->
+                        each.owner() == null || !health.isAlive(each.owner().id()))
+                .filter(each -> registry.check(each.id()) instanceof Check check
+                        && (check.health() != Health.CRITICAL || !check.output().equals(each.output())))
+                .limit(RUNS_MAX)
+                .forEach(each -> registry.report(each.id(), Health.CRITICAL, each.output()));
     }
 
     private void stop() {
@@ -163,6 +180,7 @@ public final class MemberChecks implements MetricsSource, AutoCloseable {
             // The others take over at once.
             member.write(new Command.RevokeLease(current.lease()).onBehalfOf(Caller.of(User.ROOT)), _ -> {});
             share = null;
+            assignment = Assignment.NONE;
         }
     }
 

@@ -6,8 +6,8 @@ import java.util.Collections;
 /// The check of a member's node that says whether the member runs. The member registers it, and
 /// the leader reports its health.
 ///
-/// Unlike other checks of a node, it counts only for the instance [#INSTANCE], which stands for the
-/// member. The other instances on the node run on other machines, and outlive the member.
+/// Unlike other checks of a node, it does not count for all instances on the node: those that run on
+/// other machines outlive the member.
 public final class MemberCheck {
     /// Consul's clients know this name, and link their sessions to it by default.
     public static final String NAME = "serfHealth";
@@ -50,8 +50,16 @@ public final class MemberCheck {
     }
 
     /// Returns whether a check of a node is the failure of a member that does not count for this
-    /// instance on the node.
-    public static boolean isIgnoredBy(InstanceId instance, Check check) {
-        return is(check) && check.health() != Health.PASSING && !instance.name().equals(INSTANCE);
+    /// instance on the node. It counts for the member's own instance, and for those on its machine. A
+    /// member at a loopback address shares its machine with the others, so that machine still runs.
+    public static boolean isIgnoredBy(Instance instance, Node node, Check check) {
+        if (!is(check)
+                || check.health() == Health.PASSING
+                || instance.id().name().equals(INSTANCE)) {
+            return false;
+        }
+        String address = instance.address();
+        boolean isOnMachine = address.isEmpty() || address.equalsIgnoreCase(node.address()) || Loopback.is(address);
+        return !isOnMachine || Loopback.is(node.address());
     }
 }

@@ -21,17 +21,20 @@ import io.althing.platform.TestOptions;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.MembershipChange;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,8 +58,6 @@ class MemberChecksTest {
             exchange.close();
         });
         server.start();
-        var node = new Node("n", "", "127.0.0.1", Collections.emptySortedMap(), Collections.emptySortedMap());
-        write(new RegistryOperation.PutNode(node, RegistryOperation.ANY));
     }
 
     @AfterEach
@@ -78,6 +79,12 @@ class MemberChecksTest {
     }
 
     private void register(String name, CheckKind kind, String target) throws Exception {
+        register(new CheckId("n", name), kind, target, Health.CRITICAL);
+    }
+
+    private void register(CheckId id, CheckKind kind, String target, Health health) throws Exception {
+        var node = new Node(id.node(), "", "127.0.0.1", Collections.emptySortedMap(), Collections.emptySortedMap());
+        write(new RegistryOperation.PutNode(node, RegistryOperation.ANY));
         var definition = new CheckDefinition(
                 kind,
                 target,
@@ -89,7 +96,7 @@ class MemberChecksTest {
                 1,
                 Duration.ZERO,
                 "");
-        var check = new Check(new CheckId("n", name), name, "", Health.CRITICAL, "", "", definition);
+        var check = new Check(id, id.name(), "", health, "", "", definition);
         write(new RegistryOperation.PutCheck(check, RegistryOperation.ANY));
     }
 
@@ -98,8 +105,12 @@ class MemberChecksTest {
     }
 
     private Check check(String name) {
+        return check(new CheckId("n", name));
+    }
+
+    private Check check(CheckId id) {
         var view = new RegistryView(member.store().keys(RegistryModule.NUMBER));
-        return Objects.requireNonNull(view.check(new CheckId("n", name))).value();
+        return Objects.requireNonNull(view.check(id)).value();
     }
 
     private static void await(BooleanSupplier condition) {
@@ -160,5 +171,47 @@ class MemberChecksTest {
             write(new RegistryOperation.DeleteCheck(new CheckId("n", "web" + i), RegistryOperation.ANY));
         }
         await(() -> member.store().leaseCount() == 0);
+    }
+
+    @Test
+    void aMemberRunsTheChecksOfLoopbackOnItsOwnNodeAndNoOthers() throws Exception {
+        member.addFailedMember(OTHER_MEMBER, "other", "10.0.0.2");
+        write(Command.GrantLease.ofSeconds(5, 10));
+        write(new RegistryOperation.RunChecks(OTHER_MEMBER, 5));
+        int port = server.getAddress().getPort();
+        List<String> hosts = List.of("", "localhost", "LOCALHOST", "127.0.0.1", "127.1.2.3", "[::1]", "0.0.0.0");
+        for (String host : hosts) {
+            register(new CheckId("other", "at" + host), CheckKind.TCP, host + ":" + port, Health.PASSING);
+        }
+        for (int i = 0; i < 20; i++) {
+            register(new CheckId("solo", "web" + i), CheckKind.HTTP, url(), Health.CRITICAL);
+        }
+        await(() -> IntStream.range(0, 20)
+                .allMatch(i -> check(new CheckId("solo", "web" + i)).health() == Health.PASSING));
+        assertThat(runs(20)).isTrue();
+        assertThat(hosts)
+                .allMatch(host -> check(new CheckId("other", "at" + host)).health() == Health.PASSING);
+
+        write(new Command.RevokeLease(5));
+
+        await(() -> hosts.stream()
+                .map(host -> check(new CheckId("other", "at" + host)))
+                .allMatch(check ->
+                        check.health() == Health.CRITICAL && check.output().contains("other, which is down")));
+        assertThat(runs(20)).isTrue();
+    }
+
+    @Test
+    void aCheckOfLoopbackOnAnotherNodeRunsOnlyWhileAllMembersShareAMachine() throws Exception {
+        member.addFailedMember(OTHER_MEMBER, "other", "10.0.0.2");
+        register(new CheckId("n", "web"), CheckKind.HTTP, url(), Health.PASSING);
+        await(() -> check("web").health() == Health.CRITICAL);
+        assertThat(check("web").output()).contains("several machines");
+        assertThat(requests).hasValue(0);
+
+        status = 500;
+        write(new MembershipChange.Update(OTHER_MEMBER, List.of("http://peer:2")));
+
+        await(() -> check("web").output().contains("500"));
     }
 }

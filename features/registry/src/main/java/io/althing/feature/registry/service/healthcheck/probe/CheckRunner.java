@@ -2,6 +2,7 @@ package io.althing.feature.registry.service.healthcheck.probe;
 
 import io.althing.feature.registry.state.model.CheckDefinition;
 import io.althing.feature.registry.state.model.CheckKind;
+import io.althing.feature.registry.state.model.Loopback;
 import io.althing.platform.TargetNetworks;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.codec.http.HttpClientCodec;
@@ -106,6 +107,17 @@ public final class CheckRunner implements AutoCloseable {
             return CheckResult.critical("no response within " + timeout.toMillis() + " ms");
         } catch (IOException | IllegalArgumentException e) {
             return CheckResult.critical(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /// Whether a check connects to the machine that runs it, whichever that is.
+    public static boolean isOfLoopback(CheckDefinition definition) {
+        try {
+            return definition.kind() != CheckKind.ALIAS
+                    && Loopback.is(Target.parse(definition.target()).host());
+        } catch (IllegalArgumentException _) {
+            // A run reports what is wrong with the target.
+            return false;
         }
     }
 

@@ -1,0 +1,81 @@
+package io.althing.feature.registry.service.healthcheck;
+
+import io.althing.feature.registry.service.healthcheck.probe.CheckRunner;
+import io.althing.feature.registry.state.model.Check;
+import io.althing.feature.registry.state.model.CheckId;
+import io.althing.feature.registry.state.model.Loopback;
+import io.althing.node.Member.MemberView;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// What one member does for the checks. A check of loopback is right only on one machine: on a
+/// member's node, that member runs it. All others are divided by [Distribution].
+///
+/// @param members the cluster that it was made for
+/// @param toRun the checks that this member runs
+/// @param stranded the checks that no member can run, and that this one reports as critical
+record Assignment(List<MemberView> members, List<Check> toRun, List<Stranded> stranded) {
+    static final Assignment NONE = new Assignment(List.of(), List.of(), List.of());
+
+    /// The start of the output of a stranded check.
+    static final String NOT_RUN = "The check is not run: ";
+
+    /// @param owner the member that must run it; null if its node is not that of a member
+    record Stranded(CheckId id, @Nullable MemberView owner) {
+        String output() {
+            return NOT_RUN
+                    + (owner == null
+                            ? "its target is loopback, and the members run on several machines. Give it the address"
+                                    + " of the service's machine, or register it at an agent on that machine"
+                            : "its target is loopback on the machine of the member " + owner.name()
+                                    + ", which is down");
+        }
+    }
+
+    /// @param runners the ids of the members that run checks now
+    static Assignment of(long self, List<Check> checks, List<Long> runners, List<MemberView> members) {
+        if (!runners.contains(self)) {
+            return new Assignment(members, List.of(), List.of());
+        }
+        boolean isOneMachine = isOneMachine(members);
+        List<Check> toRun = new ArrayList<>();
+        List<Stranded> stranded = new ArrayList<>();
+        for (Check check : checks) {
+            boolean isOfLoopback = CheckRunner.isOfLoopback(check.definition());
+            MemberView owner = isOfLoopback ? named(check.id().node(), members) : null;
+            if (owner != null && runners.contains(owner.id())) {
+                if (owner.id() == self) {
+                    toRun.add(check);
+                }
+            } else if (Distribution.memberFor(check.id(), runners) == self) {
+                if (owner != null || isOfLoopback && !isOneMachine) {
+                    stranded.add(new Stranded(check.id(), owner));
+                } else {
+                    toRun.add(check);
+                }
+            }
+        }
+        return new Assignment(members, toRun, stranded);
+    }
+
+    private static @Nullable MemberView named(String name, List<MemberView> members) {
+        return members.stream()
+                .filter(member -> member.name().equals(name))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static boolean isOneMachine(List<MemberView> members) {
+        return members.stream()
+                        .flatMap(member -> member.peerUrls().stream().limit(1))
+                        .map(url -> Objects.requireNonNullElse(URI.create(url).getHost(), url))
+                        .map(host -> Loopback.is(host) ? "localhost" : host.toLowerCase(Locale.ROOT))
+                        .distinct()
+                        .count()
+                <= 1;
+    }
+}
