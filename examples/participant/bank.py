@@ -120,6 +120,9 @@ def connect():
 
 
 class Handler(BaseHTTPRequestHandler):
+    # Keeps connections open. Some clients reuse one that HTTP/1.0 closes, and their next call fails.
+    protocol_version = "HTTP/1.1"
+
     def do_GET(self):
         with connect() as database:
             self.respond(200, json.dumps(account(database)))
