@@ -23,7 +23,8 @@ final class TestRun {
         this.out = out;
     }
 
-    /// Selects tests, runs Maven, and prints the slowest test classes and the crashes of JVMs.
+    /// Selects tests, runs Maven, and prints the slowest test classes, the crashes of JVMs and, last
+    /// of all, the tests that failed.
     ///
     /// @return Maven's exit code
     /// @throws IllegalArgumentException if the arguments select no test
@@ -51,15 +52,17 @@ final class TestRun {
         maven.add("-Dalthing.starts=" + starts);
         printLeftOut(testSelection);
         BuildTimes buildTimes = new BuildTimes();
+        FailedTests failedTests = new FailedTests();
         FileTime start = FileTime.from(Instant.now());
         long startNanos = System.nanoTime();
-        int exitCode = run(maven, buildTimes);
+        int exitCode = run(maven, buildTimes, failedTests);
         Files.readAllLines(starts).forEach(buildTimes::readClusterStart);
         BuildTimesReport page = new BuildTimesReport(buildTimes, System.nanoTime() - startNanos);
         page.writeTo(checkout.resolve(FOLDER).resolve("times.md"));
         out.print(page.slowest());
         out.print(CrashReports.since(start, checkout));
         printLeftOut(testSelection);
+        out.print(failedTests.summary());
         // A quiet Maven does not print which tests ran.
         boolean isQuiet = maven.contains("-q") || maven.contains("--quiet");
         if (exitCode == 0 && !only.isEmpty() && !isQuiet && buildTimes.classes().isEmpty()) {
@@ -103,7 +106,8 @@ final class TestRun {
         return lines;
     }
 
-    private int run(List<String> command, BuildTimes buildTimes) throws IOException, InterruptedException {
+    private int run(List<String> command, BuildTimes buildTimes, FailedTests failedTests)
+            throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command)
                 .directory(checkout.toFile())
                 .redirectErrorStream(true)
@@ -113,6 +117,7 @@ final class TestRun {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 out.println(line);
                 buildTimes.read(line, System.nanoTime());
+                failedTests.read(line);
             }
         }
         return process.waitFor();
