@@ -90,11 +90,21 @@ final class PeerConnection {
         // Not on the event loop: resolving a name may take seconds, and consensus runs there.
         Thread.ofVirtual().name("resolve").start(() -> {
             try {
-                connect(NettyChannels.resolve(endpoint.address()), endpoint, tls);
+                SocketAddress address = NettyChannels.resolve(endpoint.address());
+                onEventLoop(() -> connect(address, endpoint, tls));
             } catch (UnknownHostException e) {
-                retry();
+                onEventLoop(this::retry);
             }
         });
+    }
+
+    /// On another thread, the event loop could end between a task's check and its use of the loop.
+    private void onEventLoop(Runnable task) {
+        try {
+            network.loops().execute(task);
+        } catch (RejectedExecutionException _) {
+            // The member has stopped.
+        }
     }
 
     private void connect(SocketAddress address, Peer.Endpoint endpoint, @Nullable PeerTls tls) {
