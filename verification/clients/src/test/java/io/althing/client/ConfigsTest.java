@@ -125,8 +125,8 @@ class ConfigsTest {
         try (Althing operator = cluster.connect()) {
             publish(operator, name, "a=1");
             operator.configs().subscribe(name, ConfigParser.text(), options).get();
-            Waiting.until(() -> folder.toFile().list().length == 1);
         }
+        assertThat(folder).as("when the client is closed").isDirectoryContaining("glob:**.config");
         for (int member = 0; member < cluster.size(); member++) {
             cluster.stop(member);
         }

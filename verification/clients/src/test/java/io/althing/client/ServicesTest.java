@@ -19,6 +19,7 @@ import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -129,7 +130,7 @@ class ServicesTest {
             registration.started().await();
             ServiceView view =
                     althing.services().subscribe("away", saved).started().await();
-            Waiting.until(() -> folder.toFile().list().length == 1);
+            Waiting.until(() -> Files.exists(folder.resolve("away.instances")));
             for (int member = 0; member < cluster.size(); member++) {
                 cluster.stop(member);
             }
@@ -186,7 +187,6 @@ class ServicesTest {
                         .orElse(0);
     }
 
-    /// The members themselves are the instances, and their key-value service is called.
     @Test
     void theDrainOfAnOperatorHoldsUntilTheProgramRemovesItsInstance(TestCluster cluster) {
         var options = InstanceOptions.of("held", HOST, 1);
@@ -212,6 +212,7 @@ class ServicesTest {
         }
     }
 
+    /// The members themselves are the instances, and their key-value service is called.
     @Test
     void aChannelOfGrpcCallsAllInstancesOfAService(TestCluster cluster) throws Exception {
         try (Althing althing = cluster.connect();

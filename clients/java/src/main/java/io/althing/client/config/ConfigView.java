@@ -179,12 +179,19 @@ public final class ConfigView<T> implements AutoCloseable {
         });
     }
 
-    /// Ends the subscription. The value stays.
+    /// Ends the subscription. The value stays. If there is a folder for snapshots, the value is saved
+    /// before this returns, and nothing is written afterwards.
     @Override
     public void close() {
         stream.close();
         started.completeExceptionally(new ClientClosedException("the subscription was closed", null));
         onClose.accept(this);
+        if (snapshots != null) {
+            snapshots.close(() -> {
+                Current<T> now = current;
+                return now == null ? null : now.wire();
+            });
+        }
     }
 
     private void apply(ClientConfig wire) {

@@ -13,6 +13,7 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.function.Supplier;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.GCMParameterSpec;
@@ -42,6 +43,11 @@ final class SnapshotStore {
 
     private @Nullable SecretKeySpec key;
 
+    /// What was last read from the file or written to it.
+    private @Nullable ClientConfig stored;
+
+    private boolean isClosed;
+
     /// @param savedAt when it was last saved
     record Saved(ClientConfig config, Instant savedAt) {}
 
@@ -52,7 +58,7 @@ final class SnapshotStore {
     }
 
     @Nullable
-    Saved read() {
+    synchronized Saved read() {
         try {
             byte[] all = Files.readAllBytes(file);
             if (all.length < HEAD_BYTES || all[0] != VERSION) {
@@ -61,9 +67,8 @@ final class SnapshotStore {
             byte[] saltOfFile = Arrays.copyOfRange(all, 1, 1 + SALT_BYTES);
             byte[] plain =
                     cipher(Cipher.DECRYPT_MODE, key(saltOfFile), all).doFinal(all, HEAD_BYTES, all.length - HEAD_BYTES);
-            return new Saved(
-                    ClientConfig.parseFrom(plain),
-                    Files.getLastModifiedTime(file).toInstant());
+            stored = ClientConfig.parseFrom(plain);
+            return new Saved(stored, Files.getLastModifiedTime(file).toInstant());
         } catch (NoSuchFileException e) {
             return null;
         } catch (IOException | GeneralSecurityException e) {
@@ -75,7 +80,20 @@ final class SnapshotStore {
         }
     }
 
+    /// Waits for a write that is running, saves the latest configuration if that is still to do,
+    /// and ignores all later writes.
+    synchronized void close(Supplier<@Nullable ClientConfig> latest) {
+        ClientConfig last = latest.get();
+        if (last != null && !last.equals(stored)) {
+            write(last);
+        }
+        isClosed = true;
+    }
+
     synchronized void write(ClientConfig config) {
+        if (isClosed) {
+            return;
+        }
         try {
             SecureRandom random = new SecureRandom();
             if (key == null) {
@@ -101,6 +119,7 @@ final class SnapshotStore {
                             .put(encrypted)
                             .array());
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            stored = config;
         } catch (IOException | GeneralSecurityException e) {
             LOG.log(System.Logger.Level.WARNING, "cannot save the configuration to " + file, e);
         }

@@ -73,7 +73,6 @@ public final class ServiceView implements AutoCloseable {
     private volatile long confirmedNanos = System.nanoTime();
     private volatile long savedNanos = System.nanoTime();
     private volatile @Nullable AlthingException failure;
-    private volatile boolean isClosed;
 
     ServiceView(Rpc rpc, String service, SubscriptionOptions options, Consumer<ServiceView> onClose) {
         this(rpc, service, "", options, onClose);
@@ -243,11 +242,13 @@ public final class ServiceView implements AutoCloseable {
         return () -> sequentialExecutor.execute(() -> listeners.remove(listener));
     }
 
-    /// Ends the subscription. The last instances stay.
+    /// Ends the subscription. The last instances stay. No snapshot is written after this returns.
     @Override
     public void close() {
-        isClosed = true;
         stream.close();
+        if (snapshotFile != null) {
+            snapshotFile.close();
+        }
         otherDatacenters.forEach(ServiceView::close);
         started.completeExceptionally(new ClientClosedException("the subscription was closed", null));
         onClose.accept(this);
@@ -308,7 +309,7 @@ public final class ServiceView implements AutoCloseable {
         isSaveDue.set(false);
         savedNanos = System.nanoTime();
         Known current = known;
-        if (snapshotFile != null && !isClosed && !current.sinceNanos().isEmpty()) {
+        if (snapshotFile != null && !current.sinceNanos().isEmpty()) {
             snapshotFile.write(current.wire());
         }
     }

@@ -20,6 +20,7 @@ final class SnapshotFile {
 
     private final Path file;
     private long savedRevision;
+    private boolean isClosed;
 
     /// @param age time since the instances were last confirmed
     record Saved(SubscribeResponse instances, Duration age) {}
@@ -42,7 +43,15 @@ final class SnapshotFile {
         }
     }
 
+    /// Waits for a write that is running, and ignores all later ones.
+    synchronized void close() {
+        isClosed = true;
+    }
+
     synchronized void write(SubscribeResponse instances) {
+        if (isClosed) {
+            return;
+        }
         try {
             if (instances.getRevision() == savedRevision) {
                 Files.setLastModifiedTime(file, FileTime.from(Instant.now()));
