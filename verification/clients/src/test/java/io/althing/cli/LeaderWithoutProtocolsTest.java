@@ -3,6 +3,8 @@ package io.althing.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.althing.client.config.ConfigFile;
+import io.althing.client.config.ConfigName;
 import io.althing.testkit.Leadership;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;
@@ -16,17 +18,13 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// What happens without a request also happens while the leader has all optional protocols off. The
 /// tests of ZooKeeper's, Nacos', Seata's and RocketMQ's clients have such a leader, too.
@@ -89,15 +87,16 @@ class LeaderWithoutProtocolsTest {
     }
 
     @Test
-    void aScheduledReleaseReachesApollosClients(@TempDir Path folder) throws Exception {
-        var ctl = CliRunner.of(cluster).with("EDITOR", "cp " + Files.writeString(folder.resolve("next"), "a=later\n"));
-        String soon =
-                Instant.now().plusSeconds(3).truncatedTo(ChronoUnit.SECONDS).toString();
-
-        var edited = ctl.run("config", "edit", "--app", "orders");
-        assertThat(edited.code()).as(edited.err()).isZero();
-        var scheduled = ctl.run("config", "release", "--app", "orders", "--at", soon);
-        assertThat(scheduled.code()).as(scheduled.err()).isZero();
+    void aScheduledReleaseReachesApollosClients() {
+        var name = ConfigName.of("orders", "application");
+        try (var althing = cluster.connect()) {
+            var drafts = althing.configAdmin().drafts();
+            var saved = drafts.save(name, new ConfigFile(ConfigFile.Format.PROPERTIES, "a=later\n"), "", "")
+                    .await();
+            // Not with ctl, which refuses a time that has passed while a busy machine started the command.
+            drafts.release(name, saved.revision(), Instant.now().plusSeconds(2), "")
+                    .await();
+        }
 
         awaitText("apollo", "/configs/orders/default/application", "later");
     }

@@ -91,10 +91,12 @@ class SessionTest {
                     .open(SessionOptions.defaults().label("many"))
                     .await());
         }
+        // There can be more: a request that the client has repeated leaves an unused session.
         assertThat(CliRunner.of(cluster).run("session", "list", "-o", "json").lines())
                 .filteredOn(line -> line.contains("\"label\":\"many\""))
+                .map(line -> Long.parseUnsignedLong(line.replaceFirst(".*\"session\":\"(\\w+)\".*", "$1"), 16))
                 .doesNotHaveDuplicates()
-                .hasSize(230);
+                .containsAll(open.stream().map(Session::id).toList());
         open.forEach(Session::close);
     }
 

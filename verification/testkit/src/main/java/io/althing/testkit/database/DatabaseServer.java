@@ -112,6 +112,8 @@ public final class DatabaseServer implements AutoCloseable {
                         "--skip-grant-tables",
                         "--basedir=" + executable.resolveSibling("..").normalize(),
                         "--datadir=" + data,
+                        // A starting server deletes the temporary tables that it finds, also those of others.
+                        "--tmpdir=" + data,
                         "--socket=" + data.resolve("socket"),
                         "--port=" + port,
                         "--bind-address=127.0.0.1",
