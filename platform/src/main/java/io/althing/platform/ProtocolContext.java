@@ -11,12 +11,16 @@ import io.althing.platform.authentication.HmacTokenProvider;
 import io.althing.platform.authentication.JwtTokenProvider;
 import io.althing.platform.authentication.PasswordHasher;
 import io.althing.platform.authentication.TokenProvider;
+import io.althing.platform.controller.MemberControllers;
 import io.althing.platform.grpc.CatchUpInterceptor;
 import io.althing.platform.grpc.GrpcMethodPolicy;
 import io.althing.platform.grpc.LeaderLossMonitor;
 import io.althing.platform.grpc.LeaderRequiredInterceptor;
 import io.althing.platform.grpc.LearnerInterceptor;
 import io.althing.platform.grpc.ResponseBudget;
+import io.althing.platform.read.StateAccess;
+import io.althing.platform.read.StateReaders;
+import io.althing.platform.state.TypedStateMachine;
 import io.althing.platform.waiting.CallbackExecutor;
 import io.althing.platform.waiting.WaitingCalls;
 import io.althing.platform.waiting.WatchSubscription;
@@ -63,6 +67,8 @@ public final class ProtocolContext implements AutoCloseable {
     private final HotKeys hotKeys = new HotKeys(System.nanoTime());
     private final RevisionTimes revisionTimes = new RevisionTimes();
     private final CompletableFuture<Void> modulesReady;
+    private final StateReaders stateReaders;
+    private final MemberControllers controllers;
     private final Map<Class<?>, Object> shared = new HashMap<>();
 
     public ProtocolContext(Member member, ProtocolOptions options) {
@@ -90,6 +96,8 @@ public final class ProtocolContext implements AutoCloseable {
                 0,
                 1,
                 TimeUnit.SECONDS);
+        this.stateReaders = new StateReaders(member, threads("state-reads"), watchExecutor, timers);
+        this.controllers = new MemberControllers(member, this::provided);
         this.modulesReady = ModuleReadiness.await(member, timers);
     }
 
@@ -104,6 +112,17 @@ public final class ProtocolContext implements AutoCloseable {
     /// The member: reads, linearizable or of its own state, writes, watches, leases.
     public Member member() {
         return member;
+    }
+
+    /// Returns the way to write, read and follow the state of a feature. Costs nothing.
+    public <O> StateAccess<O> access(TypedStateMachine<O> stateMachine) {
+        return new StateAccess<>(stateMachine, stateReaders);
+    }
+
+    /// Returns what runs the controllers of this member. They get their settings and their I/O from
+    /// [#provide].
+    public MemberControllers controllers() {
+        return controllers;
     }
 
     public ProtocolOptions options() {
@@ -141,6 +160,12 @@ public final class ProtocolContext implements AutoCloseable {
                 throw new IllegalStateException(type.getName() + " was used before it was provided");
             }
         }
+    }
+
+    private Object provided(Class<?> type) {
+        return shared(type, _ -> {
+            throw new IllegalStateException("a controller needs " + type.getName() + ", which no feature provides");
+        });
     }
 
     /// Runs callbacks of watches; they never block.
@@ -220,14 +245,17 @@ public final class ProtocolContext implements AutoCloseable {
     /// in queues, which a broken call may lose.
     public void drain() {
         waitingCalls.drain();
+        stateReaders.drain();
     }
 
     @Override
     public void close() {
+        controllers.close();
         synchronized (shared) {
             shared.values().forEach(ProtocolContext::close);
         }
         timers.shutdownNow();
+        stateReaders.close();
         passwordHasher.close();
         watchExecutor.shutdown();
         backgroundExecutor.shutdownNow();

@@ -123,7 +123,8 @@ public final class SoloMember implements Member, AutoCloseable {
 
     private List<CommandResult> apply(List<Command> commands) {
         long index = logged.incrementAndGet() + 1;
-        List<CommandResult> commandResults = store.apply(TERM, index, commands);
+        List<CommandResult> commandResults =
+                store.apply(TERM, index, clusterClock().millis(), commands);
         store.publish();
         while (!isCompactionHeld && store.compactStep()) {
             // A step at a time.

@@ -1,6 +1,7 @@
 package io.althing.platform.feature;
 
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.module.StateMachineModule;
@@ -19,6 +20,11 @@ public interface Feature {
 
     /// Returns the state machines, each with a keyspace of its own.
     List<StateMachineModule> stateMachines();
+
+    /// Returns the background work. A member runs it after [#start], and the simulator without it.
+    default List<ControllerSpec> controllers() {
+        return List.of();
+    }
 
     /// Returns the settings, always the same ones. Their flags have no prefix, so each name must
     /// differ from all other flags of the server.

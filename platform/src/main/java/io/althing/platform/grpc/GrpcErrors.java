@@ -1,6 +1,8 @@
 package io.althing.platform.grpc;
 
 import io.althing.node.Outcome;
+import io.althing.platform.state.Refusal;
+import io.althing.platform.state.RefusalException;
 import io.althing.store.command.CommandResult.Failure;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -56,9 +58,16 @@ public final class GrpcErrors {
         return switch (failure) {
             case CompletionException outer when outer.getCause() != null -> of(outer.getCause());
             case StatusRuntimeException known -> known;
+            case RefusalException refused -> of(refused.refusal());
             case IllegalArgumentException invalid -> error(Status.INVALID_ARGUMENT, "althing: " + invalid.getMessage());
             default -> Status.INTERNAL.withCause(failure).asRuntimeException();
         };
+    }
+
+    public static StatusRuntimeException of(Refusal refusal) {
+        Status status = Status.Code.valueOf(refusal.reason().kind().name()).toStatus();
+        return withReason(
+                status.withDescription(refusal.message()), refusal.reason().name());
     }
 
     public static StatusRuntimeException keyNotFound() {

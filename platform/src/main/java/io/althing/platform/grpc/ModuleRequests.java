@@ -2,8 +2,10 @@ package io.althing.platform.grpc;
 
 import io.althing.node.Member;
 import io.althing.node.Outcome;
+import io.althing.platform.state.Refusal;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.ModuleRejection;
 import io.althing.store.command.ModuleResponse;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -30,6 +32,23 @@ public final class ModuleRequests {
         return future;
     }
 
+    /// Returns the response of a state machine. It fails with a [StatusRuntimeException], also for a
+    /// [Refusal].
+    public static CompletableFuture<ModuleResponse> send(Member member, Command command) {
+        return send(member, command, ModuleRequests::accepted);
+    }
+
+    /// Returns a response, such as one from the result of a batch.
+    ///
+    /// @throws StatusRuntimeException if it is a [Refusal], or a rejection by the store
+    public static ModuleResponse accepted(ModuleResponse response) {
+        return switch (response) {
+            case Refusal refusal -> throw GrpcErrors.of(refusal);
+            case ModuleRejection rejection -> throw unexpected(rejection);
+            default -> response;
+        };
+    }
+
     private static ModuleResponse response(Outcome<CommandResult> outcome) {
         return switch (outcome) {
             case Outcome.Answered<CommandResult>(CommandResult.ModuleResult(var _, var response)) -> response;
@@ -45,6 +64,7 @@ public final class ModuleRequests {
 
     /// The error for a response of the store itself, such as for a module that a member lacks.
     public static StatusRuntimeException unexpected(ModuleResponse response) {
-        return Status.FAILED_PRECONDITION.withDescription(response.toString()).asRuntimeException();
+        String text = response instanceof ModuleRejection(var reason) ? reason : response.toString();
+        return Status.FAILED_PRECONDITION.withDescription(text).asRuntimeException();
     }
 }

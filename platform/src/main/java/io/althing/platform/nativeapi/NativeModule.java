@@ -42,6 +42,7 @@ public final class NativeModule implements ProtocolModule {
             started.reversed().forEach(RunningFeature::close);
             throw e;
         }
+        Features.installed().forEach(feature -> context.controllers().start(feature.name(), feature.controllers()));
         return new NativeProtocol(context, List.copyOf(started));
     }
 }

@@ -68,6 +68,7 @@ final class NativeProtocol implements Protocol, ActivitySource {
 
     @Override
     public void writeMetrics(PrometheusText out) {
+        context.controllers().writeMetrics(out);
         features.forEach(feature -> feature.writeMetrics(out));
     }
 
@@ -78,6 +79,7 @@ final class NativeProtocol implements Protocol, ActivitySource {
 
     @Override
     public void close() {
+        context.controllers().close();
         features.reversed().forEach(RunningFeature::close);
     }
 }

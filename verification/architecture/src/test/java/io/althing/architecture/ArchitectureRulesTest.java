@@ -58,6 +58,8 @@ class ArchitectureRulesTest {
         "io.althing.store.keyspace..",
         "io.althing.store.module..",
         "io.althing.store.tree..",
+        "io.althing.platform.encoding",
+        "io.althing.platform.state",
         "io.althing.feature.*.state.."
     };
 
@@ -196,7 +198,13 @@ class ArchitectureRulesTest {
                         .resideInAPackage(state)
                         .should()
                         .onlyDependOnClassesThat()
-                        .resideInAnyPackage(state, "io.althing.store..", "java..", "org.jspecify.annotations")
+                        .resideInAnyPackage(
+                                state,
+                                "io.althing.platform.state",
+                                "io.althing.platform.encoding",
+                                "io.althing.store..",
+                                "java..",
+                                "org.jspecify.annotations")
                         .because("a state machine knows no service and no wire protocol"));
             }
         }

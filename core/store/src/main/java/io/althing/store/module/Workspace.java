@@ -16,6 +16,16 @@ public interface Workspace extends KeyspaceView {
     ///     does not use [io.althing.store.cluster.FeatureLevel#LOG_TIMES] yet
     long timeMillis(long sentMillis);
 
+    /// Returns the time of this request since 1970.
+    default long timeMillis() {
+        return timeMillis(0);
+    }
+
+    /// Returns the cluster's feature level at this request.
+    default int featureLevel() {
+        return 1;
+    }
+
     default void put(Bytes key, Bytes value) {
         put(key, value, 0);
     }

@@ -1,0 +1,172 @@
+package io.althing.platform.controller;
+
+import io.althing.node.environment.Cancellable;
+import io.althing.platform.controller.ControllerSpec.Placement;
+import io.althing.store.StoreView;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the passes of one controller for one term. Belongs to the scheduler, except for [#wake].
+final class ControlLoop {
+    private static final System.Logger LOG = System.getLogger(ControlLoop.class.getName());
+    private static final long FIRST_BACK_OFF_MILLIS = 250;
+    private static final long BACK_OFF_MILLIS_MAX = 10_000;
+
+    /// A change of leader causes some failures; more of them in a row are logged.
+    private static final int SILENT_FAILURES = 4;
+
+    /// The cluster's time can differ from that of the scheduler, so a long wait is computed again.
+    private static final long WAIT_MILLIS_MAX = 60_000;
+
+    private final ControllerSpec spec;
+    private final ControllerEnvironment environment;
+    private final ControllerCounts counts;
+    private final BooleanSupplier isInTerm;
+    private final ControllerContext context;
+    private final AtomicBoolean isWoken = new AtomicBoolean();
+    private @Nullable Controller controller;
+    private @Nullable Cancellable timer;
+    private long timerNanos;
+
+    /// Whether a pass or a back-off is under way.
+    private boolean isBusy;
+
+    private boolean isWokenMeanwhile;
+    private boolean isConfirmed;
+    private int failures;
+
+    /// @param isInTerm returns whether this member still leads in the term of this loop, as far as it knows
+    ControlLoop(
+            ControllerSpec spec, ControllerEnvironment environment, ControllerCounts counts, BooleanSupplier isInTerm) {
+        this.spec = spec;
+        this.environment = environment;
+        this.counts = counts;
+        this.isInTerm = isInTerm;
+        this.context = new ControllerContext(environment, this::wake, this::report);
+        counts.isRunning = true;
+    }
+
+    void wake() {
+        if (isWoken.compareAndSet(false, true)) {
+            context.execute(this::check);
+        }
+    }
+
+    private void check() {
+        isWoken.set(false);
+        isWokenMeanwhile = isBusy;
+        if (isBusy || !isInTerm.getAsBoolean()) {
+            return;
+        }
+        isBusy = true;
+        try {
+            if (controller == null) {
+                controller = spec.create().apply(context);
+            }
+            long nowMillis = context.nowMillis();
+            long waitMillis = controller.waitMillis(nowMillis);
+            if (waitMillis > 0) {
+                end(waitMillis == Controller.IDLE ? waitMillis : Math.min(waitMillis, WAIT_MILLIS_MAX));
+            } else {
+                pass(controller, nowMillis);
+            }
+        } catch (RuntimeException | Error e) {
+            backOff(e);
+        }
+    }
+
+    private void pass(Controller current, long nowMillis) {
+        confirmLeadership()
+                .thenCompose(isLeader -> {
+                    if (!isLeader) {
+                        return Controller.next(Controller.IDLE);
+                    }
+                    isConfirmed = true;
+                    counts.passes.increment();
+                    return current.reconcile(nowMillis);
+                })
+                .whenCompleteAsync(
+                        (nextMillis, failure) -> {
+                            if (failure == null) {
+                                failures = 0;
+                                end(nextMillis);
+                            } else {
+                                backOff(failure);
+                            }
+                        },
+                        context);
+    }
+
+    /// Another member may lead without this one knowing it, and may have changed the state. A read barrier
+    /// succeeds only with a majority, and applies all that was committed (Raft thesis, section 6.4).
+    private CompletableFuture<Boolean> confirmLeadership() {
+        boolean isNeeded =
+                spec.placement() == Placement.LEADER || spec.placement() == Placement.LEADER_PROPOSING && !isConfirmed;
+        if (!isNeeded) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return context.<StoreView>ask(environment.member()::awaitLinearizable).thenApply(_ -> isInTerm.getAsBoolean());
+    }
+
+    private void end(long nextMillis) {
+        isBusy = false;
+        if (isWokenMeanwhile || nextMillis <= 0) {
+            wake();
+        }
+        if (nextMillis <= 0 || nextMillis == Controller.IDLE) {
+            return;
+        }
+        long dueNanos = context.nanoTime() + TimeUnit.MILLISECONDS.toNanos(nextMillis);
+        // A timer that is too early costs less than a new one for each change.
+        if (timer == null || dueNanos - timerNanos < 0) {
+            if (timer != null) {
+                timer.cancel();
+            }
+            timerNanos = dueNanos;
+            timer = context.schedule(nextMillis, () -> {
+                timer = null;
+                wake();
+            });
+        }
+    }
+
+    private void backOff(Throwable failure) {
+        long delayMillis = Math.min(BACK_OFF_MILLIS_MAX, FIRST_BACK_OFF_MILLIS << Math.min(failures, Byte.SIZE));
+        failures++;
+        context.schedule(delayMillis, () -> end(0));
+        report(failure);
+    }
+
+    private void report(Throwable failure) {
+        counts.failures.increment();
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        if (!(cause instanceof StatusRuntimeException
+                || cause instanceof IOException
+                || cause instanceof TimeoutException)) {
+            environment.onDefect().accept(spec.name(), cause);
+        } else if (failures >= SILENT_FAILURES && Integer.bitCount(failures) == 1) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "event=controller_failed controller={0} times={1} reason=\"{2}\"",
+                    spec.name(),
+                    failures,
+                    cause.getMessage());
+        }
+    }
+
+    void close() {
+        counts.isRunning = false;
+        context.close();
+        if (controller != null) {
+            context.attempt(controller::close);
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package io.althing.platform.controller;
+
+import io.althing.node.Member;
+import io.althing.platform.controller.ControllerSpec.Placement;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+
+/// Runs controllers on one scheduler. It creates those of the leader when this member begins to lead,
+/// and closes them when that term is over.
+public final class ControllerGroup {
+    private static final long TERM_CHECK_NANOS = 100_000_000;
+    private static final long NO_TERM = -1;
+
+    /// Never changes after the start.
+    final Map<String, ControllerCounts> counts = new LinkedHashMap<>();
+
+    private final ControllerEnvironment environment;
+    private final List<ControllerSpec> specs;
+
+    // Used by the scheduler only, as all fields below.
+    private final List<ControlLoop> ofMember = new ArrayList<>();
+    private final List<ControlLoop> ofLeader = new ArrayList<>();
+    private long term = NO_TERM;
+    private boolean isClosed;
+
+    private ControllerGroup(ControllerEnvironment environment, List<ControllerSpec> specs) {
+        this.environment = environment;
+        this.specs = List.copyOf(specs);
+        specs.forEach(spec -> counts.put(spec.name(), new ControllerCounts()));
+    }
+
+    /// Any thread.
+    public static ControllerGroup start(ControllerEnvironment environment, List<ControllerSpec> specs) {
+        var group = new ControllerGroup(environment, specs);
+        environment.scheduler().execute(() -> {
+            group.begin(true, group.ofMember, () -> true);
+            group.checkTerm();
+        });
+        return group;
+    }
+
+    private void begin(boolean isOfMember, List<ControlLoop> loops, BooleanSupplier isInTerm) {
+        for (ControllerSpec spec : specs) {
+            if ((spec.placement() == Placement.EVERY_MEMBER) == isOfMember) {
+                loops.add(new ControlLoop(
+                        spec, environment, counts.getOrDefault(spec.name(), new ControllerCounts()), isInTerm));
+                loops.getLast().wake();
+            }
+        }
+    }
+
+    /// Returns the term in which this member leads, as far as it knows.
+    private long leadingTerm() {
+        Member.MemberStatus status = environment.member().status();
+        return status.leaderId() == status.memberId() ? status.term() : NO_TERM;
+    }
+
+    private void checkTerm() {
+        if (isClosed) {
+            return;
+        }
+        long current = leadingTerm();
+        if (current != term) {
+            end(ofLeader);
+            term = current;
+            if (current != NO_TERM) {
+                begin(false, ofLeader, () -> leadingTerm() == current);
+            }
+        }
+        environment.scheduler().schedule(TERM_CHECK_NANOS, this::checkTerm);
+    }
+
+    private static void end(List<ControlLoop> loops) {
+        loops.forEach(ControlLoop::close);
+        loops.clear();
+    }
+
+    /// Closes all controllers. Only on the scheduler.
+    void close() {
+        isClosed = true;
+        end(ofLeader);
+        end(ofMember);
+    }
+}

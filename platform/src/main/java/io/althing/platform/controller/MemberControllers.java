@@ -1,0 +1,86 @@
+package io.althing.platform.controller;
+
+import io.althing.node.Member;
+import io.althing.node.environment.SerialScheduler;
+import io.althing.node.environment.SingleThreadScheduler;
+import io.althing.node.metrics.LogThrottle;
+import io.althing.platform.metrics.MetricsSource;
+import io.althing.platform.metrics.PrometheusText;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+
+/// The controllers of a real member. Each feature has one thread for its own, so that a long pass delays
+/// no other feature. Any thread.
+public final class MemberControllers implements MetricsSource, AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(MemberControllers.class.getName());
+    private static final long CLOSE_SECONDS_MAX = 5;
+
+    private record Running(ControllerGroup group, SerialScheduler scheduler) {}
+
+    private final Member member;
+    private final Function<Class<?>, Object> provided;
+    private final ExecutorService blocking = Executors.newVirtualThreadPerTaskExecutor();
+    private final List<Running> running = new CopyOnWriteArrayList<>();
+    private final LogThrottle throttle = new LogThrottle();
+
+    /// @param provided returns the settings or the I/O of a type
+    public MemberControllers(Member member, Function<Class<?>, Object> provided) {
+        this.member = member;
+        this.provided = provided;
+    }
+
+    /// Runs the controllers of a feature until this is closed.
+    public void start(String feature, List<ControllerSpec> specs) {
+        if (specs.isEmpty()) {
+            return;
+        }
+        var scheduler = new SingleThreadScheduler(
+                feature + "-" + member.status().name(),
+                (reason, cause) -> logDefect(feature, new IllegalStateException(reason, cause)));
+        var environment = new ControllerEnvironment(
+                member, scheduler, System::nanoTime, new SplittableRandom(), blocking, provided, this::logDefect);
+        running.add(new Running(ControllerGroup.start(environment, specs), scheduler));
+    }
+
+    private synchronized void logDefect(String controller, Throwable failure) {
+        if (throttle.admit(controller, System.nanoTime()) >= 0) {
+            LOG.log(System.Logger.Level.ERROR, "event=controller_defect controller=" + controller, failure);
+        }
+    }
+
+    @Override
+    public void writeMetrics(PrometheusText out) {
+        out.gauge("althing_controller_running", "Whether a controller runs at this member.");
+        sample(out, counts -> counts.isRunning ? 1 : 0);
+        out.counter("althing_controller_passes_total", "Passes of a controller.");
+        sample(out, counts -> counts.passes.sum());
+        out.counter("althing_controller_failures_total", "Passes and tasks of a controller that have failed.");
+        sample(out, counts -> counts.failures.sum());
+    }
+
+    private void sample(PrometheusText out, ToLongFunction<ControllerCounts> value) {
+        for (Running each : running) {
+            each.group.counts.forEach((name, counts) -> out.sample(value.applyAsLong(counts), "controller", name));
+        }
+    }
+
+    /// Closes all controllers, and waits for that.
+    @Override
+    public void close() {
+        for (Running each : running.reversed()) {
+            CompletableFuture.runAsync(each.group::close, each.scheduler)
+                    .completeOnTimeout(null, CLOSE_SECONDS_MAX, TimeUnit.SECONDS)
+                    .join();
+            each.scheduler.close();
+        }
+        running.clear();
+        blocking.shutdownNow();
+    }
+}

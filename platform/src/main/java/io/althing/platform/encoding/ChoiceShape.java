@@ -1,0 +1,94 @@
+package io.althing.platform.encoding;
+
+import io.althing.store.data.ByteReader;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
+
+/// An enum or a sealed interface: a tag of two bytes, then the record if there is one. The tag is
+/// derived from the name, so the order of constants and records in the source means nothing.
+final class ChoiceShape implements Shape {
+    /// @param identity the enum constant, or the class of the record
+    /// @param record null for an enum constant
+    record Alternative(
+            String name,
+            int since,
+            Object identity,
+            @Nullable RecordShape record) {
+        int tag() {
+            var checksum = new CRC32();
+            checksum.update(name.getBytes(StandardCharsets.UTF_8));
+            return (int) checksum.getValue() & 0xFFFF;
+        }
+    }
+
+    private record Tagged(int tag, Alternative alternative) {}
+
+    final Class<?> type;
+    private final Map<Integer, Alternative> byTag = new TreeMap<>();
+
+    /// Never iterated.
+    private final IdentityHashMap<Object, Tagged> byIdentity = new IdentityHashMap<>();
+
+    ChoiceShape(Class<?> type, List<Alternative> alternatives) {
+        this.type = type;
+        for (Alternative each : alternatives) {
+            Alternative other = byTag.put(each.tag(), each);
+            if (other != null) {
+                throw new IllegalArgumentException(other.name + " and " + each.name + " of " + this
+                        + " have the same tag: give the newer one another name with @StoredAs");
+            }
+            byIdentity.put(each.identity, new Tagged(each.tag(), each));
+        }
+    }
+
+    /// Returns the alternatives in the order of their tags.
+    Collection<Alternative> alternatives() {
+        return byTag.values();
+    }
+
+    /// Writes the tag of an enum constant, of a record, or of the class of a record.
+    Alternative writeTag(Object value, Encoder out) {
+        Tagged tagged = byIdentity.get(value instanceof Record ? value.getClass() : value);
+        if (tagged == null) {
+            throw new IllegalArgumentException(value + " is not a " + this);
+        }
+        out.uses(tagged.alternative.since);
+        out.bytes.writeByte(tagged.tag >> Byte.SIZE).writeByte(tagged.tag);
+        return tagged.alternative;
+    }
+
+    Alternative readTag(ByteReader in) {
+        int tag = in.readByte() << Byte.SIZE | in.readByte();
+        Alternative alternative = byTag.get(tag);
+        if (alternative == null) {
+            throw new IllegalArgumentException(
+                    "a stored " + this + " has the tag " + tag + ", which this build does not know");
+        }
+        return alternative;
+    }
+
+    @Override
+    public void write(Object value, Encoder out) {
+        RecordShape record = writeTag(value, out).record;
+        if (record != null) {
+            record.write(value, out);
+        }
+    }
+
+    @Override
+    public Object read(ByteReader in) {
+        Alternative alternative = readTag(in);
+        return alternative.record == null ? alternative.identity : alternative.record.read(in);
+    }
+
+    @Override
+    public String toString() {
+        return Shapes.nameOf(type);
+    }
+}

@@ -1,0 +1,149 @@
+package io.althing.platform.encoding;
+
+import io.althing.store.data.ByteReader;
+import io.althing.store.data.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Encodes the keys of one table as tuples, whose bytes sort like their parts: the first part first,
+/// numbers by value, texts by their UTF-8, false before true. Any thread.
+///
+/// A key is a `String`, [Bytes], `Long`, `Integer`, `Boolean`, an enum, a record of these, or a sealed
+/// interface of such records. Enum constants and the records of a sealed interface sort in a fixed
+/// order without a meaning. No part may be null, and the parts of a key never change.
+public final class KeyCodec<K> {
+    private final int table;
+    private final ValueCodec<K> values;
+    private final Class<K> type;
+
+    /// @param table the first byte of all keys
+    public KeyCodec(int table, Class<K> type) {
+        this.table = table;
+        this.type = type;
+        this.values = new ValueCodec<>(type);
+    }
+
+    Shape shape() {
+        return values.shape();
+    }
+
+    public Encoded encode(K key) {
+        Encoder out = begin();
+        write(shape(), key, out);
+        return new Encoded(end(out), out.level);
+    }
+
+    /// @throws IllegalArgumentException if the bytes are not a key of this table
+    public K decode(Bytes key) {
+        var in = new ByteReader(key.array());
+        if (in.readByte() != table) {
+            throw new IllegalArgumentException("the key belongs to another table than " + table);
+        }
+        Object value = read(shape(), in);
+        in.requireEnd();
+        return type.cast(value);
+    }
+
+    /// Returns what all keys begin with that have these first parts.
+    ///
+    /// @param parts the first parts. A record in the key is given as a whole or by its own first parts;
+    ///     a record of a sealed interface as a whole, or by its class and then its first parts
+    /// @param isLastOpen whether the last part is only the beginning of a text or of bytes
+    /// @throws IllegalArgumentException if the keys do not have such parts
+    public Bytes prefix(Object[] parts, boolean isLastOpen) {
+        Encoder out = begin();
+        Deque<Shape> expected = new ArrayDeque<>();
+        expected.push(shape());
+        for (int i = 0; i < parts.length; i++) {
+            Object part = parts[i];
+            Shape next = expected.poll();
+            while (next instanceof RecordShape record && !record.type.isInstance(part)) {
+                record.components.reversed().forEach(each -> expected.push(each.shape()));
+                next = expected.poll();
+            }
+            if (next == null || !fits(next, part)) {
+                throw new IllegalArgumentException(
+                        "part " + (i + 1) + " of a key " + shape() + " is " + Objects.requireNonNullElse(next, "absent")
+                                + ", not " + part.getClass().getSimpleName());
+            }
+            if (next instanceof ChoiceShape choice && part instanceof Class<?>) {
+                expected.push(Objects.requireNonNull(choice.writeTag(part, out).record()));
+            } else if (isLastOpen && i == parts.length - 1) {
+                OrderedBytes.writeBeginning(bytesOf(part), out.bytes);
+            } else {
+                write(next, part, out);
+            }
+        }
+        return end(out);
+    }
+
+    private static boolean fits(Shape shape, Object part) {
+        return switch (shape) {
+            case ScalarShape.INT, ScalarShape.LONG -> part instanceof Long || part instanceof Integer;
+            case ScalarShape scalar -> scalar.defaultValue().getClass().isInstance(part);
+            default -> true;
+        };
+    }
+
+    private Encoder begin() {
+        var out = new Encoder(false);
+        out.bytes.writeByte(table);
+        return out;
+    }
+
+    private static Bytes end(Encoder out) {
+        return Bytes.wrap(out.bytes.toByteArray());
+    }
+
+    private static byte[] bytesOf(Object string) {
+        return string instanceof Bytes bytes ? bytes.array() : ((String) string).getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static void write(Shape shape, Object part, Encoder out) {
+        switch (shape) {
+            case ScalarShape.TEXT, ScalarShape.BYTES -> OrderedBytes.writeString(bytesOf(part), out.bytes);
+            case ScalarShape.INT, ScalarShape.LONG -> OrderedBytes.writeNumber(((Number) part).longValue(), out.bytes);
+            case ScalarShape.BOOLEAN -> shape.write(part, out);
+            case RecordShape record -> {
+                for (RecordShape.Component each : record.components) {
+                    write(each.shape(), Objects.requireNonNull(each.of(part)), out);
+                }
+            }
+            case ChoiceShape choice -> {
+                if (choice.writeTag(part, out).record() instanceof RecordShape record) {
+                    write(record, part, out);
+                }
+            }
+            default -> throw unfit(shape);
+        }
+    }
+
+    private static Object read(Shape shape, ByteReader in) {
+        return switch (shape) {
+            case ScalarShape.TEXT -> new String(OrderedBytes.readString(in), StandardCharsets.UTF_8);
+            case ScalarShape.BYTES -> Bytes.wrap(OrderedBytes.readString(in));
+            case ScalarShape.INT -> (int) OrderedBytes.readNumber(in);
+            case ScalarShape.LONG -> OrderedBytes.readNumber(in);
+            case ScalarShape.BOOLEAN -> shape.read(in);
+            case RecordShape record -> {
+                var parts = new @Nullable Object[record.components.size()];
+                for (int i = 0; i < parts.length; i++) {
+                    parts[i] = read(record.components.get(i).shape(), in);
+                }
+                yield record.create(parts);
+            }
+            case ChoiceShape choice -> {
+                var alternative = choice.readTag(in);
+                yield alternative.record() instanceof RecordShape record ? read(record, in) : alternative.identity();
+            }
+            default -> throw unfit(shape);
+        };
+    }
+
+    static IllegalArgumentException unfit(Object part) {
+        return new IllegalArgumentException(part + " cannot be a part of a key");
+    }
+}

@@ -1,0 +1,17 @@
+package io.althing.platform.read;
+
+import io.grpc.StatusRuntimeException;
+
+/// Receives the values of [StateAccess#observe]. No method may block.
+public interface Observer<T> {
+    /// Receives the first value, and then each that differs from the last one. Calls do not overlap.
+    void next(T value);
+
+    /// The subscription has ended by itself. This may overlap the last call of [#next].
+    void ended(StatusRuntimeException error);
+
+    /// Returns false while the client does not read. After [Subscription#resume] it gets the latest value.
+    default boolean isReady() {
+        return true;
+    }
+}

@@ -1,0 +1,31 @@
+package io.althing.platform.read;
+
+import io.althing.node.Member;
+import io.althing.store.engine.EngineClosedException;
+import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.VersionCompactedException;
+import io.grpc.Status;
+import java.util.function.Function;
+
+/// Reads the latest state that a member has applied.
+public final class OwnState {
+    private OwnState() {}
+
+    /// Reads on this thread, and checks no permission.
+    ///
+    /// @param read is called again with a later state if a compaction has overtaken it
+    /// @throws io.grpc.StatusRuntimeException with `UNAVAILABLE` while the store is closed
+    public static <T> T read(Member member, int stateMachine, Function<KeyspaceView, T> read) {
+        while (true) {
+            try {
+                return read.apply(member.store().keys(stateMachine));
+            } catch (VersionCompactedException _) {
+                // There is a later state.
+            } catch (EngineClosedException _) {
+                throw Status.UNAVAILABLE
+                        .withDescription("althing: this member stops or installs a snapshot: try again")
+                        .asRuntimeException();
+            }
+        }
+    }
+}

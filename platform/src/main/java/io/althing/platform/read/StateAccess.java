@@ -1,0 +1,202 @@
+package io.althing.platform.read;
+
+import io.althing.node.Outcome;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.grpc.ModuleRequests;
+import io.althing.platform.state.TypedStateMachine;
+import io.althing.store.StoreView;
+import io.althing.store.auth.Caller;
+import io.althing.store.command.ModuleResponse;
+import io.althing.store.data.KeyRange;
+import io.althing.store.module.KeyspaceView;
+import io.althing.store.watch.KeyEvent;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// Writes, reads and follows the state of one state machine on behalf of callers. Any thread; only
+/// [#readNow] blocks.
+///
+/// A future fails with a [StatusRuntimeException], which a protocol without gRPC translates by its code
+/// and its [GrpcErrors#reason]. A function that reads may throw a
+/// [io.althing.platform.state.RefusalException], or an [IllegalArgumentException] for a wrong request.
+/// It may be called again with a later state, and must not let the state or a row of it escape.
+public final class StateAccess<O> {
+    private final TypedStateMachine<O> stateMachine;
+    private final StateReaders readers;
+
+    public StateAccess(TypedStateMachine<O> stateMachine, StateReaders readers) {
+        this.stateMachine = stateMachine;
+        this.readers = readers;
+    }
+
+    /// Validates an operation and replicates it. The store checks the caller's permissions.
+    ///
+    /// @param response the type of the response to this operation. The future completes on the thread that
+    ///     applies the log, so what depends on it must be short
+    public <R extends ModuleResponse> CompletableFuture<R> write(Caller caller, O operation, Class<R> response) {
+        try {
+            return ModuleRequests.send(
+                    readers.member,
+                    stateMachine.command(caller, operation),
+                    received -> response.cast(ModuleRequests.accepted(received)));
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(GrpcErrors.of(e));
+        }
+    }
+
+    /// Reads linearizably.
+    public <T> CompletableFuture<T> read(Caller caller, ReadPermission permission, Function<KeyspaceView, T> read) {
+        return read(caller, permission, Consistency.LINEARIZABLE, read);
+    }
+
+    public <T> CompletableFuture<T> read(
+            Caller caller, ReadPermission permission, Consistency consistency, Function<KeyspaceView, T> read) {
+        var result = new CompletableFuture<T>();
+        Runnable task = () -> {
+            try {
+                require(caller, permission);
+                result.complete(readNow(read));
+            } catch (RuntimeException e) {
+                result.completeExceptionally(GrpcErrors.of(e));
+            }
+        };
+        await(consistency, () -> readers.execute(task, result::completeExceptionally), result::completeExceptionally);
+        return result;
+    }
+
+    private void await(Consistency consistency, Runnable next, Consumer<StatusRuntimeException> onFailure) {
+        if (consistency == Consistency.SERIALIZABLE) {
+            next.run();
+            return;
+        }
+        readers.member.awaitLinearizable(outcome -> {
+            if (outcome instanceof Outcome.Unavailable<StoreView> unavailable) {
+                onFailure.accept(GrpcErrors.of(unavailable.reason()));
+            } else {
+                next.run();
+            }
+        });
+    }
+
+    /// Reads this member's own state on this thread, and checks no permission: for metrics, and for what
+    /// a subscription has reported.
+    public <T> T readNow(Function<KeyspaceView, T> read) {
+        return OwnState.read(readers.member, stateMachine.number(), read);
+    }
+
+    /// Returns whether a caller has a permission now.
+    public boolean mayRead(Caller caller, ReadPermission permission) {
+        return permission.check(readers.member.store().authorizer(), caller) == null;
+    }
+
+    /// @throws StatusRuntimeException unless the caller has the permission now
+    public void require(Caller caller, ReadPermission permission) {
+        GrpcErrors.throwIfFailed(permission.check(readers.member.store().authorizer(), caller));
+    }
+
+    /// Passes on each change of a range, as long as the caller has the permission.
+    ///
+    /// @param from the first revision of interest: one more than that of the state which the caller has read
+    /// @param onEnd is called if the subscription ends by itself, possibly during this call or another callback
+    public Subscription follow(
+            Caller caller,
+            ReadPermission permission,
+            KeyRange range,
+            long from,
+            ChangeFeed.Listener listener,
+            Consumer<StatusRuntimeException> onEnd) {
+        var subscription = new Subscription(readers, caller, permission, onEnd);
+        var guarded = new ChangeFeed.Listener() {
+            @Override
+            public void changed(List<KeyEvent> events) {
+                guard(() -> listener.changed(events));
+            }
+
+            @Override
+            public long restart() {
+                long[] revision = {readers.revision()};
+                guard(() -> revision[0] = listener.restart());
+                return revision[0];
+            }
+
+            private void guard(Runnable callback) {
+                try {
+                    if (subscription.isAllowed()) {
+                        callback.run();
+                    }
+                } catch (RuntimeException e) {
+                    subscription.fail(GrpcErrors.of(e));
+                }
+            }
+        };
+        readers.add(subscription);
+        if (subscription.isAllowed()) {
+            subscription.hold(List.of(readers.feed(stateMachine.number(), range, from, guarded)));
+        }
+        return subscription;
+    }
+
+    /// Reads a value, and again whenever it may have changed, as long as the caller has the permission.
+    /// Values in between can be left out.
+    ///
+    /// @param consistency of the first value
+    public <T> Subscription observe(
+            Caller caller,
+            ReadPermission permission,
+            Consistency consistency,
+            Function<KeyspaceView, Observed<T>> read,
+            Observer<T> observer) {
+        var subscription = new Subscription(readers, caller, permission, observer::ended);
+        var observation = new Observation<>(readers, stateMachine.number(), subscription, read, observer);
+        subscription.onResume(observation::wake);
+        // A member that has not caught up could judge by permissions that are out of date.
+        await(
+                consistency,
+                () -> {
+                    readers.add(subscription);
+                    observation.runSoon();
+                },
+                subscription::fail);
+        return subscription;
+    }
+
+    /// Serves a streaming call with [#observe], linearizably. To be called within the call's handler.
+    public <T> void stream(
+            Caller caller,
+            ReadPermission permission,
+            Function<KeyspaceView, Observed<T>> read,
+            StreamObserver<T> call) {
+        var out = (ServerCallStreamObserver<T>) call;
+        var subscription = new CompletableFuture<Subscription>();
+        out.setOnCancelHandler(() -> subscription.thenAccept(Subscription::close));
+        // An interceptor can end the call, too: when this member has lost its leader.
+        out.setOnCloseHandler(() -> subscription.thenAccept(Subscription::close));
+        out.setOnReadyHandler(() -> subscription.thenAccept(Subscription::resume));
+        subscription.complete(observe(caller, permission, Consistency.LINEARIZABLE, read, new Observer<>() {
+            private boolean isOver;
+
+            @Override
+            public synchronized void next(T value) {
+                if (!isOver) {
+                    out.onNext(value);
+                }
+            }
+
+            @Override
+            public synchronized void ended(StatusRuntimeException error) {
+                isOver = true;
+                out.onError(error);
+            }
+
+            @Override
+            public boolean isReady() {
+                return out.isReady();
+            }
+        }));
+    }
+}

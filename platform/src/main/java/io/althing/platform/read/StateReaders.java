@@ -1,0 +1,82 @@
+package io.althing.platform.read;
+
+import io.althing.node.Member;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.store.data.KeyRange;
+import io.grpc.StatusRuntimeException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// The threads that read the state of features at one member, and its open subscriptions. Any thread.
+public final class StateReaders implements AutoCloseable {
+    private static final int THREADS_MIN = 4;
+
+    final Member member;
+    final Set<Subscription> subscriptions = ConcurrentHashMap.newKeySet();
+    private final ExecutorService threads;
+    private final Executor watchExecutor;
+    private volatile boolean isDrained;
+
+    /// Used by the timer only.
+    private long authRevision;
+
+    /// @param watchExecutor passes on the changes of subscriptions
+    public StateReaders(Member member, ThreadFactory threads, Executor watchExecutor, ScheduledExecutorService timers) {
+        this.member = member;
+        this.watchExecutor = watchExecutor;
+        this.threads = Executors.newFixedThreadPool(
+                Math.max(THREADS_MIN, Runtime.getRuntime().availableProcessors()), threads);
+        timers.scheduleWithFixedDelay(this::checkPermissions, 1, 1, TimeUnit.SECONDS);
+    }
+
+    /// Each delivery checks the permission. This also ends subscriptions that have nothing to deliver.
+    private void checkPermissions() {
+        long current = member.store().auth().revision();
+        if (current != authRevision) {
+            authRevision = current;
+            execute(() -> subscriptions.forEach(Subscription::isAllowed), _ -> {});
+        }
+    }
+
+    long revision() {
+        return member.store().revision();
+    }
+
+    void execute(Runnable task, Consumer<StatusRuntimeException> onStopped) {
+        try {
+            threads.execute(task);
+        } catch (RejectedExecutionException _) {
+            onStopped.accept(GrpcErrors.serverStopped());
+        }
+    }
+
+    ChangeFeed feed(int stateMachine, KeyRange range, long from, ChangeFeed.Listener listener) {
+        return new ChangeFeed(member.store().watches(stateMachine), watchExecutor, range, from, listener);
+    }
+
+    void add(Subscription subscription) {
+        subscriptions.add(subscription);
+        if (isDrained) {
+            subscription.fail(GrpcErrors.serverStopped());
+        }
+    }
+
+    /// Ends all subscriptions, and those that begin from now on: their clients continue at another member.
+    public void drain() {
+        isDrained = true;
+        subscriptions.forEach(each -> each.fail(GrpcErrors.serverStopped()));
+    }
+
+    @Override
+    public void close() {
+        threads.shutdown();
+    }
+}

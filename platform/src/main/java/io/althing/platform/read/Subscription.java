@@ -1,0 +1,76 @@
+package io.althing.platform.read;
+
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.store.auth.Caller;
+import io.althing.store.command.CommandResult.Failure;
+import io.grpc.StatusRuntimeException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/// What one caller follows. It ends when it is closed, when the caller loses the permission, and
+/// before the member stops. Any thread.
+public final class Subscription implements AutoCloseable {
+    private final StateReaders readers;
+    private final Caller caller;
+    private final ReadPermission permission;
+    private final Consumer<StatusRuntimeException> onEnd;
+    private final AtomicBoolean isOver = new AtomicBoolean();
+    private volatile List<ChangeFeed> feeds = List.of();
+    private volatile Runnable resume = () -> {};
+
+    Subscription(
+            StateReaders readers, Caller caller, ReadPermission permission, Consumer<StatusRuntimeException> onEnd) {
+        this.readers = readers;
+        this.caller = caller;
+        this.permission = permission;
+        this.onEnd = onEnd;
+    }
+
+    /// Tells an observation that its [Observer#isReady] may be true again.
+    public void resume() {
+        resume.run();
+    }
+
+    void onResume(Runnable action) {
+        resume = action;
+    }
+
+    /// Replaces the feeds.
+    void hold(List<ChangeFeed> next) {
+        feeds.forEach(ChangeFeed::close);
+        feeds = next;
+        if (isOver.get()) {
+            next.forEach(ChangeFeed::close);
+        }
+    }
+
+    /// Returns whether this goes on; ends it if the caller has lost the permission.
+    boolean isAllowed() {
+        if (permission.check(readers.member.store().authorizer(), caller) instanceof Failure failure) {
+            fail(GrpcErrors.of(failure));
+        }
+        return !isOver.get();
+    }
+
+    void fail(StatusRuntimeException error) {
+        if (end()) {
+            onEnd.accept(error);
+        }
+    }
+
+    private boolean end() {
+        if (isOver.getAndSet(true)) {
+            return false;
+        }
+        readers.subscriptions.remove(this);
+        feeds.forEach(ChangeFeed::close);
+        return true;
+    }
+
+    /// Ends this without a callback. A callback that is under way may still finish.
+    @Override
+    public void close() {
+        end();
+    }
+}

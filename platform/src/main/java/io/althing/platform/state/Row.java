@@ -1,0 +1,68 @@
+package io.althing.platform.state;
+
+import io.althing.store.data.KeyValue;
+import io.althing.store.module.KeyspaceView;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// One entry of a [Table]. Its key and value are decoded when they are first needed. For one thread.
+public final class Row<K, V> {
+    private final Table<K, V> table;
+    private final KeyValue pair;
+
+    /// From where the value is loaded; null if the pair has it.
+    private final @Nullable KeyspaceView source;
+
+    private @Nullable K key;
+    private @Nullable V value;
+
+    Row(Table<K, V> table, KeyValue pair, @Nullable KeyspaceView source) {
+        this.table = table;
+        this.pair = pair;
+        this.source = source;
+    }
+
+    public K key() {
+        if (key == null) {
+            key = table.keyOf(pair.key());
+        }
+        return key;
+    }
+
+    public V value() {
+        if (value == null) {
+            KeyValue whole = source == null ? pair : Objects.requireNonNull(source.get(pair.key()));
+            value = table.valueOf(whole.value());
+        }
+        return value;
+    }
+
+    /// Returns the revision of the put that created the row.
+    public long createRevision() {
+        return pair.createRevision();
+    }
+
+    /// Returns the revision of the last put.
+    public long modRevision() {
+        return pair.modRevision();
+    }
+
+    /// Returns the number of puts since the creation, from 1.
+    public long version() {
+        return pair.version();
+    }
+
+    /// Returns the lease that the row is attached to, or 0.
+    public long lease() {
+        return pair.lease();
+    }
+
+    KeyValue pair() {
+        return pair;
+    }
+
+    @Override
+    public String toString() {
+        return table + " " + key();
+    }
+}
