@@ -76,11 +76,7 @@ public final class SoloMember implements Member, AutoCloseable {
     public volatile Outcome.@Nullable Reason trouble;
 
     public SoloMember() {
-        this(FeatureLevel.NEWEST);
-    }
-
-    public SoloMember(int featureLevel) {
-        store.apply(TERM, 1, List.of(new Command.RaiseFeatureLevel(featureLevel)));
+        store.apply(TERM, 1, List.of(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST)));
         store.publish();
     }
 

@@ -18,8 +18,6 @@ public sealed interface Outcome<T> {
         /// The request does not fit into a log entry.
         TOO_LARGE,
         STOPPED,
-        /// Not all members run a version that supports it.
-        NOT_CAPABLE,
         /// Too few future voters have ever started.
         NOT_ENOUGH_STARTED,
         /// Too few future voters are reachable.

@@ -1,6 +1,5 @@
 package io.althing.store;
 
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
@@ -77,8 +76,13 @@ final class ModuleWorkspace implements Workspace {
     }
 
     @Override
-    public long timeMillis(long sentMillis) {
-        return pendingState.timeMillis() == 0 ? sentMillis : pendingState.timeMillis();
+    public int featureLevel() {
+        return pendingState.membership().featureLevel();
+    }
+
+    @Override
+    public long timeMillis() {
+        return pendingState.timeMillis();
     }
 
     @Override
@@ -111,7 +115,7 @@ final class ModuleWorkspace implements Workspace {
     public long grantLease(Duration ttl) {
         // Derived from what all members have in common. Clients choose random ids, hence the check.
         long id = pendingState.leases().firstFreeId(1L << 62 | nextRevision() << 10);
-        grantLease(id, ttl, pendingState.membership().featureLevel() >= FeatureLevel.OWN_LEASES);
+        grantLease(id, ttl, true);
         return id;
     }
 

@@ -5,7 +5,6 @@ import static io.althing.store.StoreFixture.single;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.KeyCondition;
@@ -162,20 +161,14 @@ class ModuleKeyspaceTest {
 
     @Test
     void clientsCannotUseTheLeaseOfAModule() {
-        apply(RESIDENT.request("timer early 1000"));
-        apply(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST));
         apply(RESIDENT.request("timer late 1000"));
         apply(Command.GrantLease.ofSeconds(7, 60));
         for (int run = 0; run < 2; run++) {
             var keys = store.keys(RESIDENT.number());
             var timers = keys.range(ALL, 2);
-            long early = Long.parseLong(timers.getFirst().value().toString());
             long late = Long.parseLong(timers.getLast().value().toString());
             assertThat(keys.hasLease(late)).isTrue();
             assertThat(keys.hasClientLease(late)).isFalse();
-            assertThat(keys.hasClientLease(early))
-                    .as("as before the feature level")
-                    .isTrue();
             assertThat(keys.hasClientLease(7)).isTrue();
             assertThat(keys.hasClientLease(8)).as("does not exist").isFalse();
             var put = new Command.Put(Bytes.utf8("a"), Bytes.EMPTY, late, false, false, false);

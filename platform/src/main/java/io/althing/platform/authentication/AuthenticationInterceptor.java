@@ -4,7 +4,6 @@ import io.althing.node.Member;
 import io.althing.platform.grpc.GrpcMethodPolicy;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.RequestOrigin;
 import io.grpc.Attributes;
 import io.grpc.Context;
@@ -106,11 +105,7 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
         return Contexts.interceptCall(Context.current().withValue(IDENTITY, identity), call, headers, next);
     }
 
-    /// Members of an older version do not understand audit records yet.
     private Identity audited(Identity identity, ServerCall<?, ?> call, Metadata headers) {
-        if (member.store().membership().featureLevel() < FeatureLevel.AUDIT) {
-            return identity;
-        }
         String address = clientAddress(call, headers);
         RequestOrigin requestOrigin = new RequestOrigin(
                 clock.millis(), member.status().memberId(), address.substring(address.lastIndexOf('/') + 1));

@@ -37,14 +37,6 @@ public final class GrpcErrors {
         return status.withDescription("althing: " + status.getDescription()).asRuntimeException(trailers);
     }
 
-    /// For a call of the native API that needs a feature which not all members have.
-    public static StatusRuntimeException missingAtSomeMembers() {
-        return withReason(
-                Status.FAILED_PRECONDITION.withDescription("some members run a version without this feature:"
-                        + " upgrade them, or raise their --feature-level-max"),
-                "NOT_CAPABLE");
-    }
-
     /// Returns the reason for programs; empty if the error has none.
     public static String reason(StatusRuntimeException error) {
         Metadata trailers = error.getTrailers();
@@ -215,7 +207,6 @@ public final class GrpcErrors {
             case NOT_ENOUGH_STARTED ->
                 error(Status.UNKNOWN, "etcdserver: re-configuration failed due to not enough started members");
             case UNHEALTHY -> error(Status.UNAVAILABLE, "etcdserver: unhealthy cluster");
-            case NOT_CAPABLE -> notCapable();
             case NOT_A_LEARNER -> failedPrecondition("etcdserver: can only promote a learner member");
             case LEARNER_NOT_READY ->
                 failedPrecondition("etcdserver: can only promote a learner member which is in sync with leader");

@@ -15,7 +15,6 @@ import io.althing.platform.grpc.LeaderTransferWait;
 import io.althing.platform.grpc.PeerUrls;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.store.auth.Caller;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.MembershipChange;
 import io.grpc.stub.StreamObserver;
@@ -59,9 +58,6 @@ final class MembersService extends MembersGrpc.MembersImplBase {
         long target = request.getMember();
         UnaryResponses.checked(call, () -> {
             GrpcErrors.throwIfFailed(member.store().authorizer().checkRoot(caller));
-            if (member.store().membership().featureLevel() < FeatureLevel.AUDIT) {
-                throw GrpcErrors.missingAtSomeMembers();
-            }
             if (member.members().stream().noneMatch(each -> each.id() == target && !each.isLearner())) {
                 throw GrpcErrors.badTransferee();
             }

@@ -117,6 +117,7 @@ public abstract class TypedStateMachine<O> implements StateMachineModule {
         return name;
     }
 
+    @Override
     public final int featureLevel(Command.ModuleRequest request) {
         return ValueCodec.levelOf(request.request());
     }

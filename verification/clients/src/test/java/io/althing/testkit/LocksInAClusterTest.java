@@ -16,7 +16,6 @@ import io.althing.api.v1.Resource;
 import io.althing.api.v1.ResourceState;
 import io.althing.api.v1.SessionsGrpc;
 import io.grpc.ManagedChannel;
-import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import java.net.URI;
 import java.util.ArrayList;
@@ -49,18 +48,9 @@ class LocksInAClusterTest {
         cluster.close();
     }
 
-    /// Feature levels are raised shortly after the start.
     private long open(int member, long ttlSeconds) {
         var request = OpenSessionRequest.newBuilder().setTtlSeconds(ttlSeconds).build();
-        while (true) {
-            try {
-                return SessionsGrpc.newBlockingStub(channels.get(member))
-                        .open(request)
-                        .getSession();
-            } catch (StatusRuntimeException e) {
-                assertThat(e).hasMessageContaining("some members run a version without this feature");
-            }
-        }
+        return SessionsGrpc.newBlockingStub(channels.get(member)).open(request).getSession();
     }
 
     private LocksGrpc.LocksBlockingStub locks(int member) {

@@ -124,7 +124,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private boolean isReady(int member) {
-        return member(member).isCaughtUp() && EnabledFeatures.areComplete(member(member), flags.apply(member));
+        return member(member).isCaughtUp() && EnabledFeatures.areComplete(member(member));
     }
 
     public int size() {

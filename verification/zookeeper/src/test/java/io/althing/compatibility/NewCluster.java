@@ -41,7 +41,7 @@ final class NewCluster {
         Polling.await(
                 "all members accept ZooKeeper's requests",
                 Duration.ofSeconds(60),
-                () -> members.stream().allMatch(member -> EnabledFeatures.areComplete(member.member(), List.of())));
+                () -> members.stream().allMatch(member -> EnabledFeatures.areComplete(member.member())));
         start.end();
         members.forEach(AlthingServer::stop);
     }

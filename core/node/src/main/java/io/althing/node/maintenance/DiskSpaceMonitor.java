@@ -3,7 +3,6 @@ package io.althing.node.maintenance;
 import io.althing.node.Member;
 import io.althing.node.environment.SerialScheduler;
 import io.althing.store.StoreView;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.Command;
 import io.althing.store.engine.EngineClosedException;
@@ -99,9 +98,6 @@ public final class DiskSpaceMonitor {
 
     private void check(List<DiskSpace> all) {
         StoreView store = member.store();
-        if (store.membership().featureLevel() < FeatureLevel.DISK_ALARMS) {
-            return;
-        }
         MemberAlarm own = new MemberAlarm(member.status().memberId(), MemberAlarm.Kind.DISK_FULL);
         boolean isRaised = store.alarms().contains(own);
         all.stream().filter(DiskSpace::isLow).forEach(each -> lowDirectories.add(each.directory()));

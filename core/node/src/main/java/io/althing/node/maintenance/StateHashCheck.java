@@ -6,7 +6,6 @@ import io.althing.raft.Raft;
 import io.althing.raft.RaftRole;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.StoreView;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.Command;
 import java.util.SortedMap;
@@ -48,8 +47,7 @@ public final class StateHashCheck {
             return;
         }
         nextNanos = nowNanos + everyNanos;
-        boolean isUnderstood = store.get().membership().featureLevel() >= FeatureLevel.MEMBER_REPLACEMENT;
-        boolean isLeader = raft.status().role() == RaftRole.LEADER && isUnderstood;
+        boolean isLeader = raft.status().role() == RaftRole.LEADER;
         if (isLeader && store.get().applied().index() > checkedIndex) {
             write.accept(new Command.CheckState());
         }

@@ -11,7 +11,6 @@ import io.althing.raft.RaftRole;
 import io.althing.raft.membership.Configuration;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.Store;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberRecord;
 import io.althing.store.cluster.MembershipState;
 import io.althing.store.command.MembershipChange;
@@ -90,8 +89,7 @@ public final class ClusterMembership {
 
     /// The data that this member has to publish; null if it is published.
     ///
-    /// @param modules as [FeatureGate#published] returns them. Without them, the cluster would refuse
-    ///     requests to its modules until this member publishes them, too
+    /// @param modules the numbers of its state machine modules, sorted
     public synchronized MembershipChange.@Nullable Publish pendingPublication(List<Integer> modules) {
         MemberRecord known = membershipState.members().get(self.id());
         boolean isKnown = known != null
@@ -102,7 +100,7 @@ public final class ClusterMembership {
         if (isKnown || membershipState.removed().contains(self.id())) {
             return null;
         }
-        return membershipState.featureLevel() >= FeatureLevel.MODULES ? self.withModules(modules) : self;
+        return self.withModules(modules);
     }
 
     /// The last configuration in the log, committed or not.

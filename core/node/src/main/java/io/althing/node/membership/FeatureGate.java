@@ -7,7 +7,6 @@ import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberRecord;
 import io.althing.store.cluster.MembershipState;
 import io.althing.store.command.Command;
-import io.althing.store.command.LeaseTtl;
 import io.althing.store.command.MembershipChange;
 import io.althing.store.command.ModuleRejection;
 import io.althing.store.module.StateMachineModule;
@@ -26,7 +25,6 @@ public final class FeatureGate {
     private final Raft raft;
     private final Supplier<MembershipState> membership;
 
-    /// See [#published].
     private final List<Integer> modules;
 
     private final Consumer<Command> write;
@@ -37,16 +35,8 @@ public final class FeatureGate {
             Raft raft, Supplier<MembershipState> membership, StateMachineModules modules, Consumer<Command> write) {
         this.raft = raft;
         this.membership = membership;
-        this.modules = published(modules);
+        this.modules = modules.numbers();
         this.write = write;
-    }
-
-    /// The numbers of the modules that a member publishes: those that not every version of the program has.
-    public static List<Integer> published(StateMachineModules modules) {
-        return modules.all().stream()
-                .filter(module -> module.featureLevel() >= FeatureLevel.MODULES)
-                .map(StateMachineModule::number)
-                .toList();
     }
 
     public void tick(long nowNanos) {
@@ -55,10 +45,7 @@ public final class FeatureGate {
         MemberRecord self = now.member(raft.status().self().value());
         if (common > now.featureLevel() && raft.status().role() == RaftRole.LEADER) {
             propose(new Command.RaiseFeatureLevel(common), nowNanos);
-        } else if (now.featureLevel() >= FeatureLevel.MODULES
-                && self != null
-                && self.hasStarted()
-                && !self.modules().equals(modules)) {
+        } else if (self != null && self.hasStarted() && !self.modules().equals(modules)) {
             propose(
                     new MembershipChange.Publish(
                             self.id(),
@@ -72,7 +59,7 @@ public final class FeatureGate {
         }
     }
 
-    /// The same change is repeated only after a while. A new cluster needs two, one after the other.
+    /// The same change is repeated only after a while.
     private void propose(Command change, long nowNanos) {
         if (!change.equals(proposed) || nowNanos - proposedNanos >= RETRY_NANOS) {
             proposed = change;
@@ -81,50 +68,32 @@ public final class FeatureGate {
         }
     }
 
-    /// Whether the members of a new cluster have not yet published what they support. Until then it
-    /// refuses requests to its modules.
+    /// Whether a new cluster is still to reach the level that its started members support. Until then
+    /// it refuses requests that need that level.
     public static boolean isPending(MembershipState membershipState) {
-        var members = membershipState.members().values().stream()
-                .filter(member -> membershipState.member(member.id()) != null);
-        return membershipState.featureLevel() < FeatureLevel.MODULES
-                ? membershipState.featureLevel() == FeatureLevel.FIRST
-                        && members.anyMatch(member ->
-                                !member.hasStarted() || member.featureLevel() > membershipState.featureLevel())
-                : members.anyMatch(
-                        member -> member.hasStarted() && member.modules().isEmpty());
+        var members = membershipState.members().values();
+        return membershipState.featureLevel() == FeatureLevel.FIRST
+                && !members.isEmpty()
+                && members.stream()
+                        .filter(member -> member.hasStarted() && membershipState.member(member.id()) != null)
+                        .allMatch(member -> member.featureLevel() > FeatureLevel.FIRST);
     }
 
     /// Why a command must not be written into the log, as some member does not support it; null if
     /// it may. A member stops when it meets an unknown command.
     public static @Nullable ModuleRejection refusal(
             Command command, MembershipState membershipState, StateMachineModules modules) {
-        Command asked = command instanceof Command.Audited audited ? audited.command() : command;
-        if (asked instanceof Command.Authenticated named
-                && !named.otherUsers().isEmpty()
-                && membershipState.featureLevel() < FeatureLevel.SEVERAL_USERS) {
-            return refusal(FeatureLevel.SEVERAL_USERS, "requests of several users", membershipState);
-        }
         return switch (command.unwrap()) {
             case Command.ModuleRequest request -> refusal(request, membershipState, modules);
             case Command.Batch(var commands) -> {
-                ModuleRejection refusal = refusal(FeatureLevel.MODULES, "batches", membershipState);
+                ModuleRejection refusal = null;
                 for (Command each : commands) {
                     refusal = refusal == null ? refusal(each, membershipState, modules) : refusal;
                 }
                 yield refusal;
             }
-            case Command.GrantLease grant
-            when !LeaseTtl.isWholeSeconds(grant.ttl()) ->
-                refusal(FeatureLevel.MODULES, "leases in milliseconds", membershipState);
             default -> null;
         };
-    }
-
-    private static @Nullable ModuleRejection refusal(int level, String feature, MembershipState membershipState) {
-        return membershipState.featureLevel() >= level
-                ? null
-                : new ModuleRejection(feature + " need feature level " + level + " and the cluster uses "
-                        + membershipState.featureLevel() + ": upgrade all members first");
     }
 
     private static @Nullable ModuleRejection refusal(
@@ -134,15 +103,15 @@ public final class FeatureGate {
             return new ModuleRejection("this member does not have state machine module " + request.module()
                     + ": add it to the class path of all members");
         }
-        if (module.featureLevel() < FeatureLevel.MODULES) {
-            // Every version that supports its level has the module, and protocols check the level.
-            return null;
+        int level = module.featureLevel(request);
+        if (level > membershipState.featureLevel()) {
+            return new ModuleRejection("this request to state machine module " + module.name() + " needs feature level "
+                    + level + " and the cluster uses " + membershipState.featureLevel()
+                    + ": upgrade all members first, or raise their --feature-level-max");
         }
-        ModuleRejection refusal =
-                refusal(module.featureLevel(), "requests to state machine module " + module.name(), membershipState);
         MemberRecord lacking = membershipState.memberWithoutModule(module.number());
-        return refusal != null || lacking == null
-                ? refusal
+        return lacking == null
+                ? null
                 : new ModuleRejection("member " + lacking.name() + " (" + Long.toHexString(lacking.id())
                         + ") does not have state machine module " + module.name()
                         + ": add it to the class path of that member and restart it");

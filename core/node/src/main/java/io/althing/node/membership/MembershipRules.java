@@ -3,7 +3,6 @@ package io.althing.node.membership;
 import io.althing.node.Outcome.Reason;
 import io.althing.raft.membership.Configuration;
 import io.althing.raft.membership.MemberId;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberRecord;
 import io.althing.store.cluster.MemberRecord.VotingStatus;
 import io.althing.store.cluster.MembershipState;
@@ -97,9 +96,6 @@ final class MembershipRules {
 
     /// The remaining members must have the majority to add the new one.
     private @Nullable Reason refusalOfReplacement(long id) {
-        if (membershipState.featureLevel() < FeatureLevel.MEMBER_REPLACEMENT) {
-            return Reason.NOT_CAPABLE;
-        }
         List<MemberRecord> present = voters();
         boolean isVoter = present.stream().anyMatch(each -> each.id() == id);
         boolean isHealthy = connected(present, Duration.ZERO) >= majority(present.size());

@@ -10,7 +10,6 @@ import io.althing.node.environment.PeerMessage;
 import io.althing.node.environment.SerialSchedulers;
 import io.althing.node.lease.LeaseManager;
 import io.althing.node.membership.ClusterMembership;
-import io.althing.node.membership.FeatureGate;
 import io.althing.node.membership.MemberReplacements;
 import io.althing.node.recovery.DataDirectory;
 import io.althing.node.recovery.StartupRecovery;
@@ -26,7 +25,6 @@ import io.althing.raft.RaftOptions;
 import io.althing.raft.log.LogEntry;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.Store;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.MembershipChange;
 import java.util.List;
 
@@ -74,7 +72,8 @@ final class MemberComponents {
         WriteQueue writeQueue = newWriteQueue(incarnation);
         ReadIndexQueue readIndexQueue = new ReadIndexQueue(
                 incarnation >>> 1, store.applied().index(), this::requestReadIndex, environment, this::store);
-        this.core = new RaftLoop(raft, environment, new Effects(member), writeQueue, readIndexQueue, this::timestamp);
+        this.core =
+                new RaftLoop(raft, environment, new Effects(member), writeQueue, readIndexQueue, clusterClock::stamp);
         JournalSyncTimes syncs = new JournalSyncTimes();
         this.journalWriter = new JournalWriter(
                 journal, environment, syncs, sequence -> core.postInput(new RaftInput.Persisted(sequence)));
@@ -127,10 +126,6 @@ final class MemberComponents {
                 options.requestTimeoutNanos(),
                 environment.metrics(),
                 this::sendToLeader);
-    }
-
-    private byte[] timestamp(byte[] batch) {
-        return store.membership().featureLevel() >= FeatureLevel.LOG_TIMES ? clusterClock.stamp(batch) : batch;
     }
 
     private ClusterMembership newClusterMembership(DataDirectory directory) {
@@ -296,7 +291,7 @@ final class MemberComponents {
                 leases.promoted(term);
             }
             MembershipChange.Publish publication =
-                    clusterMembership.pendingPublication(FeatureGate.published(environment.modules()));
+                    clusterMembership.pendingPublication(environment.modules().numbers());
             if (publication != null) {
                 member.write(publication, outcome -> {});
             }

@@ -14,7 +14,6 @@ import io.althing.raft.log.SnapshotMetadata;
 import io.althing.raft.membership.Configuration;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.Store;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.engine.Engine;
 import io.althing.store.engine.EngineDirectory;
 import java.util.function.Consumer;
@@ -105,8 +104,7 @@ final class SnapshotManager {
             if (isInProgress(send.to(), send.indexMin())) {
                 return;
             }
-            boolean isShared = store.get().membership().featureLevel() >= FeatureLevel.FOLLOWER_SNAPSHOTS;
-            if (isShared && !send.from().equals(self)) {
+            if (!send.from().equals(self)) {
                 logRetention.begin(send.to(), send.indexMin());
                 delegation.delegate(send.to(), send.from(), send.term(), send.indexMin(), now());
             } else {

@@ -6,7 +6,6 @@ import io.althing.node.Outcome;
 import io.althing.node.maintenance.DiskSpaceMonitor;
 import io.althing.node.maintenance.DiskSpaceMonitor.DiskSpace;
 import io.althing.raft.membership.MemberId;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.CommandResult;
 import java.nio.file.Path;
@@ -25,8 +24,8 @@ class DiskSpaceMonitorTest {
     private long freeBytes = 100 * MIB;
     private long journalFreeBytes = 20 * MIB;
 
-    private VirtualCluster start(int featureLevelMax) {
-        VirtualCluster cluster = new VirtualCluster(root, 50, 3, 1_000_000, featureLevelMax);
+    private VirtualCluster start() {
+        VirtualCluster cluster = new VirtualCluster(root, 50, 3, 1_000_000);
         cluster.awaitLeader();
         DiskSpaceMonitor.start(
                 cluster.member(LOW_ON_SPACE),
@@ -55,7 +54,7 @@ class DiskSpaceMonitorTest {
 
     @Test
     void newDataIsRefusedWhileOneDiskIsNearlyFull() {
-        VirtualCluster cluster = start(FeatureLevel.NEWEST);
+        VirtualCluster cluster = start();
         assertThat(becomes(cluster, true)).as("a fifth is free").isFalse();
         assertThat(isPut(cluster)).isTrue();
 
@@ -72,7 +71,7 @@ class DiskSpaceMonitorTest {
 
     @Test
     void newDataIsRefusedWhileTheDiskOfTheJournalIsNearlyFull() {
-        VirtualCluster cluster = start(FeatureLevel.NEWEST);
+        VirtualCluster cluster = start();
         journalFreeBytes = 9 * MIB;
         assertThat(becomes(cluster, true)).isTrue();
         assertThat(isPut(cluster)).isFalse();
@@ -91,14 +90,5 @@ class DiskSpaceMonitorTest {
         assertThat(becomes(cluster, false))
                 .as("the other disk was never nearly full")
                 .isTrue();
-    }
-
-    /// Members of an older version could not decode the alarm, and would stop.
-    @Test
-    void theAlarmIsRaisedOnlyIfAllMembersSupportIt() {
-        VirtualCluster cluster = start(FeatureLevel.DISK_ALARMS - 1);
-        freeBytes = 0;
-        assertThat(becomes(cluster, true)).isFalse();
-        assertThat(isPut(cluster)).isTrue();
     }
 }

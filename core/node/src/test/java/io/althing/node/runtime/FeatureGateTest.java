@@ -4,20 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.node.MemberStartException;
-import io.althing.node.Outcome;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.MembershipChange;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Two versions of the program in one cluster.
 class FeatureGateTest {
     private static final long TIMEOUT = 20 * VirtualCluster.SECOND;
+    private static final int NEXT = FeatureLevel.NEWEST + 1;
 
     @TempDir
     Path root;
@@ -32,38 +31,29 @@ class FeatureGateTest {
     }
 
     @Test
-    void aNewFeatureIsUsedOnceAllMembersSupportIt() {
+    void theLevelIsRaisedOnceAllMembersSupportIt() {
         VirtualCluster cluster = new VirtualCluster(root, 61, 3, 5, FeatureLevel.FIRST);
         MemberId leader = cluster.awaitLeader();
         cluster.put(leader, "a", "1");
         assertThat(level(cluster, leader)).isEqualTo(FeatureLevel.FIRST);
-        cluster.featureLevelMax = FeatureLevel.NEWEST;
+        cluster.featureLevelMax = NEXT;
         for (long id = 1; id <= 3; id++) {
             cluster.virtualEnvironment.run(TIMEOUT, () -> false);
             assertThat(isEverywhere(cluster, FeatureLevel.FIRST)).isTrue();
-            assertNotCapable(cluster);
             cluster.crash(new MemberId(id));
             cluster.start(new MemberId(id));
             cluster.put(cluster.awaitLeader(), "b", "" + id);
         }
-        assertThat(cluster.virtualEnvironment.run(TIMEOUT, () -> isEverywhere(cluster, FeatureLevel.NEWEST)))
+        assertThat(cluster.virtualEnvironment.run(TIMEOUT, () -> isEverywhere(cluster, NEXT)))
                 .isTrue();
         assertThat(cluster.get(new MemberId(1), "b")).isEqualTo("3");
     }
 
-    private static void assertNotCapable(VirtualCluster cluster) {
-        VirtualCluster.Pending<CommandResult> pending = new VirtualCluster.Pending<>();
-        MemberId leader = cluster.awaitLeader();
-        MembershipChange replace = new MembershipChange.Replace(1, 9, List.of("http://127.0.0.1:9"));
-        cluster.member(leader).changeMembers(Caller.ANONYMOUS, replace, pending::set);
-        assertThat(cluster.await(pending)).isEqualTo(new Outcome.Unavailable<>(Outcome.Reason.NOT_CAPABLE, true));
-    }
-
     @Test
     void aMemberWithoutTheFeaturesInUseDoesNotStart() {
-        VirtualCluster cluster = new VirtualCluster(root, 62, 3, 5, FeatureLevel.NEWEST);
+        VirtualCluster cluster = new VirtualCluster(root, 62, 3, 5, NEXT);
         MemberId old = cluster.follower(cluster.awaitLeader());
-        assertThat(cluster.virtualEnvironment.run(TIMEOUT, () -> isEverywhere(cluster, FeatureLevel.NEWEST)))
+        assertThat(cluster.virtualEnvironment.run(TIMEOUT, () -> isEverywhere(cluster, NEXT)))
                 .isTrue();
         cluster.member(old).store().flush();
         cluster.crash(old);
@@ -71,15 +61,15 @@ class FeatureGateTest {
         assertThatThrownBy(() -> cluster.start(old))
                 .hasRootCauseInstanceOf(MemberStartException.class)
                 .rootCause()
-                .hasMessageContaining("uses feature level " + FeatureLevel.NEWEST)
+                .hasMessageContaining("uses feature level " + NEXT)
                 .hasMessageContaining("goes to 1 only");
     }
 
     @Test
     void aJoiningMemberWithoutTheFeaturesInUseStops() {
-        VirtualCluster cluster = new VirtualCluster(root, 63, 3, 5, FeatureLevel.NEWEST);
+        VirtualCluster cluster = new VirtualCluster(root, 63, 3, 5, NEXT);
         MemberId leader = cluster.awaitLeader();
-        assertThat(cluster.virtualEnvironment.run(TIMEOUT, () -> isEverywhere(cluster, FeatureLevel.NEWEST)))
+        assertThat(cluster.virtualEnvironment.run(TIMEOUT, () -> isEverywhere(cluster, NEXT)))
                 .isTrue();
         cluster.virtualEnvironment.run(TIMEOUT, () -> false);
         MemberId joining = new MemberId(20);
@@ -94,6 +84,6 @@ class FeatureGateTest {
         cluster.join(joining);
         assertThat(cluster.virtualEnvironment.run(TIMEOUT, () -> cluster.stopReason(joining) != null))
                 .isTrue();
-        assertThat(cluster.stopReason(joining)).contains("uses feature level " + FeatureLevel.NEWEST);
+        assertThat(cluster.stopReason(joining)).contains("uses feature level " + NEXT);
     }
 }

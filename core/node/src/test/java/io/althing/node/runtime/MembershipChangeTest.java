@@ -7,7 +7,6 @@ import io.althing.node.Outcome;
 import io.althing.node.Outcome.Reason;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.auth.Caller;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.MembershipChange;
 import java.nio.file.Path;
@@ -36,7 +35,8 @@ class MembershipChangeTest {
         boolean areKnown = cluster.virtualEnvironment.run(
                 20 * SECOND,
                 () -> cluster.members().stream()
-                        .allMatch(member -> member.store().membership().featureLevel() == FeatureLevel.NEWEST));
+                        .flatMap(member -> member.members().stream())
+                        .noneMatch(member -> member.name().isEmpty()));
         assertThat(areKnown).isTrue();
         cluster.virtualEnvironment.run(CONNECTED_MIN, () -> false);
         return cluster;

@@ -14,7 +14,6 @@ import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.StateMachineModules;
 import io.althing.store.module.Workspace;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Requests to a state machine module reach the log only if every member has the module.
 class ModulePublicationTest {
     private static final long PATIENCE = 20 * VirtualCluster.SECOND;
+    private static final int NEXT = FeatureLevel.NEWEST + 1;
     private static final StateMachineModules MODULES = StateMachineModules.of(new LastName());
 
     @TempDir
@@ -29,7 +29,7 @@ class ModulePublicationTest {
 
     /// Stores the name of the last request.
     private static final class LastName implements StateMachineModule {
-        record Stored() implements ModuleResponse {}
+        record Stored(int featureLevel, long timeMillis) implements ModuleResponse {}
 
         @Override
         public int number() {
@@ -44,7 +44,12 @@ class ModulePublicationTest {
         @Override
         public ModuleResponse apply(Command.ModuleRequest moduleRequest, Workspace keys) {
             keys.put(Bytes.utf8("last"), moduleRequest.names().getFirst());
-            return new Stored();
+            return new Stored(keys.featureLevel(), keys.timeMillis());
+        }
+
+        @Override
+        public int featureLevel(Command.ModuleRequest request) {
+            return request.request().equals(Bytes.EMPTY) ? FeatureLevel.FIRST : NEXT;
         }
     }
 
@@ -87,7 +92,7 @@ class ModulePublicationTest {
 
     @Test
     void requestsAreAcceptedWhileMembersAreUpgraded() {
-        VirtualCluster cluster = new VirtualCluster(root, 74, 3, 5, FeatureLevel.MODULES);
+        VirtualCluster cluster = new VirtualCluster(root, 74, 3, 5, FeatureLevel.NEWEST);
         cluster.modules = MODULES;
         for (long id = 1; id <= 3; id++) {
             cluster.crash(new MemberId(id));
@@ -95,7 +100,7 @@ class ModulePublicationTest {
         }
         assertThat(cluster.virtualEnvironment.run(PATIENCE, () -> arePublished(cluster, 3)))
                 .isTrue();
-        cluster.featureLevelMax = FeatureLevel.NEWEST;
+        cluster.featureLevelMax = NEXT;
         for (long id = 1; id <= 3; id++) {
             cluster.crash(new MemberId(id));
             cluster.start(new MemberId(id));
@@ -108,7 +113,7 @@ class ModulePublicationTest {
                             .members()
                             .get(upgraded)
                             .featureLevel()
-                    < FeatureLevel.NEWEST);
+                    < NEXT);
             assertThat(request(cluster, REQUEST)).isInstanceOf(LastName.Stored.class);
         }
     }
@@ -135,16 +140,30 @@ class ModulePublicationTest {
     }
 
     @Test
-    void whatALowerFeatureLevelLacksIsRefused() {
-        VirtualCluster cluster = new VirtualCluster(root, 73, 1, 5, FeatureLevel.MODULES - 1);
-        List<Command> commands =
-                List.of(new Command.Batch(List.of()), new Command.GrantLease(1, Duration.ofMillis(1_500)));
-        for (Command command : commands) {
+    void aRequestIsRefusedUntilTheClusterHasItsLevel() {
+        VirtualCluster cluster = new VirtualCluster(root, 73, 1, 5, FeatureLevel.NEWEST);
+        cluster.modules = MODULES;
+        restartAlone(cluster);
+        Command newer = new Command.ModuleRequest(200, List.of(Bytes.utf8("name")), true, Bytes.utf8("newer"));
+        for (Command command : List.of(newer, new Command.Batch(List.of(newer)))) {
             assertThat(request(cluster, command))
                     .isInstanceOfSatisfying(
                             ModuleRejection.class,
-                            rejection -> assertThat(rejection.text())
-                                    .contains("need feature level " + FeatureLevel.MODULES));
+                            rejection -> assertThat(rejection.text()).contains("needs feature level " + NEXT));
         }
+        assertThat(((LastName.Stored) request(cluster, REQUEST)).featureLevel()).isEqualTo(FeatureLevel.NEWEST);
+
+        cluster.featureLevelMax = NEXT;
+        restartAlone(cluster);
+        long beforeMillis = cluster.virtualEnvironment.nowMillis();
+        var stored = (LastName.Stored) request(cluster, newer);
+        assertThat(stored.featureLevel()).isEqualTo(NEXT);
+        assertThat(stored.timeMillis()).isBetween(beforeMillis, cluster.virtualEnvironment.nowMillis());
+    }
+
+    private static void restartAlone(VirtualCluster cluster) {
+        cluster.crash(new MemberId(1));
+        cluster.start(new MemberId(1));
+        cluster.virtualEnvironment.run(PATIENCE, () -> false);
     }
 }

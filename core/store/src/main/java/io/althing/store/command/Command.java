@@ -107,8 +107,7 @@ public sealed interface Command
     record Compact(long revision) implements Command {}
 
     /// @param id chosen before proposing, never 0
-    /// @param ttl in whole milliseconds; other than whole seconds from
-    ///     [io.althing.store.cluster.FeatureLevel#MODULES] on
+    /// @param ttl in whole milliseconds
     record GrantLease(long id, Duration ttl) implements Command {
         public static GrantLease ofSeconds(long id, long ttlSeconds) {
             return new GrantLease(id, Duration.ofSeconds(ttlSeconds));
@@ -158,8 +157,7 @@ public sealed interface Command
 
     /// Several commands that take effect together, in one revision, or not at all: if one is
     /// refused, nothing changes. Each sees the effects of those before it. A transaction whose
-    /// conditions do not hold counts as refused. Needs
-    /// [io.althing.store.cluster.FeatureLevel#MODULES].
+    /// conditions do not hold counts as refused.
     ///
     /// @param commands puts, deletions, transactions, and at most one request to each module: a
     ///     module may use the revision as a unique number

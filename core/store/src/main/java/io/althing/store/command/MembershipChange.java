@@ -12,8 +12,7 @@ public sealed interface MembershipChange extends Command {
     ///
     /// @param peerUrls used only if none are known
     /// @param featureLevel that its program supports; see [io.althing.store.cluster.FeatureLevel]
-    /// @param modules numbers of its state machine modules, sorted; empty below
-    ///     [io.althing.store.cluster.FeatureLevel#MODULES]
+    /// @param modules numbers of its state machine modules, sorted
     record Publish(
             long id,
             String name,

@@ -11,8 +11,7 @@ public final class LeaseEntry extends TreeEntry {
     /// Log index of the entry that granted it.
     public final long grantIndex;
 
-    /// Whether a state machine module granted it for itself. Unknown for leases from before
-    /// [io.althing.store.cluster.FeatureLevel#OWN_LEASES]: they count as those of clients.
+    /// Whether a state machine module granted it for itself.
     public final boolean isOfModule;
 
     public LeaseEntry(long id, long ttlMillis, long grantIndex, boolean isOfModule) {

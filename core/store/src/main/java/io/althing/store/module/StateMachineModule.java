@@ -25,9 +25,10 @@ public interface StateMachineModule {
         return KeyspaceOptions.ON_DISK;
     }
 
-    /// The feature level that the cluster must use before requests to this module are accepted.
-    default int featureLevel() {
-        return FeatureLevel.MODULES;
+    /// The feature level that the cluster must use before this request is accepted: the first one at
+    /// which all members know everything that the request contains.
+    default int featureLevel(Command.ModuleRequest request) {
+        return FeatureLevel.FIRST;
     }
 
     /// Applies a request, or refuses it: the response says why, and nothing has changed.

@@ -9,21 +9,17 @@ public interface Workspace extends KeyspaceView {
     /// module may use it as a unique number, as each command brings it one request at most.
     long nextRevision();
 
-    /// The time of this request since 1970, the same for all requests of a log entry: that of the leader
-    /// when it appended the entry. It never goes back, also if the next leader's clock is behind.
-    ///
-    /// @param sentMillis by the clock of the member that sent the request. It counts only in a cluster that
-    ///     does not use [io.althing.store.cluster.FeatureLevel#LOG_TIMES] yet
-    long timeMillis(long sentMillis);
+    /// The feature level of the cluster at this log entry; see [io.althing.store.cluster.FeatureLevel].
+    int featureLevel();
 
-    /// Returns the time of this request since 1970.
-    default long timeMillis() {
-        return timeMillis(0);
-    }
+    /// The time of this request in milliseconds since 1970, the same for all requests of a log entry:
+    /// that of the leader when it appended the entry. It never goes back, also if the next leader's
+    /// clock is behind. It is 0 only in a test that applies commands without a time.
+    long timeMillis();
 
-    /// Returns the cluster's feature level at this request.
-    default int featureLevel() {
-        return 1;
+    /// As [#timeMillis()], but `sentMillis` instead of 0.
+    default long timeMillis(long sentMillis) {
+        return timeMillis() == 0 ? sentMillis : timeMillis();
     }
 
     default void put(Bytes key, Bytes value) {
@@ -41,8 +37,7 @@ public interface Workspace extends KeyspaceView {
     /// Grants a lease with a new id that belongs to the module, such as a timer. Clients can neither
     /// renew it nor attach anything to it. When it ends, [StateMachineModule#leaseEnded] is called.
     ///
-    /// @param ttl positive; other than whole seconds from
-    ///     [io.althing.store.cluster.FeatureLevel#MODULES] on
+    /// @param ttl positive
     /// @return its id
     long grantLease(Duration ttl);
 

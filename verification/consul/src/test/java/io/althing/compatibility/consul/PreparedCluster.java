@@ -29,7 +29,7 @@ final class PreparedCluster implements AutoCloseable {
             Polling.await(
                     "the member accepts requests to all state machines",
                     Duration.ofSeconds(60),
-                    () -> EnabledFeatures.areComplete(member.member(), List.of()));
+                    () -> EnabledFeatures.areComplete(member.member()));
             start.end();
         } finally {
             member.stop();

@@ -314,7 +314,7 @@ public final class ConfigCheck {
                 reader.current(id).canary(name) == null;
             case ConfigOperation.PutSettings(var id, var settings, var _) ->
                 reader.settings(id).equals(settings);
-            case ConfigOperation.Report(var id, var report, var _, var _) ->
+            case ConfigOperation.Report(var id, var report, var _) ->
                 reader.reports(id).contains(report);
             default -> true;
         };

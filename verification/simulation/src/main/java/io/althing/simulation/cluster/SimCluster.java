@@ -39,19 +39,19 @@ public final class SimCluster {
     }
 
     private SimMember machine(MemberId id, boolean isFounder, List<MemberId> members) {
-        // Some machines start with an older version and are upgraded at a restart. Clients of ZooKeeper,
-        // the registry and messaging would wait for that during most of the run.
-        boolean isOldFirst = isFounder
-                && simConditions.zooKeeperClients() == 0
-                && simConditions.registryClients() == 0
-                && simConditions.messagingClients() == 0
-                && scheduler.randomness().of("versions", id.value()).nextInt(3) == 0;
+        // Some machines start with an older version and are upgraded at a restart. The newer version
+        // differs only in its level.
+        boolean isOldFirst =
+                isFounder && scheduler.randomness().of("versions", id.value()).nextInt(3) == 0;
         return new SimMember(
                 scheduler,
                 network,
                 id,
                 run -> options(
-                        id, isFounder, members, isOldFirst && run == 1 ? FeatureLevel.FIRST : FeatureLevel.NEWEST));
+                        id,
+                        isFounder,
+                        members,
+                        isOldFirst && run == 1 ? FeatureLevel.NEWEST : FeatureLevel.NEWEST + 1));
     }
 
     private MemberOptions options(MemberId id, boolean isFounder, List<MemberId> members, int featureLevel) {

@@ -41,13 +41,12 @@ public final class ReplicatedDecision {
     /// @param isCutOff whether the leader loses its connections and keeps running, rather than crash
     public ReplicatedDecision(TraceListener traceListener, boolean isCutOff) {
         this.scheduler = new SimScheduler(new Randomness(1), traceListener);
-        // ZooKeeper clients only so that no member starts with an older version.
         var conditions = new SimConditions(
                 3,
                 0,
                 0,
                 0,
-                1,
+                0,
                 40,
                 0,
                 0,

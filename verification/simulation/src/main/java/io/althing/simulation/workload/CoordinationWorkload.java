@@ -12,7 +12,6 @@ import io.althing.node.Outcome;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.simulation.script.SimConditions;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
@@ -70,16 +69,15 @@ public final class CoordinationWorkload {
             return;
         }
         SimMember member = recorder.anyMember(random).orElse(null);
-        if (member == null || member.member().store().membership().featureLevel() < FeatureLevel.COORDINATION) {
+        if (member == null) {
             again(client, random);
             return;
         }
-        int level = member.member().store().membership().featureLevel();
         long session = ++lastSession;
         long ttlSeconds = random.nextLong(1, 4);
         recorder.write(client, member, Command.GrantLease.ofSeconds(session, ttlSeconds), List.of(), recordedCall -> {
             if (recordedCall.result() instanceof CommandResult.LeaseGranted) {
-                new ClientSession(client, random, session, ttlSeconds * SECOND, level).begin();
+                new ClientSession(client, random, session, ttlSeconds * SECOND).begin();
             } else {
                 again(client, random);
             }
@@ -96,14 +94,9 @@ public final class CoordinationWorkload {
         private final RandomGenerator random;
         private final OwnerId who;
         private final long ttlNanos;
-        private final boolean isCareful;
-        private final boolean givesRest;
         private boolean isOver;
 
-        /// @param level the feature level of the cluster when the session was opened
-        ClientSession(int client, RandomGenerator random, long session, long ttlNanos, int level) {
-            this.isCareful = level >= FeatureLevel.SESSION_OWNERS;
-            this.givesRest = level >= FeatureLevel.FORCED_RELEASE_NOTICES;
+        ClientSession(int client, RandomGenerator random, long session, long ttlNanos) {
             this.client = client;
             this.random = random;
             this.who = new OwnerId(session, "owner");
@@ -261,10 +254,10 @@ public final class CoordinationWorkload {
 
         private void cancel(CoordinationRequest.Acquire ask) {
             reported.cancelling(who, ask.request(), recorder.observedRevision());
-            CoordinationRequest cancel = new CoordinationRequest.Cancel(
-                    who, ask.request(), ask.resources(), random.nextBoolean(), isCareful, givesRest);
+            CoordinationRequest cancel =
+                    new CoordinationRequest.Cancel(who, ask.request(), ask.resources(), random.nextBoolean());
             ask(cancel, (coordinationResponse, revision) -> {
-                if (givesRest && coordinationResponse instanceof CoordinationResponse.Cancelled) {
+                if (coordinationResponse instanceof CoordinationResponse.Cancelled) {
                     reported.cancelled(who, ask.request(), revision);
                     if (random.nextBoolean()) {
                         // A member may forward the request late.
@@ -325,8 +318,7 @@ public final class CoordinationWorkload {
         private void force() {
             SimMember member = recorder.anyMember(random).orElse(null);
             ResourceRequest resourceRequest = RESOURCES.get(random.nextInt(RESOURCES.size()));
-            if (member == null
-                    || member.member().store().membership().featureLevel() < FeatureLevel.FORCED_RELEASE_NOTICES) {
+            if (member == null) {
                 return;
             }
             for (CoordinationQueries.Holder holder : new CoordinationQueries(

@@ -50,8 +50,7 @@ final class ConfigWrites {
 
     /// As [ConfigAccess#write].
     CompletableFuture<Long> write(Caller caller, String reason, long number, ConfigOperation... operations) {
-        var request = ConfigRequest.of(caller, clock.millis(), reason, number, operations)
-                .forLevel(member.store().membership().featureLevel());
+        var request = ConfigRequest.of(caller, clock.millis(), reason, number, operations);
         if (request.operations().stream().noneMatch(OperationPreparer::concerns)) {
             return send(request.onBehalfOf(caller));
         }

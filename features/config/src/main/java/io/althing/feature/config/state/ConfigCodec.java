@@ -25,7 +25,6 @@ final class ConfigCodec {
     private static final int PUT_SETTINGS = 12;
     private static final int PUT_DATA_KEY = 13;
     private static final int RUN_DUE = 14;
-    private static final int LIMITED_REPORT = 15;
 
     private ConfigCodec() {}
 
@@ -82,11 +81,8 @@ final class ConfigCodec {
                         RecordCodec.write(out.writeByte(CHANGE_CANARY_RULE), id).writeText(name), rule);
             case ConfigOperation.EndCanary(var id, var name, var isPromoted) ->
                 RecordCodec.write(out.writeByte(END_CANARY), id).writeText(name).writeByte(Flags.of(isPromoted));
-            case ConfigOperation.Report(var id, var report, var lease, var isLimited) ->
-                RecordCodec.write(
-                        RecordCodec.write(out.writeByte(isLimited ? LIMITED_REPORT : REPORT), id)
-                                .writeLong(lease),
-                        report);
+            case ConfigOperation.Report(var id, var report, var lease) ->
+                RecordCodec.write(RecordCodec.write(out.writeByte(REPORT), id).writeLong(lease), report);
             case ConfigOperation.PutSettings(var id, var settings, var ifRevision) ->
                 RecordCodec.write(
                         RecordCodec.write(out.writeByte(PUT_SETTINGS), id).writeLong(ifRevision), settings);
@@ -153,9 +149,9 @@ final class ConfigCodec {
             case CHANGE_CANARY_RULE ->
                 new ConfigOperation.ChangeCanaryRule(id, in.readText(), RecordCodec.readRule(in));
             case END_CANARY -> new ConfigOperation.EndCanary(id, in.readText(), readFlag(in));
-            case REPORT, LIMITED_REPORT -> {
+            case REPORT -> {
                 long lease = in.readLong();
-                yield new ConfigOperation.Report(id, RecordCodec.readReport(in), lease, number == LIMITED_REPORT);
+                yield new ConfigOperation.Report(id, RecordCodec.readReport(in), lease);
             }
             case PUT_SETTINGS -> {
                 long ifRevision = in.readLong();

@@ -72,17 +72,11 @@ public sealed interface ConfigOperation {
     /// @param isPromoted whether all clients get it, rather than none
     record EndCanary(NamespaceId namespace, String name, boolean isPromoted) implements ConfigOperation {}
 
-    /// Notes which release a client has. Send it only when something has changed.
+    /// Notes which release a client has. Send it only when something has changed. It replaces the
+    /// oldest reports when there are too many.
     ///
     /// @param lease the report is deleted when it ends
-    /// @param isLimited whether it replaces the oldest reports when there are too many. The log can
-    ///     have older requests without the limit
-    record Report(NamespaceId namespace, ClientReport report, long lease, boolean isLimited)
-            implements ConfigOperation {
-        public Report(NamespaceId namespace, ClientReport report, long lease) {
-            this(namespace, report, lease, true);
-        }
-    }
+    record Report(NamespaceId namespace, ClientReport report, long lease) implements ConfigOperation {}
 
     record PutSettings(NamespaceId namespace, NamespaceSettings settings, long ifRevision) implements ConfigOperation {}
 

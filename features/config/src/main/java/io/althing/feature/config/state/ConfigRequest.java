@@ -2,7 +2,6 @@ package io.althing.feature.config.state;
 
 import io.althing.feature.config.state.model.ChangeNote;
 import io.althing.store.auth.Caller;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import java.util.List;
 
@@ -31,24 +30,6 @@ public record ConfigRequest(ChangeNote note, List<ConfigOperation> operations, l
         String user = caller.user();
         var note = new ChangeNote(user == null ? "" : user, nowMillis, reason);
         return new ConfigRequest(note, List.of(operations), number);
-    }
-
-    /// The same without what members of an older version do not know: they stop when they read it
-    /// in the log.
-    ///
-    /// @param featureLevel that the cluster uses
-    public ConfigRequest forLevel(int featureLevel) {
-        if (featureLevel >= FeatureLevel.REPEATABLE_CONFIG_REQUESTS) {
-            return this;
-        }
-        var known = operations.stream().map(ConfigRequest::withoutLimit).toList();
-        return new ConfigRequest(note, known);
-    }
-
-    private static ConfigOperation withoutLimit(ConfigOperation operation) {
-        return operation instanceof ConfigOperation.Report report
-                ? new ConfigOperation.Report(report.namespace(), report.report(), report.lease(), false)
-                : operation;
     }
 
     public ConfigRequest withOperations(List<ConfigOperation> others) {

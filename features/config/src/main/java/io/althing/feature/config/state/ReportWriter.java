@@ -31,9 +31,7 @@ final class ReportWriter {
         var id = operation.namespace();
         var client = operation.report().client();
         var key = ConfigKeys.key(ConfigKeys.REPORT, id, client.id());
-        if (operation.isLimited()) {
-            putAddress(id, client, keys.get(key), operation.lease());
-        }
+        putAddress(id, client, keys.get(key), operation.lease());
         keys.put(key, RecordCodec.encode(operation.report()), operation.lease());
     }
 

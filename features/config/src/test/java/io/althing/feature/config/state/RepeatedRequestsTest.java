@@ -5,9 +5,6 @@ import static io.althing.feature.config.state.ConfigFixture.publish;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.feature.config.state.model.ChangeNote;
-import io.althing.feature.config.state.model.ClientReport;
-import io.althing.feature.config.state.model.ReportStatus;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.CommandResult;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -37,16 +34,6 @@ class RepeatedRequestsTest {
         config.done(ConfigFixture.save(ORDERS, "a=1", 0));
         assertThat(send(7, draft).isRefusal()).isFalse();
         assertThat(config.reader().draft(ORDERS)).isNull();
-    }
-
-    @Test
-    void membersOfAnOlderVersionGetOnlyWhatTheyKnow() {
-        var note = new ChangeNote("ann", 1_000, "");
-        var report = new ClientReport(ConfigFixture.client("web-1", "10.0.0.1"), 1, ReportStatus.APPLIED, "", 1_000);
-        var request = new ConfigRequest(note, List.of(new ConfigOperation.Report(ORDERS, report, 5)), 7);
-        var known = new ConfigRequest(note, List.of(new ConfigOperation.Report(ORDERS, report, 5, false)));
-        assertThat(request.forLevel(FeatureLevel.OWN_LEASES)).isEqualTo(known);
-        assertThat(request.forLevel(FeatureLevel.NEWEST)).isEqualTo(request);
     }
 
     @Test

@@ -10,7 +10,6 @@ import io.althing.node.Member;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.platform.waiting.WaitingCalls;
 import io.althing.store.auth.Caller;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.watch.StoreWatcher.PollResult;
@@ -118,10 +117,7 @@ final class AcquireCall {
         if (call.isOver()) {
             return;
         }
-        boolean isPermanent = calls.isAtLeast(FeatureLevel.SESSION_OWNERS);
-        boolean releasesRemainder = calls.isAtLeast(FeatureLevel.FORCED_RELEASE_NOTICES);
-        var cancel = new CoordinationRequest.Cancel(
-                acquire.ownerId(), acquire.request(), acquire.resources(), false, isPermanent, releasesRemainder);
+        var cancel = new CoordinationRequest.Cancel(acquire.ownerId(), acquire.request(), acquire.resources(), false);
         calls.submit(caller, cancel, call, this::respond);
     }
 

@@ -6,12 +6,10 @@ import io.althing.feature.coordination.state.CoordinationResponse;
 import io.althing.feature.coordination.state.InvalidArgumentException;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
-import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.AuditAction;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.CommandResult;
 import io.grpc.stub.StreamObserver;
 import java.util.function.Consumer;
@@ -64,23 +62,9 @@ final class CoordinationCalls {
         });
     }
 
-    /// Whether the cluster uses this feature level or a later one.
-    boolean isAtLeast(int featureLevel) {
-        return member.store().membership().featureLevel() >= featureLevel;
-    }
-
-    /// Runs a request handler. An invalid request ends the call with an error, and so does a
-    /// cluster whose feature level is too low.
+    /// Runs a request handler. An invalid request ends the call with an error.
     void checked(StreamObserver<?> call, Runnable request) {
-        checked(call, FeatureLevel.COORDINATION, request);
-    }
-
-    /// @param level the required feature level
-    void checked(StreamObserver<?> call, int level, Runnable request) {
         UnaryResponses.checked(call, () -> {
-            if (!isAtLeast(level)) {
-                throw GrpcErrors.missingAtSomeMembers();
-            }
             try {
                 request.run();
             } catch (InvalidArgumentException e) {

@@ -38,15 +38,14 @@ import io.althing.platform.waiting.CallbackExecutor;
 import io.althing.platform.waiting.WaitingCalls;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.AuditAction;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /// althing.v1.Locks.
 public final class LocksService extends LocksGrpc.LocksImplBase {
@@ -109,9 +108,7 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
                     ResourceMessages.ownerId(request.getClaimant()),
                     ResourceMessages.requestNumber(request.getRequest()),
                     ResourceMessages.resources(request.getResourcesList()),
-                    request.getGiveBack(),
-                    calls.isAtLeast(FeatureLevel.SESSION_OWNERS),
-                    calls.isAtLeast(FeatureLevel.FORCED_RELEASE_NOTICES));
+                    request.getGiveBack());
             calls.submit(caller, cancel, call, (result, revision) -> {
                 CancelResponse.Builder response = CancelResponse.newBuilder().setRevision(revision);
                 if (result instanceof CoordinationResponse.Granted(var tokens)) {
@@ -250,14 +247,14 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
     @Override
     public void forceRelease(ForceReleaseRequest request, StreamObserver<ForceReleaseResponse> call) {
         Caller caller = AuthenticationInterceptor.currentCaller();
-        calls.checked(call, FeatureLevel.AUDIT, () -> {
+        calls.checked(call, () -> {
             ResourceRequest resource =
                     new ResourceRequest(ResourceMessages.kind(request.getKind()), Bytes.utf8(request.getName()), 1);
             CoordinationRequest.ForceRelease forceRelease = new CoordinationRequest.ForceRelease(
                     ResourceMessages.ownerId(request.getClaimant()),
                     resource,
                     request.getToken(),
-                    releasingUser(caller));
+                    Objects.requireNonNullElse(caller.user(), ""));
             AuditAction auditAction = new AuditAction(
                     "lock.force-release",
                     request.getKind().name().toLowerCase(Locale.ROOT) + " " + request.getName(),
@@ -275,15 +272,5 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
                                     .setRevision(revision)
                                     .build()));
         });
-    }
-
-    /// Returns the user name that is shown to the former holder; null if the feature level of the
-    /// cluster is too low for such notices.
-    private @Nullable String releasingUser(Caller caller) {
-        if (!calls.isAtLeast(FeatureLevel.FORCED_RELEASE_NOTICES)) {
-            return null;
-        }
-        String user = caller.user();
-        return user == null ? "" : user;
     }
 }

@@ -28,7 +28,6 @@ import io.althing.platform.grpc.LeaseRules;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
@@ -55,7 +54,7 @@ public final class SessionsService extends SessionsGrpc.SessionsImplBase {
         Caller caller = AuthenticationInterceptor.currentCaller();
         calls.checked(call, () -> {
             long id = member.randomId();
-            String user = calls.isAtLeast(FeatureLevel.SESSION_OWNERS) ? caller.user() : null;
+            String user = caller.user();
             var description = new CoordinationRequest.DescribeSession(
                     id, request.getLockDelaySeconds(), request.getLabel(), user == null ? "" : user);
             Command.GrantLease grant = LeaseRules.grant(

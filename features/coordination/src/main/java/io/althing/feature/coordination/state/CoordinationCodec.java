@@ -18,11 +18,8 @@ public final class CoordinationCodec {
     private static final int TAKE_WORKER = 8;
     private static final int KEEP_WORKER = 9;
     private static final int SPEND = 10;
-    private static final int CANCEL_FOR_GOOD = 11;
     private static final int DESCRIBE_SESSION_OF = 12;
     private static final int FORCE_RELEASE = 13;
-    private static final int FORCE_RELEASE_AND_TELL = 14;
-    private static final int CANCEL_WITH_REST = 15;
 
     private CoordinationCodec() {}
 
@@ -89,18 +86,13 @@ public final class CoordinationCodec {
     }
 
     private static void cancel(FieldCodec.Writer writer, CoordinationRequest.Cancel ask) {
-        int kind = ask.releasesRemainder() ? CANCEL_WITH_REST : ask.isPermanent() ? CANCEL_FOR_GOOD : CANCEL;
-        owner(writer.int32(kind), ask.ownerId()).int64(ask.request());
+        owner(writer.int32(CANCEL), ask.ownerId()).int64(ask.request());
         resources(writer, ask.resources()).flag(ask.releasesIfGranted());
     }
 
     private static void forceRelease(FieldCodec.Writer writer, CoordinationRequest.ForceRelease ask) {
-        String by = ask.by();
-        owner(writer.int32(by == null ? FORCE_RELEASE : FORCE_RELEASE_AND_TELL), ask.ownerId());
-        resources(writer, List.of(ask.resourceRequest())).int64(ask.token());
-        if (by != null) {
-            writer.text(by);
-        }
+        owner(writer.int32(FORCE_RELEASE), ask.ownerId());
+        resources(writer, List.of(ask.resourceRequest())).int64(ask.token()).text(ask.by());
     }
 
     /// @throws IllegalArgumentException if this version does not know the request
@@ -117,12 +109,6 @@ public final class CoordinationCodec {
                 new CoordinationRequest.Release(owner(reader), reader.int64(), resources(reader, names), reader.flag());
             case CANCEL ->
                 new CoordinationRequest.Cancel(owner(reader), reader.int64(), resources(reader, names), reader.flag());
-            case CANCEL_FOR_GOOD ->
-                new CoordinationRequest.Cancel(
-                        owner(reader), reader.int64(), resources(reader, names), reader.flag(), true, false);
-            case CANCEL_WITH_REST ->
-                new CoordinationRequest.Cancel(
-                        owner(reader), reader.int64(), resources(reader, names), reader.flag(), true, true);
             case DESCRIBE_SESSION_OF -> describeSessionOfUser(reader);
             case PROCLAIM ->
                 new CoordinationRequest.Proclaim(
@@ -143,9 +129,6 @@ public final class CoordinationCodec {
                         reader.int64(),
                         reader.int64());
             case FORCE_RELEASE ->
-                new CoordinationRequest.ForceRelease(
-                        owner(reader), resources(reader, names).getFirst(), reader.int64());
-            case FORCE_RELEASE_AND_TELL ->
                 new CoordinationRequest.ForceRelease(
                         owner(reader), resources(reader, names).getFirst(), reader.int64(), reader.text());
             default -> throw new IllegalArgumentException("unknown kind of request: " + kind);

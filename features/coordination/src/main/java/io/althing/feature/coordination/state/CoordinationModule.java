@@ -2,7 +2,6 @@ package io.althing.feature.coordination.state;
 
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.data.Bytes;
@@ -45,11 +44,6 @@ public final class CoordinationModule implements StateMachineModule {
     @Override
     public KeyspaceOptions keyspaceOptions() {
         return KeyspaceOptions.RESIDENT;
-    }
-
-    @Override
-    public int featureLevel() {
-        return FeatureLevel.COORDINATION;
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.althing.store.data.Bytes;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /// A request to the coordination module. Each is one command of the log and has one
 /// [CoordinationResponse].
@@ -28,8 +27,7 @@ public sealed interface CoordinationRequest {
     ///
     /// @param lockDelaySeconds how long its resources stay locked after it expires; 0 for no delay
     /// @param label for operators: which program this is
-    /// @param user empty if it is not known. Needs
-    ///     [io.althing.store.cluster.FeatureLevel#SESSION_OWNERS]
+    /// @param user empty if it is not known
     record DescribeSession(long session, long lockDelaySeconds, String label, String user)
             implements CoordinationRequest {
         public DescribeSession(long session, long lockDelaySeconds, String label) {
@@ -96,30 +94,14 @@ public sealed interface CoordinationRequest {
         }
     }
 
-    /// Cancels a waiting request.
+    /// Cancels a waiting request. It is also refused if it arrives later, while its session lasts. If a
+    /// part of it was granted and then released by force, the rest is released.
     ///
     /// @param resources as in the request
     /// @param releasesIfGranted whether to release what was granted meanwhile
-    /// @param isPermanent whether the request is also refused if it arrives later, while its
-    ///     session lasts. Needs [io.althing.store.cluster.FeatureLevel#SESSION_OWNERS]
-    /// @param releasesRemainder whether the rest is released if a part was released by force
-    ///     meanwhile; only if the cancellation is permanent. Needs
-    ///     [io.althing.store.cluster.FeatureLevel#FORCED_RELEASE_NOTICES]
-    record Cancel(
-            OwnerId ownerId,
-            long request,
-            List<ResourceRequest> resources,
-            boolean releasesIfGranted,
-            boolean isPermanent,
-            boolean releasesRemainder)
+    record Cancel(OwnerId ownerId, long request, List<ResourceRequest> resources, boolean releasesIfGranted)
             implements CoordinationRequest {
-        public Cancel(OwnerId who, long request, List<ResourceRequest> resources, boolean givesBack) {
-            this(who, request, resources, givesBack, false, false);
-        }
-
         public Cancel {
-            InvalidArgumentException.unless(
-                    isPermanent || !releasesRemainder, "only a permanent cancellation releases the remainder");
             resources = distinct(resources);
         }
     }
@@ -284,16 +266,11 @@ public sealed interface CoordinationRequest {
     ///
     /// @param ownerId the holder
     /// @param token of that hold: one that was acquired later is not released
-    /// @param by the user who does it, for the notification of the holder, which needs
-    ///     [io.althing.store.cluster.FeatureLevel#FORCED_RELEASE_NOTICES]; empty if it is not
-    ///     known, null for no notification
-    record ForceRelease(
-            OwnerId ownerId,
-            ResourceRequest resourceRequest,
-            long token,
-            @Nullable String by) implements CoordinationRequest {
+    /// @param by the user who does it, for the notification of the holder; empty if it is not known
+    record ForceRelease(OwnerId ownerId, ResourceRequest resourceRequest, long token, String by)
+            implements CoordinationRequest {
         public ForceRelease(OwnerId who, ResourceRequest resourceRequest, long token) {
-            this(who, resourceRequest, token, null);
+            this(who, resourceRequest, token, "");
         }
 
         @Override

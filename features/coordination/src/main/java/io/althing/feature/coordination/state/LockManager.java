@@ -240,9 +240,7 @@ final class LockManager extends ResourceWriter {
         if (granted != null && !ask.releasesIfGranted()) {
             return granted;
         }
-        if (granted != null || ask.releasesRemainder()) {
-            releaseHeld(ask.ownerId(), ask.request(), ask.resources());
-        }
+        releaseHeld(ask.ownerId(), ask.request(), ask.resources());
         return cancelled(ask);
     }
 
@@ -260,7 +258,7 @@ final class LockManager extends ResourceWriter {
     /// The request may still arrive later and must be refused then.
     private CoordinationResponse cancelled(CoordinationRequest.Cancel ask) {
         long session = ask.ownerId().session();
-        if (ask.isPermanent() && keys.hasLease(session) && !isTimer(session)) {
+        if (keys.hasLease(session) && !isTimer(session)) {
             keys.put(
                     CoordinationKeys.cancelled(ask.ownerId()),
                     new FieldCodec.Writer().int64(ask.request()).toBytes());
@@ -301,12 +299,10 @@ final class LockManager extends ResourceWriter {
             return Rejections.notHeldBy(ask.resourceRequest(), ask.token());
         }
         releaseAll(ask.resourceRequest(), ask.ownerId(), resourceHold);
-        if (ask.by() != null) {
-            var before = value(CoordinationKeys.forcedReleases(ask.ownerId().session()));
-            keys.put(
-                    CoordinationKeys.forcedReleases(ask.ownerId().session()),
-                    ForcedReleases.decode(before).with(ask, ask.by()).encode());
-        }
+        var before = value(CoordinationKeys.forcedReleases(ask.ownerId().session()));
+        keys.put(
+                CoordinationKeys.forcedReleases(ask.ownerId().session()),
+                ForcedReleases.decode(before).with(ask, ask.by()).encode());
         grantWaiting();
         return new CoordinationResponse.Done();
     }

@@ -5,12 +5,11 @@ import io.althing.store.module.Workspace;
 /// Rate limits by the generic cell rate algorithm (ITU-T I.371). The only stored value is the time
 /// at which all permits would be available again.
 ///
-/// Before [io.althing.store.cluster.FeatureLevel#LOG_TIMES] the member that receives the request adds the
-/// time. It may be earlier than that of a request before, as clocks differ and requests wait for
-/// different times until they are applied. Such a request must not get more permits than at the later
-/// time, so the stored time never goes back. If a clock was far ahead, though, other clients must not be
-/// blocked for long: a stored time further ahead than clocks can differ is treated as an error and reset
-/// once, at the cost of one burst.
+/// The time of a request may be earlier than the stored one, as a cluster that is restored from a snapshot
+/// starts with the clock of its own leader. Such a request must not get more permits than at the
+/// later time, so the stored time never goes back. If a clock was far ahead, though, other clients must not
+/// be blocked for long: a stored time further ahead than clocks can differ is treated as an error and
+/// reset once, at the cost of one burst.
 final class RateLimits {
     private static final long MICROS_PER_MILLI = 1_000;
 

@@ -14,7 +14,7 @@ class CancellationTest {
     private final CoordinationFixture coordinationFixture = new CoordinationFixture();
 
     private CoordinationResponse cancelForGood(OwnerId who, long request) {
-        return coordinationFixture.ask(new CoordinationRequest.Cancel(who, request, List.of(LOCK), true, true, false));
+        return coordinationFixture.ask(new CoordinationRequest.Cancel(who, request, List.of(LOCK), true));
     }
 
     private CoordinationResponse acquire(OwnerId who, long request) {
@@ -48,8 +48,7 @@ class CancellationTest {
     void aGrantedRequestIsNotCancelledUnlessItIsReleased() {
         coordinationFixture.open(1);
         acquire(who(1), 1);
-        assertThat(coordinationFixture.ask(
-                        new CoordinationRequest.Cancel(who(1), 1, List.of(LOCK), false, true, false)))
+        assertThat(coordinationFixture.ask(new CoordinationRequest.Cancel(who(1), 1, List.of(LOCK), false)))
                 .isInstanceOf(CoordinationResponse.Granted.class);
         assertThat(acquire(who(1), 1)).isInstanceOf(CoordinationResponse.Granted.class);
     }
@@ -86,12 +85,7 @@ class CancellationTest {
         coordinationFixture.ask(
                 new CoordinationRequest.ForceRelease(who(1), LOCK, coordinationFixture.token(LOCK), ""));
         assertThat(coordinationFixture.ask(
-                        new CoordinationRequest.Cancel(who(1), request, List.of(LOCK, other), false, true, false)))
-                .as("by an older member it is said and not done")
-                .isEqualTo(new CoordinationResponse.Cancelled());
-        assertThat(coordinationFixture.holders(other)).containsExactly(1L);
-        assertThat(coordinationFixture.ask(
-                        new CoordinationRequest.Cancel(who(1), request, List.of(LOCK, other), false, true, true)))
+                        new CoordinationRequest.Cancel(who(1), request, List.of(LOCK, other), false)))
                 .isEqualTo(new CoordinationResponse.Cancelled());
         assertThat(coordinationFixture.holders(other)).isEmpty();
     }

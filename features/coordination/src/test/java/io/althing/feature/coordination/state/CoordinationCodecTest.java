@@ -33,8 +33,7 @@ class CoordinationCodecTest {
                     Bytes.utf8("leader")),
             new CoordinationRequest.Release(WHO, 2, PARTS, true),
             new CoordinationRequest.Cancel(WHO, 3, PARTS, true),
-            new CoordinationRequest.Cancel(WHO, 3, PARTS, false, true, false),
-            new CoordinationRequest.Cancel(WHO, 3, PARTS, false, true, true),
+            new CoordinationRequest.Cancel(WHO, 3, PARTS, false),
             new CoordinationRequest.Proclaim(
                     WHO,
                     new ResourceRequest(ResourceType.ELECTION, NAME, ResourceRequest.ALL),

@@ -197,15 +197,6 @@ class ForceReleaseTest {
                 .isEmpty();
     }
 
-    /// Older members store the same.
-    @Test
-    void requestsOfOlderMembersStoreNoNotice() {
-        coordinationFixture.open(1);
-        coordinationFixture.acquire(1, LOCK);
-        force(1, LOCK, coordinationFixture.token(LOCK));
-        assertThat(coordinationFixture.look().forcedReleaseRevision(1)).isZero();
-    }
-
     @Test
     void permissionDependsOnTheNameOfTheResource() {
         var ask = new CoordinationRequest.ForceRelease(who(1), LOCK, 5);

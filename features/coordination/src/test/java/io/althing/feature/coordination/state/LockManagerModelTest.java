@@ -136,21 +136,18 @@ class LockManagerModelTest {
         private void cancel(OwnerId who) {
             for (var each : model.line) {
                 if (each.who().equals(who)) {
-                    boolean isForGood = random.nextBoolean();
-                    coordinationFixture.ask(new CoordinationRequest.Cancel(
-                            who, each.request(), each.resources(), false, isForGood, isForGood));
+                    coordinationFixture.ask(
+                            new CoordinationRequest.Cancel(who, each.request(), each.resources(), false));
                     model.cancel(who);
-                    if (isForGood) {
-                        var late = new CoordinationRequest.Acquire(
-                                who,
-                                each.request(),
-                                each.resources(),
-                                CoordinationRequest.AcquireOptions.WAIT,
-                                Bytes.EMPTY);
-                        assertThat(coordinationFixture.ask(late))
-                                .as("comes late")
-                                .isEqualTo(new CoordinationResponse.Cancelled());
-                    }
+                    var late = new CoordinationRequest.Acquire(
+                            who,
+                            each.request(),
+                            each.resources(),
+                            CoordinationRequest.AcquireOptions.WAIT,
+                            Bytes.EMPTY);
+                    assertThat(coordinationFixture.ask(late))
+                            .as("comes late")
+                            .isEqualTo(new CoordinationResponse.Cancelled());
                     return;
                 }
             }

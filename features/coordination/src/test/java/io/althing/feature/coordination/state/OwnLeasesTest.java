@@ -4,7 +4,6 @@ import static io.althing.feature.coordination.state.CoordinationFixture.LOCK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.feature.coordination.state.CoordinationRequest.AcquireOptions;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
@@ -19,7 +18,6 @@ class OwnLeasesTest {
 
     /// Locks a resource whose session has expired, and returns the lease that keeps it locked.
     private long beginLockDelay() {
-        fixture.apply(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST));
         fixture.open(1);
         fixture.ask(new CoordinationRequest.DescribeSession(1, 60, "test"));
         fixture.acquire(1, LOCK);

@@ -7,7 +7,6 @@ import io.althing.feature.messaging.state.entry.MessagingKeys;
 import io.althing.feature.messaging.state.entry.RecordCodec;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.RangePermission.Access;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -37,11 +36,6 @@ public final class MessagingModule implements StateMachineModule {
     @Override
     public String name() {
         return "messaging";
-    }
-
-    @Override
-    public int featureLevel() {
-        return FeatureLevel.MESSAGING;
     }
 
     @Override

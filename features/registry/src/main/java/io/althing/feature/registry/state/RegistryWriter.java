@@ -107,8 +107,8 @@ final class RegistryWriter {
         return pair;
     }
 
-    /// The registry ends its own timers without a look at other keys. Those of earlier feature levels are
-    /// known by their keys.
+    /// The registry ends its own timers without a look at other keys. After a restore from a snapshot they
+    /// are known only by their keys.
     private void checkLease(long lease, String name) throws RefusedException {
         if (!keys.hasClientLease(lease) || keys.leaseKeys(lease).stream().anyMatch(RegistryKeys::isTimed)) {
             throw new RefusedException(Reason.NO_SUCH_LEASE, name);

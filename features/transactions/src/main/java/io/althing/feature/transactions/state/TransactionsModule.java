@@ -4,7 +4,6 @@ import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.RangePermission.Access;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -41,11 +40,6 @@ public final class TransactionsModule implements StateMachineModule {
     @Override
     public String name() {
         return "transactions";
-    }
-
-    @Override
-    public int featureLevel() {
-        return FeatureLevel.TRANSACTIONS;
     }
 
     @Override

@@ -31,7 +31,6 @@ import io.althing.platform.grpc.UnaryResponses;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.AuditAction;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
@@ -122,7 +121,7 @@ public final class ZnodesService extends ZnodesGrpc.ZnodesImplBase {
     @Override
     public void write(WriteZnodesRequest request, StreamObserver<WriteZnodesResponse> call) {
         Caller caller = AuthenticationInterceptor.currentCaller();
-        checked(call, () -> {
+        UnaryResponses.checked(call, () -> {
             if (request.getOperationsCount() == 0) {
                 throw ZnodeMessages.invalid("a request needs at least one operation");
             }
@@ -158,7 +157,7 @@ public final class ZnodesService extends ZnodesGrpc.ZnodesImplBase {
     @Override
     public void beginImport(BeginZnodeImportRequest request, StreamObserver<BeginZnodeImportResponse> call) {
         Caller caller = AuthenticationInterceptor.currentCaller();
-        checked(call, () -> {
+        UnaryResponses.checked(call, () -> {
             var auditAction = new AuditAction("znode.import", "/", request.getSource());
             var begin = new ZooKeeperRequest.BeginImport(GREATEST_IMPORTED_ZXID);
             submit(
@@ -177,7 +176,7 @@ public final class ZnodesService extends ZnodesGrpc.ZnodesImplBase {
     @Override
     public void importNodes(ImportZnodesRequest request, StreamObserver<ImportZnodesResponse> call) {
         Caller caller = AuthenticationInterceptor.currentCaller();
-        checked(call, () -> {
+        UnaryResponses.checked(call, () -> {
             var nodes = new ZooKeeperRequest.ImportNodes(
                     request.getNodesList().stream().map(ZnodeMessages::imported).toList());
             Runnable importing = () -> submit(
@@ -196,15 +195,6 @@ public final class ZnodesService extends ZnodesGrpc.ZnodesImplBase {
                 var deletion = new ZooKeeperRequest.DeleteImported(request.getDeletedList());
                 submit(caller, deletion, null, call, done -> importing.run());
             }
-        });
-    }
-
-    private void checked(StreamObserver<?> call, Runnable request) {
-        UnaryResponses.checked(call, () -> {
-            if (member.store().membership().featureLevel() < FeatureLevel.MODULES) {
-                throw GrpcErrors.missingAtSomeMembers();
-            }
-            request.run();
         });
     }
 

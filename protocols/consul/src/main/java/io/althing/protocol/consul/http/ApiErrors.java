@@ -41,8 +41,6 @@ final class ApiErrors {
             case OVERLOADED -> new ApiException(429, "too many requests are waiting: try again later");
             case TOO_LARGE -> new ApiException(413, "the request is too large for one entry of the log");
             case STOPPED -> new ApiException(500, "the server is stopping: try another one");
-            case NOT_CAPABLE ->
-                new ApiException(500, "not all members of the cluster support this yet: upgrade them, or wait");
             case NOT_ENOUGH_STARTED, UNHEALTHY, NOT_A_LEARNER, LEARNER_NOT_READY ->
                 new ApiException(500, "refused: " + reason);
         };

@@ -6,7 +6,6 @@ import io.althing.feature.registry.state.RegistryResponse;
 import io.althing.node.Member;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.store.auth.Caller;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.CommandResult;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -22,15 +21,9 @@ final class RegistryCalls {
         this.member = member;
     }
 
-    /// Runs a request handler. An invalid request ends the call with an error, and so does a cluster
-    /// whose members do not all have the registry.
+    /// Runs a request handler. An invalid request ends the call with an error.
     void checked(StreamObserver<?> call, Runnable request) {
-        UnaryResponses.checked(call, () -> {
-            if (member.store().membership().featureLevel() < FeatureLevel.MODULES) {
-                throw RegistryErrors.notCapable();
-            }
-            request.run();
-        });
+        UnaryResponses.checked(call, request);
     }
 
     /// @param done receives the revision; a refusal ends the call with an error instead

@@ -42,13 +42,6 @@ final class RegistryErrors {
         return error(Status.INVALID_ARGUMENT.withDescription(text), "INVALID");
     }
 
-    static StatusRuntimeException notCapable() {
-        return error(
-                Status.FAILED_PRECONDITION.withDescription(
-                        "some members run a version without the service registry: upgrade them"),
-                "NOT_CAPABLE");
-    }
-
     private static StatusRuntimeException error(Status status, String reason) {
         return GrpcErrors.withReason(status, reason);
     }

@@ -21,8 +21,13 @@ final class CopyWorkspace extends CopyKeys implements Workspace {
     }
 
     @Override
-    public long timeMillis(long sentMillis) {
-        return all.timeMillis(sentMillis);
+    public int featureLevel() {
+        return all.featureLevel();
+    }
+
+    @Override
+    public long timeMillis() {
+        return all.timeMillis();
     }
 
     @Override
