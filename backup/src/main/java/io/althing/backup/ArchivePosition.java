@@ -26,13 +26,14 @@ record ArchivePosition(long index, long term, byte[] link) {
     ///
     /// @return null if a new full backup is necessary: there is none yet, or the leader's log was
     ///     compacted beyond the end of the backup
-    /// @throws BackupException if the backup belongs to another history
+    /// @throws BackupException if the backup belongs to another history, or has another format
     static @Nullable ArchivePosition find(
             Backup backup, BackupCatalog backupCatalog, CommittedLog log, long appliedIndex) throws IOException {
         long end = backupCatalog.endIndex();
         if (end == 0) {
             return null;
         }
+        checkFormat(backup, backupCatalog.lastFullBackup());
         if (end > appliedIndex) {
             throw otherHistory(backup, "ends at entry " + end + ", this cluster at " + appliedIndex);
         }
@@ -41,6 +42,20 @@ record ArchivePosition(long index, long term, byte[] link) {
         ArchivePosition archivePosition = last == null ? null : after(backup, last, log);
         FullBackupName full = backupCatalog.lastFullBackup();
         return archivePosition == null && full != null ? after(backup, full, log) : archivePosition;
+    }
+
+    /// A backup of another build must not be continued: the retention would delete its objects.
+    private static void checkFormat(Backup backup, @Nullable FullBackupName full) throws IOException {
+        try {
+            if (full != null) {
+                backup.read(full);
+            }
+        } catch (BackupException e) {
+            // A damaged manifest must not keep new backups from being made.
+            if (e.isOtherFormat()) {
+                throw e;
+            }
+        }
     }
 
     private static @Nullable ArchivePosition after(Backup backup, LogSegmentName name, CommittedLog log)

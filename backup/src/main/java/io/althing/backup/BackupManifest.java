@@ -19,7 +19,7 @@ import java.util.List;
 /// @param entryTerm term of the last entry that the backup contains
 record BackupManifest(
         long clusterId, FullBackupName name, long entryTerm, long stateHash, List<File> files, List<Part> parts) {
-    private static final long MAGIC = 0x414c544846554c01L; // ALTHFUL, version 1
+    private static final long MAGIC = 0x414c544846554c02L; // ALTHFUL, format 2
     private static final int HEAD_BYTES = 8 * Long.BYTES + 2 * Integer.BYTES;
     private static final int PART_BYTES = Integer.BYTES + HashChain.BYTES;
 
@@ -72,10 +72,7 @@ record BackupManifest(
     static BackupManifest decode(String what, FullBackupName name, byte[] object) throws BackupException {
         ByteBuffer in = HashChain.verifyHash(what, object);
         try {
-            if (in.getLong() != MAGIC) {
-                throw new BackupException(what + " is not a manifest of a version that this program supports; use a"
-                        + " matching version");
-            }
+            BackupException.checkMagic(what, in.getLong(), MAGIC);
             long clusterId = in.getLong();
             long term = in.getLong();
             long index = in.getLong();

@@ -21,7 +21,7 @@ import java.util.List;
 /// @param before the chain's link before the first entry
 record LogSegment(
         long clusterId, LogSegmentName name, long beforeTerm, long stateHash, byte[] before, List<LogEntry> entries) {
-    private static final long MAGIC = 0x414c544853454701L; // ALTHSEG, version 1
+    private static final long MAGIC = 0x414c544853454702L; // ALTHSEG, format 2
     private static final int HEAD_BYTES = 9 * Long.BYTES + HashChain.BYTES + Integer.BYTES;
     private static final int ENTRY_HEAD_BYTES = Long.BYTES + 1 + Integer.BYTES;
 
@@ -87,10 +87,7 @@ record LogSegment(
     static LogSegment decode(String what, LogSegmentName name, byte[] object) throws BackupException {
         ByteBuffer in = HashChain.verifyHash(what, object);
         try {
-            if (in.getLong() != MAGIC) {
-                throw new BackupException(what + " is not a log segment of a version that this program supports; use a"
-                        + " matching version");
-            }
+            BackupException.checkMagic(what, in.getLong(), MAGIC);
             long clusterId = in.getLong();
             long term = in.getLong();
             long first = in.getLong();

@@ -359,4 +359,21 @@ class ArchiverTest {
         assertThatThrownBy(() -> restored(new RestorePoint.Latest()))
                 .hasMessageContaining(part + ": it does not exist");
     }
+
+    @Test
+    void aBackupOfAnEarlierBuildIsNeitherRestoredNorContinued() throws Exception {
+        log.elect(2);
+        putSome(3);
+        round();
+        putSome(3);
+        round();
+        storage.objects.compute(names("manifest").getFirst(), (_, object) -> ObjectFormatTest.inFirstFormat(object));
+        assertThatThrownBy(() -> restored(new RestorePoint.Latest())).hasMessageContaining("another build");
+        List<String> before = names("");
+        log.elect(3);
+        putSome(3);
+        round();
+        assertThat(names("")).isEqualTo(before);
+        assertThat(metrics.failures.sum()).isOne();
+    }
 }

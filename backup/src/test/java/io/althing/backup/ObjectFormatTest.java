@@ -108,4 +108,17 @@ class ObjectFormatTest {
             }
         }
     }
+
+    static byte[] inFirstFormat(byte[] object) {
+        return HashChain.appendHash(
+                ByteBuffer.wrap(object.clone()).put(7, (byte) 1).position(object.length - HashChain.BYTES));
+    }
+
+    @Test
+    void objectsOfAnEarlierBuildAreRefused() {
+        assertThatThrownBy(() -> LogSegment.decode("s", NAME, inFirstFormat(SEGMENT.encode())))
+                .hasMessageContainingAll("s was written by another build of Althing, in format 1", "restore it with");
+        assertThatThrownBy(() -> BackupManifest.decode("m", FULL, inFirstFormat(MANIFEST.encode())))
+                .hasMessageContaining("m was written by another build of Althing, in format 1");
+    }
 }

@@ -102,4 +102,27 @@ class DataDirectoryTest {
                 .isInstanceOf(MemberStartException.class)
                 .hasMessageContaining("is a symbolic link");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--name=default", "--force-new-cluster"})
+    void aDirectoryOfAnEarlierBuildIsRefusedAndStaysAsItIs(String flag) throws Exception {
+        startAndStop();
+        Path identity = root.resolve("data").resolve("identity");
+        Files.writeString(identity, Files.readString(identity).replace("version=2", "version=1"));
+        var before = files();
+        assertThatThrownBy(() -> startAndStop(flag))
+                .isExactlyInstanceOf(MemberStartException.class)
+                .hasMessageContainingAll("an earlier build of Althing, in format 1", "ctl import");
+        assertThat(files()).isEqualTo(before);
+    }
+
+    private List<String> files() throws IOException {
+        try (Stream<Path> all = Files.walk(root.resolve("data"))) {
+            return all.map(Path::toFile)
+                    .map(file ->
+                            file.isFile() ? file + " " + file.length() + " " + file.lastModified() : file.toString())
+                    .sorted()
+                    .toList();
+        }
+    }
 }

@@ -87,7 +87,7 @@ final class JournalRecovery {
         bytes.flip();
         SegmentHeader header;
         try {
-            header = SegmentHeader.decode(bytes.duplicate());
+            header = SegmentHeader.decode(path, bytes.duplicate());
         } catch (IllegalArgumentException e) {
             throw damaged(path, 0, String.valueOf(e.getMessage()));
         }

@@ -1,6 +1,7 @@
 package io.althing.journal;
 
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.UUID;
 import java.util.zip.CRC32C;
 
@@ -13,7 +14,7 @@ record SegmentHeader(JournalIdentity identity, long segment, long previousEnd, i
     static final int BYTES = 128;
 
     private static final long MAGIC = 0x414c5448_4a4e4c31L; // "ALTHJNL1"
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
 
     ByteBuffer encode() {
         ByteBuffer out = ByteBuffer.allocate(BYTES);
@@ -29,7 +30,8 @@ record SegmentHeader(JournalIdentity identity, long segment, long previousEnd, i
     /// Decodes a header.
     ///
     /// @throws IllegalArgumentException if the bytes are not a valid header
-    static SegmentHeader decode(ByteBuffer in) {
+    /// @throws JournalException if it is a valid header of another format, which is no damage
+    static SegmentHeader decode(Path file, ByteBuffer in) throws JournalException {
         if (in.remaining() < BYTES) {
             throw new IllegalArgumentException("its header is incomplete");
         }
@@ -42,8 +44,9 @@ record SegmentHeader(JournalIdentity identity, long segment, long previousEnd, i
         }
         int version = in.getInt();
         if (version != VERSION) {
-            throw new IllegalArgumentException(
-                    "it has format version " + version + "; this program reads version " + VERSION);
+            throw new JournalException(
+                    "journal segment " + file + " was written by another build of Althing, in format " + version
+                            + ", and this build reads format " + VERSION + " only: start that build on it");
         }
         in.getInt();
         JournalIdentity identity =

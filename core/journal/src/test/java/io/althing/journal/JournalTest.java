@@ -12,11 +12,13 @@ import io.althing.raft.log.SnapshotMetadata;
 import io.althing.raft.log.TermRun;
 import io.althing.raft.membership.Configuration;
 import io.althing.raft.membership.MemberId;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -269,5 +271,22 @@ class JournalTest {
             assertThat(lock).isNotNull();
             assertThatThrownBy(() -> real.lock(directory.resolve("lock"))).hasMessageContaining("held");
         }
+    }
+
+    @Test
+    void aJournalOfAnEarlierBuildIsRefusedAndIsNoDamage() throws Exception {
+        appendOne(Journal.create(disk, HOME, IDENTITY, JournalOptions.DEFAULT, INITIAL_POINT), 1, 1);
+        var content = disk.content(disk.files().getLast());
+        int checksumAt = SegmentHeader.BYTES - Integer.BYTES;
+        var header = ByteBuffer.wrap(content.now).putInt(Long.BYTES, 1);
+        var checksum = new CRC32C();
+        checksum.update(content.now, 0, checksumAt);
+        header.putInt(checksumAt, (int) checksum.getValue());
+        byte[] before = content.now.clone();
+        assertThatThrownBy(() -> open(disk))
+                .hasMessageContaining("another build of Althing, in format 1")
+                .isInstanceOfSatisfying(
+                        JournalException.class, e -> assertThat(e.isDamage()).isFalse());
+        assertThat(content.now).isEqualTo(before);
     }
 }

@@ -60,15 +60,6 @@ public final class StoreImporter {
                 .version(pair, isDelete);
     }
 
-    /// Adds a current pair of a state machine module without its history; in any order, before
-    /// [#finish].
-    public void pair(int keyspace, KeyValue pair) {
-        var keyChange = new KeyChange(false, pair, 0);
-        write(keyspace, keyChange, 0, 0);
-        hash.add(pair.modRevision());
-        hash.add(keyChange);
-    }
-
     private void write(int keyspace, KeyChange keyChange, int place, long milestone) {
         ChangeRows.write(batch, keyspace, keyChange, place, milestone, scratch);
         wrote(keyChange.pair().key().length() + keyChange.pair().value().length());

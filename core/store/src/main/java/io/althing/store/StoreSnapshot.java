@@ -4,7 +4,6 @@ import io.althing.store.auth.AuthState;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
-import io.althing.store.data.StoreInvariant;
 import io.althing.store.encoding.ChangeKey;
 import io.althing.store.encoding.ChangeRecord;
 import io.althing.store.encoding.KeyspaceId;
@@ -13,7 +12,6 @@ import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
 import io.althing.store.keyspace.KeyspaceState;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -150,21 +148,6 @@ public final class StoreSnapshot implements AutoCloseable {
                     head.isDelete());
         }
         together.clear();
-    }
-
-    /// The current pairs of a resident keyspace, by key.
-    public List<KeyValue> residentPairs(int keyspace) {
-        var pairs = new ArrayList<KeyValue>();
-        for (KeyspaceState module : publishedState.modules()) {
-            if (module.number() == keyspace) {
-                StoreInvariant.check(module.isResident(), "values of resident keyspaces only are in memory");
-                var cursor = module.keys().ascending(0);
-                while (cursor.next()) {
-                    pairs.add(cursor.entry().pairInMemory());
-                }
-            }
-        }
-        return pairs;
     }
 
     /// Shows the audit log, the oldest first. Once.

@@ -13,6 +13,9 @@ import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
+import io.althing.store.encoding.MetaRows;
+import io.althing.store.engine.Column;
+import io.althing.store.engine.Engine;
 import io.althing.store.engine.MemoryDirectory;
 import io.althing.store.module.KeyspaceOptions;
 import io.althing.store.module.ScriptModule;
@@ -22,6 +25,7 @@ import io.althing.store.watch.StoreWatcher;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -380,5 +384,22 @@ class ModuleKeyspaceTest {
                         .boxed()
                         .filter(id -> !taken.contains(id))
                         .toList());
+    }
+
+    @Test
+    void aStoreOfAnEarlierBuildIsRefused() {
+        apply(ON_DISK.request("put a 1"));
+        store.flush();
+        store.close();
+        try (Engine engine = home.open()) {
+            byte[] row = Objects.requireNonNull(engine.get(Column.META, MetaRows.stateKey()))
+                    .clone();
+            row[0] = 2;
+            var batch = engine.newBatch();
+            batch.put(Column.META, MetaRows.stateKey(), row);
+            engine.write(batch);
+            assertThatThrownBy(() -> Store.open(engine, MODULES))
+                    .hasMessageContaining("another build of Althing, in format 2");
+        }
     }
 }

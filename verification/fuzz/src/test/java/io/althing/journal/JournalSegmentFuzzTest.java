@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.althing.fuzz.Corpus;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -23,8 +24,8 @@ class JournalSegmentFuzzTest {
     void aScanFindsWholeBatchesAndSaysWhereTheyEnd(byte[] input) {
         SegmentHeader header;
         try {
-            header = SegmentHeader.decode(ByteBuffer.wrap(input));
-        } catch (IllegalArgumentException _) {
+            header = SegmentHeader.decode(Path.of("segment"), ByteBuffer.wrap(input));
+        } catch (IllegalArgumentException | JournalException _) {
             return;
         }
         SegmentScan scan = SegmentScan.of(ByteBuffer.wrap(input), header, RECORD_BYTES_MAX);

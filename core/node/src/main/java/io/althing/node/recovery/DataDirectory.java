@@ -29,6 +29,9 @@ import java.util.random.RandomGenerator;
 /// @param isNew whether the directory was initialized by this start
 public record DataDirectory(
         Path root, Path journal, JournalIdentity identity, BootstrapInfo bootstrap, boolean isNew, AutoCloseable lock) {
+    /// The format of the directory and of everything in it, in the line `version=` of the identity.
+    private static final int FORMAT = 2;
+
     private static final int IDENTITY_BYTES_MAX = 1 << 16;
     private static final String STARTED_BEFORE =
             "if the cluster's members have changed since, start with --initial-cluster-state existing";
@@ -164,9 +167,10 @@ public record DataDirectory(
     /// Writes the identity atomically.
     static void write(Disk disk, Path root, Path journal, JournalIdentity identity, BootstrapInfo bootstrapInfo)
             throws IOException {
-        StringBuilder text = new StringBuilder("version=1\ncluster=" + hex(identity.clusterId()) + "\nmember="
-                + hex(identity.memberId()) + "\ndirectory=" + identity.directory() + "\nfounder="
-                + bootstrapInfo.isInitialMember() + "\n");
+        StringBuilder text =
+                new StringBuilder("version=" + FORMAT + "\ncluster=" + hex(identity.clusterId()) + "\nmember="
+                        + hex(identity.memberId()) + "\ndirectory=" + identity.directory() + "\nfounder="
+                        + bootstrapInfo.isInitialMember() + "\n");
         String elsewhere = elsewhere(root, journal);
         if (!elsewhere.isEmpty()) {
             text.append("journal=").append(elsewhere).append('\n');
@@ -211,9 +215,6 @@ public record DataDirectory(
     }
 
     private static JournalIdentity identity(String text) {
-        if (!value(text, "version").equals("1")) {
-            throw new IllegalArgumentException("unknown version " + value(text, "version"));
-        }
         return new JournalIdentity(
                 Long.parseUnsignedLong(value(text, "cluster"), 16),
                 Long.parseUnsignedLong(value(text, "member"), 16),
@@ -240,8 +241,23 @@ public record DataDirectory(
         return new BootstrapInfo(value(text, "founder").equals("true"), initialMembers, replacedMember);
     }
 
+    /// Another format is no damage: the directory must neither be repaired nor changed.
+    private static void checkFormat(Path file, int format) throws MemberStartException {
+        if (format != FORMAT) {
+            throw new MemberStartException("data directory " + file.getParent() + " was written by "
+                    + (format < FORMAT ? "an earlier" : "a later") + " build of Althing, in format " + format
+                    + ", and this build reads format " + FORMAT
+                    + " only; its data was not changed: start that build on it"
+                    + (format < FORMAT
+                            ? ", and copy the keys to a new cluster with ctl get --prefix '' -o json and ctl import"
+                                    + " (docs/operations.md, Upgrade)"
+                            : ""));
+        }
+    }
+
     private static <T> T parse(Path file, String text, Function<String, T> parser) throws MemberStartException {
         try {
+            checkFormat(file, Integer.parseInt(value(text, "version")));
             return parser.apply(text);
         } catch (IllegalArgumentException e) {
             throw new MemberStartException(

@@ -6,18 +6,17 @@ import java.util.List;
 
 /// Commands of one member that share a log entry.
 ///
-/// Layout: version (1 byte), time (8, only in version 2), origin, incarnation, batch id (8 bytes each),
+/// Layout: version (1 byte), time, origin, incarnation, batch id (8 bytes each),
 /// count (4), then per command its length (4) and bytes.
 ///
-/// @param timeMillis when the leader appended it: see [ClusterClock]; 0 if it has no time
+/// @param timeMillis when the leader appended it: see [ClusterClock]; 0 on its way to the leader
 /// @param origin the member whose clients sent them
 /// @param incarnation drawn at random at each start of that member, so that it does not mistake
 ///     batches from before a restart for its current ones
 /// @param batchId chosen by the origin
 public record CommandBatch(long timeMillis, long origin, long incarnation, long batchId, List<ByteBuffer> commands) {
-    private static final byte VERSION = 1;
-    private static final byte VERSION_WITH_TIME = 2;
-    private static final int HEAD_BYTES = 1 + 3 * Long.BYTES + Integer.BYTES;
+    private static final byte VERSION = 3;
+    private static final int HEAD_BYTES = 1 + 4 * Long.BYTES + Integer.BYTES;
     private static final int COMMAND_HEAD_BYTES = Integer.BYTES;
 
     static byte[] encode(long origin, long incarnation, long batchId, List<byte[]> commands) {
@@ -26,7 +25,12 @@ public record CommandBatch(long timeMillis, long origin, long incarnation, long 
             sizeBytes += COMMAND_HEAD_BYTES + command.length;
         }
         ByteBuffer out = ByteBuffer.allocate(sizeBytes);
-        out.put(VERSION).putLong(origin).putLong(incarnation).putLong(batchId).putInt(commands.size());
+        out.put(VERSION)
+                .putLong(0)
+                .putLong(origin)
+                .putLong(incarnation)
+                .putLong(batchId)
+                .putInt(commands.size());
         for (byte[] command : commands) {
             out.putInt(command.length).put(command);
         }
@@ -36,11 +40,7 @@ public record CommandBatch(long timeMillis, long origin, long incarnation, long 
     /// Returns a copy of an encoded batch that has a time. The original stays as it is: the log may have it,
     /// from an earlier term.
     static byte[] withTime(byte[] payload, long millis) {
-        return ByteBuffer.allocate(payload.length + Long.BYTES)
-                .put(VERSION_WITH_TIME)
-                .putLong(millis)
-                .put(payload, 1, payload.length - 1)
-                .array();
+        return ByteBuffer.wrap(payload.clone()).putLong(1, millis).array();
     }
 
     /// @throws IllegalArgumentException if the bytes are not exactly one batch of a known version
@@ -50,14 +50,11 @@ public record CommandBatch(long timeMillis, long origin, long incarnation, long 
             throw new IllegalArgumentException("batch ends early: " + payload.length + " bytes");
         }
         byte version = in.get();
-        if (version != VERSION && version != VERSION_WITH_TIME) {
+        if (version != VERSION) {
             throw new IllegalArgumentException(
-                    "batch of version " + version + "; this program reads versions up to " + VERSION_WITH_TIME);
+                    "batch of version " + version + "; this program reads version " + VERSION);
         }
-        long timeMillis = version == VERSION ? 0 : in.getLong();
-        if (in.remaining() < HEAD_BYTES - 1) {
-            throw new IllegalArgumentException("batch ends early: " + payload.length + " bytes");
-        }
+        long timeMillis = in.getLong();
         long origin = in.getLong();
         long incarnation = in.getLong();
         long batchId = in.getLong();

@@ -7,6 +7,7 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.Flags;
 import io.althing.store.data.KeyRange;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -31,17 +32,12 @@ public final class CommandCodec {
     private static final int CLEAR_ALARM = 12;
     private static final int CHECK_STATE = 13;
     private static final int RAISE_FEATURE_LEVEL = 14;
-    private static final int COORDINATION_REQUEST = 15;
     private static final int AUDITED = 16;
     private static final int RECORD_AUDIT = 17;
     private static final int MOVE_LEADER = 18;
     private static final int MODULE_REQUEST = 50;
-    private static final int GRANT_LEASE_MILLIS = 51;
     private static final int BATCH = 52;
     private static final int OTHER_USER = 53;
-
-    /// Requests to this module are in the log without its number, as there was no other once.
-    private static final int COORDINATION = 1;
 
     private CommandCodec() {}
 
@@ -147,13 +143,11 @@ public final class CommandCodec {
             case DELETE_RANGE -> readDelete(in);
             case TRANSACTION -> readTransaction(in, 1);
             case COMPACT -> new Command.Compact(in.readVarint());
-            case GRANT_LEASE -> new Command.GrantLease(in.readVarint(), LeaseTtl.ofSeconds(in.readVarint()));
-            case GRANT_LEASE_MILLIS -> new Command.GrantLease(in.readVarint(), LeaseTtl.ofMillis(in.readVarint()));
+            case GRANT_LEASE -> readGrant(in);
             case REVOKE_LEASE -> new Command.RevokeLease(in.readVarint());
             case EXPIRE_LEASES -> readExpire(in);
             case CHECK_STATE -> new Command.CheckState();
             case RAISE_FEATURE_LEVEL -> new Command.RaiseFeatureLevel(in.readByte());
-            case COORDINATION_REQUEST -> readModuleRequest(COORDINATION, in);
             case MODULE_REQUEST -> readModuleRequest(in.readByte(), in);
             case BATCH -> readBatch(in);
             case MOVE_LEADER -> new Command.MoveLeader(in.readVarint());
@@ -202,11 +196,7 @@ public final class CommandCodec {
     }
 
     private static void writeModuleRequest(ByteWriter out, Command.ModuleRequest moduleRequest) {
-        if (moduleRequest.module() == COORDINATION) {
-            out.writeByte(COORDINATION_REQUEST);
-        } else {
-            out.writeByte(MODULE_REQUEST).writeByte(moduleRequest.module());
-        }
+        out.writeByte(MODULE_REQUEST).writeByte(moduleRequest.module());
         out.writeByte(Flags.of(moduleRequest.takesSpace()))
                 .writeVarint(moduleRequest.names().size());
         moduleRequest.names().forEach(out::writeBytes);
@@ -238,15 +228,18 @@ public final class CommandCodec {
     }
 
     private static void writeGrant(ByteWriter out, Command.GrantLease grant) {
-        if (LeaseTtl.isWholeSeconds(grant.ttl())) {
-            out.writeByte(GRANT_LEASE)
-                    .writeVarint(grant.id())
-                    .writeVarint(grant.ttl().toSeconds());
-        } else {
-            out.writeByte(GRANT_LEASE_MILLIS)
-                    .writeVarint(grant.id())
-                    .writeVarint(grant.ttl().toMillis());
+        out.writeByte(GRANT_LEASE)
+                .writeVarint(grant.id())
+                .writeVarint(grant.ttl().toMillis());
+    }
+
+    private static Command.GrantLease readGrant(ByteReader in) {
+        long id = in.readVarint();
+        long millis = in.readVarint();
+        if (millis < 0) {
+            throw new IllegalArgumentException("a lease of " + millis + " milliseconds");
         }
+        return new Command.GrantLease(id, Duration.ofMillis(millis));
     }
 
     private static void writeTransaction(ByteWriter out, Command.Transaction transaction) {

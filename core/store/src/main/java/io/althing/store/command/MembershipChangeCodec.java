@@ -3,7 +3,6 @@ package io.althing.store.command;
 import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Flags;
-import java.util.List;
 
 /// Changes of members as bytes of the log; see [CommandCodec].
 final class MembershipChangeCodec {
@@ -14,12 +13,11 @@ final class MembershipChangeCodec {
     private static final int PROMOTE = 43;
     private static final int HOLD = 44;
     private static final int REPLACE = 45;
-    private static final int PUBLISH_WITH_MODULES = 46;
 
     private MembershipChangeCodec() {}
 
     static boolean isKind(int kind) {
-        return kind == PUBLISH || kind >= ADD && kind <= PUBLISH_WITH_MODULES;
+        return kind == PUBLISH || kind >= ADD && kind <= REPLACE;
     }
 
     static void write(ByteWriter out, MembershipChange command) {
@@ -41,19 +39,14 @@ final class MembershipChangeCodec {
     }
 
     private static void writePublish(ByteWriter out, MembershipChange.Publish publish) {
-        boolean hasModules = !publish.modules().isEmpty();
-        out.writeByte(hasModules ? PUBLISH_WITH_MODULES : PUBLISH)
-                .writeLong(publish.id())
-                .writeText(publish.name());
+        out.writeByte(PUBLISH).writeLong(publish.id()).writeText(publish.name());
         CommandFields.writeTexts(out, publish.peerUrls());
         CommandFields.writeTexts(out, publish.clientUrls());
         out.writeText(publish.directory()).writeByte(publish.featureLevel());
-        if (hasModules) {
-            CommandFields.writeModules(out, publish.modules());
-        }
+        CommandFields.writeModules(out, publish.modules());
     }
 
-    private static MembershipChange.Publish readPublish(ByteReader in, boolean hasModules) {
+    private static MembershipChange.Publish readPublish(ByteReader in) {
         return new MembershipChange.Publish(
                 in.readLong(),
                 in.readText(),
@@ -61,13 +54,12 @@ final class MembershipChangeCodec {
                 CommandFields.readTexts(in),
                 in.readText(),
                 in.readByte(),
-                hasModules ? CommandFields.readModules(in) : List.of());
+                CommandFields.readModules(in));
     }
 
     static MembershipChange read(int kind, ByteReader in) {
         return switch (kind) {
-            case PUBLISH -> readPublish(in, false);
-            case PUBLISH_WITH_MODULES -> readPublish(in, true);
+            case PUBLISH -> readPublish(in);
             case ADD ->
                 new MembershipChange.Add(
                         in.readLong(),

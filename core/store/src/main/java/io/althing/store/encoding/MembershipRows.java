@@ -9,7 +9,6 @@ import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Flags;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
-import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -83,9 +82,7 @@ public final class MembershipRows {
                 .writeByte(member.votingStatus().ordinal())
                 .writeLong(member.replaces())
                 .writeByte(member.featureLevel());
-        if (!member.modules().isEmpty()) {
-            CommandFields.writeModules(out, member.modules());
-        }
+        CommandFields.writeModules(out, member.modules());
         return out.toByteArray();
     }
 
@@ -100,7 +97,7 @@ public final class MembershipRows {
                 Flags.readEnum(MemberRecord.VotingStatus.values(), in),
                 in.readLong(),
                 in.readByte(),
-                in.remaining() == 0 ? List.of() : CommandFields.readModules(in));
+                CommandFields.readModules(in));
         in.requireEnd();
         return member;
     }

@@ -7,8 +7,8 @@ import io.althing.store.data.Flags;
 
 /// Rows of the meta column. Each key begins with a byte for its kind.
 public final class MetaRows {
-    /// Version of all encodings in this package.
-    public static final int FORMAT = 2;
+    /// Version of all encodings in this package, and of the keys and values of state machine modules.
+    public static final int FORMAT = 3;
 
     private static final byte STATE = 'A';
     private static final byte CONFIGURATION = 'C';
@@ -22,64 +22,50 @@ public final class MetaRows {
 
     /// The last applied position. One row, so that its parts always match.
     ///
-    /// @param timeMillis of the last entry that has a time; 0 if there was none, and then it is not in the row
+    /// @param timeMillis of the last entry with commands; 0 if there was none
     public record State(long term, long index, long revision, long compactedRevision, long stateHash, long timeMillis) {
         public static final long BYTES = 1 + 6 * Long.BYTES;
 
         public byte[] encode(ByteWriter scratch) {
-            scratch.clear()
+            return scratch.clear()
                     .writeByte(FORMAT)
                     .writeLong(term)
                     .writeLong(index)
                     .writeLong(revision)
                     .writeLong(compactedRevision)
-                    .writeLong(stateHash);
-            return (timeMillis == 0 ? scratch : scratch.writeLong(timeMillis)).toByteArray();
+                    .writeLong(stateHash)
+                    .writeLong(timeMillis)
+                    .toByteArray();
         }
 
         public static State decode(byte[] row) {
             var in = new ByteReader(row);
             int format = in.readByte();
             if (format != FORMAT) {
-                throw new IllegalArgumentException("the store was written in format " + format
-                        + " and this program reads format " + FORMAT + ": start it with a matching version");
+                throw new IllegalArgumentException("it was written by another build of Althing, in format " + format
+                        + ", and this build reads format " + FORMAT + " only: start that build on it");
             }
-            var state = new State(
-                    in.readLong(),
-                    in.readLong(),
-                    in.readLong(),
-                    in.readLong(),
-                    in.readLong(),
-                    in.remaining() == 0 ? 0 : in.readLong());
+            var state =
+                    new State(in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong());
             in.requireEnd();
             return state;
         }
     }
 
-    /// In the row are whole seconds, the index, the remaining milliseconds if there are any, and flags
-    /// if there are any.
-    ///
     /// @param grantIndex log index of the entry that granted it
     /// @param isOfModule whether a state machine module granted it for itself
     public record LeaseRow(long id, long ttlMillis, long grantIndex, boolean isOfModule) {
-        private static final long MILLIS = 1_000;
-
         public byte[] encode(ByteWriter scratch) {
-            scratch.clear().writeVarint(ttlMillis / MILLIS).writeVarint(grantIndex);
-            long rest = ttlMillis % MILLIS;
-            if (rest != 0 || isOfModule) {
-                scratch.writeVarint(rest);
-            }
-            return (isOfModule ? scratch.writeByte(Flags.of(true)) : scratch).toByteArray();
+            return scratch.clear()
+                    .writeVarint(ttlMillis)
+                    .writeVarint(grantIndex)
+                    .writeByte(Flags.of(isOfModule))
+                    .toByteArray();
         }
 
         public static LeaseRow decode(byte[] key, byte[] row) {
             var in = new ByteReader(row);
-            long seconds = in.readVarint();
-            long grantIndex = in.readVarint();
-            long rest = in.remaining() == 0 ? 0 : in.readVarint();
-            boolean isOfModule = in.remaining() > 0 && Flags.has(in.readByte(), 0);
-            return new LeaseRow(idOf(key), seconds * MILLIS + rest, grantIndex, isOfModule);
+            return new LeaseRow(idOf(key), in.readVarint(), in.readVarint(), Flags.has(in.readByte(), 0));
         }
     }
 

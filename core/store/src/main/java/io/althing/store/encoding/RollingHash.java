@@ -14,9 +14,6 @@ public final class RollingHash {
     private static final long FIRST = 0x9E6C63D0676A9A99L;
     private static final long SECOND = 0xD6E8FEB86659FD93L;
 
-    /// Members of a version that had a single module do not hash its number.
-    private static final int ONLY_MODULE_ONCE = 1;
-
     private long value;
 
     public RollingHash(long value) {
@@ -49,16 +46,13 @@ public final class RollingHash {
 
     /// Marks the beginning of what a revision changed in one keyspace.
     public void addRevision(int keyspace, long revision) {
-        add(keyspace == KeyspaceId.CLIENTS ? revision : ~revision);
-        if (keyspace > ONLY_MODULE_ONCE) {
-            add(keyspace);
-        }
+        add(revision);
+        add(keyspace);
     }
 
-    /// Earlier versions hash whole seconds, and all members must compute the same hash.
     public void addLease(long id, long ttlMillis) {
         add(id);
-        add(ttlMillis % 1_000 == 0 ? ttlMillis / 1_000 : ~ttlMillis);
+        add(ttlMillis);
     }
 
     public void add(KeyChange keyChange) {

@@ -11,12 +11,11 @@ final class BucketNames {
     /// Only in Althing's snapshots: records of the audit log by place.
     static final byte[] ALTHING_AUDIT = name("althing_audit");
 
-    /// Only in Althing's snapshots: current pairs of the coordination module by key, and under
-    /// [#PRESENT] the revision of the snapshot.
-    static final byte[] ALTHING_COORDINATION = name("althing_procedures");
+    /// Only in snapshots of earlier builds, which are refused: the keys of the coordination module.
+    static final byte[] ALTHING_PROCEDURES = name("althing_procedures");
 
-    /// Only in Althing's snapshots: versions of the keys of another state machine module, as in
-    /// `key`, and under [#PRESENT] the revision of the snapshot.
+    /// Only in Althing's snapshots: versions of the keys of a state machine module, as in `key`,
+    /// after the key [#FORMAT].
     static byte[] module(int number) {
         return name(String.format(Locale.ROOT, "althing_module_%03d", number));
     }
@@ -31,8 +30,12 @@ final class BucketNames {
     static final byte[] MEMBERS_REMOVED = name("members_removed");
     static final byte[] META = name("meta");
 
-    /// In `althing_procedures` and `althing_module_…`, where no other key has a single byte.
-    static final byte[] PRESENT = {0};
+    /// The first key in `althing_module_…`; its value is [#MODULE_FORMAT]. Earlier builds have another
+    /// key there, and refuse this one.
+    static final byte[] FORMAT = {0, 0};
+
+    /// The format of the keys and values of state machine modules.
+    static final long MODULE_FORMAT = 2;
 
     // In `auth`.
     static final byte[] AUTH_ENABLED = name("authEnabled");

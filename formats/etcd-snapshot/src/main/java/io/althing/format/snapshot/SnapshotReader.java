@@ -4,6 +4,7 @@ import com.google.protobuf.Empty;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.althing.format.bolt.BoltBucket;
+import io.althing.format.bolt.BoltCursor;
 import io.althing.format.bolt.BoltFile;
 import io.althing.node.recovery.SnapshotRestore;
 import io.althing.store.Store;
@@ -20,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -90,10 +92,10 @@ public final class SnapshotReader {
     }
 
     private Store.Applied read(RestoreOptions restoreOptions, byte[] configuration) throws IOException {
+        var modules = modules();
         keys(bucket(BucketNames.KEY));
-        coordination(file.root().bucket(BucketNames.ALTHING_COORDINATION));
-        for (int module = SnapshotWriter.COORDINATION + 1; module <= MODULES_MAX; module++) {
-            module(module, file.root().bucket(BucketNames.module(module)));
+        for (var module : modules.entrySet()) {
+            module(module.getKey(), module.getValue());
         }
         audit(file.root().bucket(BucketNames.ALTHING_AUDIT));
         long compacted = compactedRevision();
@@ -131,36 +133,40 @@ public final class SnapshotReader {
         }
     }
 
-    private void module(int number, @Nullable BoltBucket boltBucket) throws IOException {
-        if (boltBucket == null) {
-            return;
+    /// Returns a cursor for each module that has data, after its format. Nothing is imported before all
+    /// formats are checked.
+    private SortedMap<Integer, BoltCursor> modules() throws IOException {
+        if (file.root().bucket(BucketNames.ALTHING_PROCEDURES) != null) {
+            throw otherFormat();
         }
-        var boltCursor = boltBucket.cursor();
-        while (boltCursor.next()) {
-            if (Arrays.equals(boltCursor.key(), BucketNames.PRESENT)) {
-                lastRevision = Math.max(
-                        lastRevision, ByteBuffer.wrap(boltCursor.value()).getLong());
-                continue;
+        var modules = new TreeMap<Integer, BoltCursor>();
+        for (int module = 1; module <= MODULES_MAX; module++) {
+            var boltBucket = file.root().bucket(BucketNames.module(module));
+            if (boltBucket != null) {
+                var boltCursor = boltBucket.cursor();
+                if (!boltCursor.next()
+                        || !Arrays.equals(boltCursor.key(), BucketNames.FORMAT)
+                        || !Arrays.equals(boltCursor.value(), BucketNames.number(BucketNames.MODULE_FORMAT))) {
+                    throw otherFormat();
+                }
+                modules.put(module, boltCursor);
             }
+        }
+        return modules;
+    }
+
+    private SnapshotException otherFormat() {
+        return new SnapshotException(path + " was written by another build of Althing, and holds data of features"
+                + " (such as locks, services or configuration) in a format that this build does not read:"
+                + " restore it with that build, and copy the keys to a new cluster with"
+                + " ctl get --prefix '' -o json and ctl import (docs/operations.md, Upgrade)");
+    }
+
+    private void module(int number, BoltCursor boltCursor) throws IOException {
+        while (boltCursor.next()) {
             var at = revisionKey(path, boltCursor.key());
             var record = io.etcd.jetcd.api.KeyValue.parseFrom(boltCursor.value());
             target.version(number, pair(at, record), at.isDelete());
-        }
-    }
-
-    private void coordination(@Nullable BoltBucket boltBucket) throws IOException {
-        if (boltBucket == null) {
-            return;
-        }
-        var boltCursor = boltBucket.cursor();
-        while (boltCursor.next()) {
-            if (Arrays.equals(boltCursor.key(), BucketNames.PRESENT)) {
-                lastRevision = Math.max(
-                        lastRevision, ByteBuffer.wrap(boltCursor.value()).getLong());
-                continue;
-            }
-            var record = io.etcd.jetcd.api.KeyValue.parseFrom(boltCursor.value());
-            target.pair(SnapshotWriter.COORDINATION, pair(new RevisionKey(record.getModRevision(), 0, false), record));
         }
     }
 

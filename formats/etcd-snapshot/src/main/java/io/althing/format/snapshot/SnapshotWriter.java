@@ -31,9 +31,6 @@ public final class SnapshotWriter {
     /// Version of etcd's database format. etcd before 3.6 ignores it.
     public static final String STORAGE_VERSION = "3.6.0";
 
-    /// The number of the coordination module, whose bucket is older than those of other modules.
-    static final int COORDINATION = 1;
-
     private static final int CORRUPT = 2;
     private static final int LEASE_ID = 1;
     private static final int LEASE_TTL = 2;
@@ -63,7 +60,6 @@ public final class SnapshotWriter {
             writer.alarms();
             writer.audit();
             writer.modules();
-            writer.coordination();
             writer.auth();
             out.bucket(BucketNames.CLUSTER);
             out.bucket(BucketNames.KEY);
@@ -143,27 +139,12 @@ public final class SnapshotWriter {
         }
     }
 
-    /// etcd ignores buckets that it does not know. The bucket is omitted if it would be empty.
-    private void coordination() throws IOException {
-        List<KeyValue> pairs =
-                storeSnapshot.modules().contains(COORDINATION) ? storeSnapshot.residentPairs(COORDINATION) : List.of();
-        if (pairs.isEmpty()) {
-            return;
-        }
-        out.bucket(BucketNames.ALTHING_COORDINATION);
-        out.put(BucketNames.PRESENT, BucketNames.number(storeSnapshot.applied().revision()));
-        for (KeyValue pair : pairs) {
-            out.put(pair.key().array(), record(pair));
-        }
-    }
-
+    /// etcd ignores buckets that it does not know. A bucket is omitted if it would be empty.
     private void modules() throws IOException {
         for (int module : storeSnapshot.modules()) {
-            if (module != COORDINATION && storeSnapshot.hasKeys(module)) {
+            if (storeSnapshot.hasKeys(module)) {
                 out.bucket(BucketNames.module(module));
-                out.put(
-                        BucketNames.PRESENT,
-                        BucketNames.number(storeSnapshot.applied().revision()));
+                out.put(BucketNames.FORMAT, BucketNames.number(BucketNames.MODULE_FORMAT));
                 revision = 0;
                 storeSnapshot.versions(module, this::version);
             }

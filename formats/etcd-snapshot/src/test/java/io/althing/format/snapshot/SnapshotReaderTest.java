@@ -325,4 +325,27 @@ class SnapshotReaderTest {
                 .hasMessageContaining("not a revision");
         assertThatThrownBy(() -> read(handMade(at, new byte[] {-1}, null))).isInstanceOf(SnapshotException.class);
     }
+
+    /// Writes a file as an earlier build did: its extra buckets begin with the revision, under the key 0.
+    private Path earlier(String extraBucket) throws IOException {
+        Path file = root.resolve(extraBucket);
+        try (var out = BoltWriter.create(file, 4096)) {
+            out.bucket(BucketNames.name(extraBucket));
+            out.put(new byte[] {0}, BucketNames.number(2));
+            for (String bucket : List.of("auth", "authRoles", "authUsers", "key", "lease", "meta")) {
+                out.bucket(BucketNames.name(bucket));
+            }
+            out.finish();
+        }
+        return file;
+    }
+
+    @Test
+    void dataOfFeaturesFromAnEarlierBuildIsRefused() {
+        for (String bucket : List.of("althing_procedures", "althing_module_002", "althing_module_255")) {
+            assertThatThrownBy(() -> read(earlier(bucket)))
+                    .isInstanceOf(SnapshotException.class)
+                    .hasMessageContainingAll("written by another build", "restore it with that build");
+        }
+    }
 }
