@@ -738,6 +738,12 @@
         <artifactId>json-schema</artifactId>
         <version>1.8.2</version>
       </dependency>
+      <!-- Reads the OpenAPI document in tests. -->
+      <dependency>
+        <groupId>io.swagger.parser.v3</groupId>
+        <artifactId>swagger-parser-v3</artifactId>
+        <version>2.1.49</version>
+      </dependency>
       <dependency>
         <groupId>org.assertj</groupId>
         <artifactId>assertj-core</artifactId>

@@ -22,6 +22,12 @@
   </dependencies>
 
   <build>
+    <!-- Features in other jars import options.proto, and the OpenAPI document quotes the comments. -->
+    <resources>
+      <resource>
+        <directory>src/main/proto</directory>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>io.github.ascopes</groupId>

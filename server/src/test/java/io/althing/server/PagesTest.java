@@ -214,6 +214,19 @@ class PagesTest {
     }
 
     @Test
+    void theOpenApiDocumentIsBesideTheCallsThatItDescribes() throws Exception {
+        try (AlthingServer server = start()) {
+            assertThat(ask(clients(server), "POST", "/althing/v1/sessions/open", "{}"))
+                    .startsWith("HTTP/1.1 200");
+            assertThat(ask(clients(server), "GET", "/althing/v1/openapi.json", ""))
+                    .startsWith("HTTP/1.1 200")
+                    .contains("application/json", "\"/althing/v1/sessions/open\"", "A session is a lease.");
+            assertThat(ask(clients(server), "POST", "/althing/v1/openapi.json", ""))
+                    .startsWith("HTTP/1.1 405");
+        }
+    }
+
+    @Test
     void errorsOfNativeJsonNameTheNextStep() throws Exception {
         String begin = "/althing/v1/transactions/begin";
         try (AlthingServer server = start()) {

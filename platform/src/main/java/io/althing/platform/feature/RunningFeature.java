@@ -4,6 +4,7 @@ import io.althing.api.v1.LookActivityResponse;
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
+import io.grpc.BindableService;
 import java.util.List;
 
 /// The services of a feature at one member.
@@ -11,9 +12,11 @@ import java.util.List;
 /// The server asks for services and routes once, after the start. At a stop it calls [#drain], closes
 /// the ports, and then calls [#close].
 public interface RunningFeature extends MetricsSource, AutoCloseable {
-    /// Returns the feature's part of the native API. Callers are authenticated before a handler runs.
-    /// Handlers run on the event loop of all clients and must not block.
-    default List<NativeService> nativeServices() {
+    /// Returns the feature's part of the native API: services that are generated from `.proto` files.
+    /// Each method declares its permission there with the option `althing.v1.method`, and is served as
+    /// JSON too. Callers are authenticated before a handler runs. Handlers run on the event loop of all
+    /// clients and must not block.
+    default List<BindableService> nativeServices() {
         return List.of();
     }
 

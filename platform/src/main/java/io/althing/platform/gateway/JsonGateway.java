@@ -18,6 +18,7 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
@@ -41,6 +42,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Calls use the same services as those of gRPC clients, with the same checks.
 public final class JsonGateway implements AutoCloseable {
+    /// The one path among those of the native routes that is no call: it has their description.
+    public static final String OPENAPI_PATH = "/althing/v1/openapi.json";
+
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -125,7 +129,7 @@ public final class JsonGateway implements AutoCloseable {
 
     /// Whether a path begins like one of the routes, such as with `/v3`, though it may not be served.
     public boolean isResponsibleFor(String path) {
-        return roots.contains(root(path));
+        return roots.contains(root(path)) && !path.equals(OPENAPI_PATH);
     }
 
     /// Returns the JSON of the error for a path that is not served, with the nearest one that is;
@@ -262,7 +266,11 @@ public final class JsonGateway implements AutoCloseable {
             call.start(this, headers);
             call.request(1);
             requests.forEach(call::sendMessage);
-            call.halfClose();
+            // To a native stream in both directions, the end of the requests means that the client wants
+            // no more responses. A client of HTTP/1.1 says so by closing its connection.
+            if (!route.isStrict() || route.method().getType() != MethodType.BIDI_STREAMING) {
+                call.halfClose();
+            }
         }
 
         @Override
@@ -330,11 +338,15 @@ public final class JsonGateway implements AutoCloseable {
         }
 
         @Override
-        public synchronized void resume() {
-            if (isPaused) {
+        public void resume() {
+            synchronized (this) {
+                if (!isPaused) {
+                    return;
+                }
                 isPaused = false;
-                call.request(1);
             }
+            // Without the lock: this runs the service, which may hold a lock of its own while it sends.
+            call.request(1);
         }
 
         @Override

@@ -11,10 +11,8 @@ import io.althing.node.Member;
 import io.althing.node.metrics.WriteLatencyMetrics.Timestamps;
 import io.althing.platform.activity.HotKeys;
 import io.althing.platform.activity.SlowRequests;
-import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.grpc.ByteStrings;
-import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.UnaryResponses;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -37,10 +35,7 @@ final class ActivityService extends ActivityGrpc.ActivityImplBase {
 
     @Override
     public void look(LookActivityRequest request, StreamObserver<LookActivityResponse> call) {
-        UnaryResponses.checked(call, () -> {
-            GrpcErrors.throwIfFailed(member.store().authorizer().checkRoot(AuthenticationInterceptor.currentCaller()));
-            UnaryResponses.complete(call, look());
-        });
+        UnaryResponses.complete(call, look());
     }
 
     String json() {

@@ -57,7 +57,6 @@ final class MembersService extends MembersGrpc.MembersImplBase {
         Caller caller = AuthenticationInterceptor.currentCaller();
         long target = request.getMember();
         UnaryResponses.checked(call, () -> {
-            GrpcErrors.throwIfFailed(member.store().authorizer().checkRoot(caller));
             if (member.members().stream().noneMatch(each -> each.id() == target && !each.isLearner())) {
                 throw GrpcErrors.badTransferee();
             }

@@ -34,15 +34,17 @@ public final class NativeModule implements ProtocolModule {
     @Override
     public Protocol start(ProtocolContext context, ProtocolSettings settings) throws IOException {
         List<RunningFeature> started = new ArrayList<>();
+        Protocol protocol;
         try {
             for (Feature feature : Features.installed()) {
                 started.add(feature.start(context, settings));
             }
-        } catch (IOException e) {
+            protocol = new NativeProtocol(context, List.copyOf(started));
+        } catch (IOException | IllegalArgumentException e) {
             started.reversed().forEach(RunningFeature::close);
-            throw e;
+            throw e instanceof IOException failure ? failure : new IOException(e.getMessage(), e);
         }
         Features.installed().forEach(feature -> context.controllers().start(feature.name(), feature.controllers()));
-        return new NativeProtocol(context, List.copyOf(started));
+        return protocol;
     }
 }

@@ -1,41 +1,44 @@
 package io.althing.platform.nativeapi;
 
+import io.althing.api.v1.MembersGrpc;
 import io.althing.node.Member;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.activity.ActivitySource;
 import io.althing.platform.endpoint.HttpRoute;
-import io.althing.platform.feature.NativeService;
 import io.althing.platform.feature.RunningFeature;
+import io.althing.platform.gateway.JsonGateway;
 import io.althing.platform.grpc.JsonRoute;
 import io.althing.platform.metrics.PrometheusText;
+import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The native API at one member: the services of all features, and those of the cluster itself.
 final class NativeProtocol implements Protocol, ActivitySource {
     private final ProtocolContext context;
     private final List<RunningFeature> features;
     private final ActivityService activity;
-    private final NativeService members;
-    private final List<NativeService> all = new ArrayList<>();
+    private final List<ServerServiceDefinition> definitions;
+    private final NativeMethods methods;
 
+    /// @throws IllegalArgumentException if a service of a feature cannot be served
     NativeProtocol(ProtocolContext context, List<RunningFeature> features) {
         this.context = context;
         this.features = features;
         Member member = context.member();
         this.activity = new ActivityService(member, context.slowRequests(), context.hotKeys(), features);
-        this.members = NativeService.of(new MembersService(member, context.timers(), InstantSource.system()))
-                .withJson("MoveLeader")
-                .withAllAudited();
-        all.add(members);
-        all.add(NativeService.of(activity).withJsonAt("activity", "Look"));
-        all.add(NativeService.of(new AuditService(member, context.backgroundExecutor()))
-                .withJson("List", "Export"));
+        List<BindableService> all = new ArrayList<>(List.of(
+                new MembersService(member, context.timers(), InstantSource.system()),
+                activity,
+                new AuditService(member, context.backgroundExecutor())));
         features.forEach(feature -> all.addAll(feature.nativeServices()));
+        this.definitions = all.stream().map(BindableService::bindService).toList();
+        this.methods = new NativeMethods(definitions);
     }
 
     @Override
@@ -47,22 +50,26 @@ final class NativeProtocol implements Protocol, ActivitySource {
     @Override
     public List<ServerServiceDefinition> services() {
         var leaderHint = new LeaderHintInterceptor(context.member());
-        List<ServerServiceDefinition> definitions = all.stream()
-                .map(NativeService::definition)
-                .map(each -> each.equals(members.definition()) ? each : ServerInterceptors.intercept(each, leaderHint))
+        var access = new AccessInterceptor(methods, context.member());
+        List<ServerServiceDefinition> intercepted = definitions.stream()
+                .map(each -> each.getServiceDescriptor().getName().equals(MembersGrpc.SERVICE_NAME)
+                        ? ServerInterceptors.intercept(each, access)
+                        : ServerInterceptors.intercept(each, leaderHint, access))
                 .toList();
-        return context.intercept(definitions, new NativeMethodPolicy(all));
+        return context.intercept(intercepted, methods);
     }
 
     @Override
     public List<JsonRoute> jsonRoutes() {
-        return all.stream().flatMap(service -> service.routes().stream()).toList();
+        return methods.routes();
     }
 
     @Override
     public List<HttpRoute> httpRoutes() {
-        return features.stream()
-                .flatMap(feature -> feature.httpRoutes().stream())
+        var document = new OpenApiPage(methods.byPath(), context.backgroundExecutor());
+        return Stream.concat(
+                        Stream.of(new HttpRoute(JsonGateway.OPENAPI_PATH, document::respond)),
+                        features.stream().flatMap(feature -> feature.httpRoutes().stream()))
                 .toList();
     }
 

@@ -9,12 +9,12 @@ import io.althing.feature.config.state.ConfigModule;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.feature.Feature;
-import io.althing.platform.feature.NativeService;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.module.StateMachineModule;
+import io.grpc.BindableService;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
@@ -51,8 +51,8 @@ public final class ConfigFeature implements Feature {
             implements RunningFeature {
         /// All methods need the caller's address, because canaries are chosen by it.
         @Override
-        public List<NativeService> nativeServices() {
-            return List.of(NativeService.of(configs).withJsonForAll().withAllAudited());
+        public List<BindableService> nativeServices() {
+            return List.of(configs);
         }
 
         @Override

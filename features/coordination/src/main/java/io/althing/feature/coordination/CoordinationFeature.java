@@ -11,12 +11,12 @@ import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.activity.RevisionTimes;
 import io.althing.platform.feature.Feature;
-import io.althing.platform.feature.NativeService;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.platform.waiting.CallbackExecutor;
 import io.althing.store.module.StateMachineModule;
+import io.grpc.BindableService;
 import java.time.InstantSource;
 import java.util.List;
 
@@ -42,21 +42,16 @@ public final class CoordinationFeature implements Feature {
 
     private record Running(ProtocolContext context) implements RunningFeature {
         @Override
-        public List<NativeService> nativeServices() {
+        public List<BindableService> nativeServices() {
             Member member = context.member();
             RevisionTimes times = context.revisionTimes();
             var callbacks = CallbackExecutor.on(context.watchExecutor());
             return List.of(
-                    NativeService.of(new SessionsService(member, times)).withJson("List"),
-                    NativeService.of(new LocksService(member, times, callbacks, context.waitingCalls()))
-                            .withJson("List", "Look", "ForceRelease")
-                            .withAudited("ForceRelease")
-                            .withBlocking("Acquire", "Await"),
-                    NativeService.of(new CountersService(member, times, context.waitingCalls()))
-                            .withJson("List")
-                            .withBlocking("Await"),
-                    NativeService.of(new WorkerNumbersService(member)),
-                    NativeService.of(new RateLimitsService(member, InstantSource.system())));
+                    new SessionsService(member, times),
+                    new LocksService(member, times, callbacks, context.waitingCalls()),
+                    new CountersService(member, times, context.waitingCalls()),
+                    new WorkerNumbersService(member),
+                    new RateLimitsService(member, InstantSource.system()));
         }
 
         @Override

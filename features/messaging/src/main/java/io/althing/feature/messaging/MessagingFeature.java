@@ -4,11 +4,11 @@ import io.althing.feature.messaging.service.nativeapi.MessagingService;
 import io.althing.feature.messaging.state.MessagingModule;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.feature.Feature;
-import io.althing.platform.feature.NativeService;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.module.StateMachineModule;
+import io.grpc.BindableService;
 import java.util.List;
 
 /// Topics, messages and consumer groups.
@@ -30,11 +30,8 @@ public final class MessagingFeature implements Feature {
 
     private record Running(MessagingService messaging) implements RunningFeature {
         @Override
-        public List<NativeService> nativeServices() {
-            return List.of(NativeService.of(messaging)
-                    .withJsonForAll()
-                    .withAudited("SaveTopic", "DeleteTopic", "SaveGroup", "DeleteGroup", "Seek", "ReplayDeadLetters")
-                    .withBlocking("Take", "Fetch"));
+        public List<BindableService> nativeServices() {
+            return List.of(messaging);
         }
 
         @Override

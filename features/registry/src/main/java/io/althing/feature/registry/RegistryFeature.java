@@ -12,12 +12,12 @@ import io.althing.feature.registry.state.datacenter.DatacentersModule;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.TargetNetworks;
 import io.althing.platform.feature.Feature;
-import io.althing.platform.feature.NativeService;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.module.StateMachineModule;
+import io.grpc.BindableService;
 import java.io.IOException;
 import java.util.List;
 
@@ -68,17 +68,8 @@ public final class RegistryFeature implements Feature {
             implements RunningFeature {
         /// Subscriptions change nothing, but operators want to know their clients' addresses.
         @Override
-        public List<NativeService> nativeServices() {
-            return List.of(
-                    NativeService.of(services)
-                            .withJson("List", "Register", "Deregister", "SetState")
-                            .withJsonAt("services/instances", "ListInstances")
-                            .withJsonAt("services/nodes", "ListNodes")
-                            .withAudited("Subscribe")
-                            .withBlocking("Drain"),
-                    NativeService.of(new DatacentersService(context))
-                            .withJson("List")
-                            .withBlocking("ReadRegistry"));
+        public List<BindableService> nativeServices() {
+            return List.of(services, new DatacentersService(context));
         }
 
         @Override

@@ -6,12 +6,12 @@ import io.althing.feature.transactions.state.TransactionsModule;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.TargetNetworks;
 import io.althing.platform.feature.Feature;
-import io.althing.platform.feature.NativeService;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.module.StateMachineModule;
+import io.grpc.BindableService;
 import java.time.Duration;
 import java.util.List;
 
@@ -58,11 +58,8 @@ public final class TransactionsFeature implements Feature {
 
     private record Running(TransactionsService transactions) implements RunningFeature {
         @Override
-        public List<NativeService> nativeServices() {
-            return List.of(NativeService.of(transactions)
-                    .withJsonForAll()
-                    .withAudited("Decide", "Retry", "Resolve")
-                    .withBlocking("Get"));
+        public List<BindableService> nativeServices() {
+            return List.of(transactions);
         }
 
         @Override

@@ -5,11 +5,11 @@ import io.althing.feature.zookeeper.service.ZnodesService;
 import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.feature.Feature;
-import io.althing.platform.feature.NativeService;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.module.StateMachineModule;
+import io.grpc.BindableService;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -47,11 +47,8 @@ public final class ZooKeeperFeature implements Feature {
 
     private record Running(ZnodesService znodes, DueZnodes dueZnodes) implements RunningFeature {
         @Override
-        public List<NativeService> nativeServices() {
-            return List.of(NativeService.of(znodes)
-                    .withJson("Get", "List")
-                    .withJsonAt("znodes/sessions", "ListSessions")
-                    .withAudited("Write", "BeginImport"));
+        public List<BindableService> nativeServices() {
+            return List.of(znodes);
         }
 
         @Override

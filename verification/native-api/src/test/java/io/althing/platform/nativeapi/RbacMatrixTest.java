@@ -66,9 +66,11 @@ import io.althing.api.v1.ListZnodesRequest;
 import io.althing.api.v1.ListZooKeeperSessionsRequest;
 import io.althing.api.v1.LookActivityRequest;
 import io.althing.api.v1.LookRequest;
+import io.althing.api.v1.MethodPolicy;
 import io.althing.api.v1.MoveLeaderRequest;
 import io.althing.api.v1.NamespaceSettings;
 import io.althing.api.v1.OpenSessionRequest;
+import io.althing.api.v1.Options;
 import io.althing.api.v1.ParticipateRequest;
 import io.althing.api.v1.ProclaimRequest;
 import io.althing.api.v1.PublishConfigRequest;
@@ -161,11 +163,13 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -928,6 +932,9 @@ class RbacMatrixTest {
     private void callAsEveryUser(MethodDescriptor<?, ?> method) throws Exception {
         Rule rule = RULES.get(method.getFullMethodName());
         assertThat(rule).as("a rule for %s", method.getFullMethodName()).isNotNull();
+        if (method.getFullMethodName().startsWith("althing.")) {
+            assertDeclared(method, rule.needs());
+        }
         if (!isPrepared) {
             fixture.afterEach(null);
             fixture.beforeEach(null);
@@ -951,6 +958,29 @@ class RbacMatrixTest {
                                         : "etcdserver: permission denied");
             }
         }
+    }
+
+    /// The `.proto` file, and so the OpenAPI document, names the permission that the method really needs.
+    private static void assertDeclared(MethodDescriptor<?, ?> method, Needs needs) {
+        MethodPolicy policy = ((ProtoMethodDescriptorSupplier) method.getSchemaDescriptor())
+                .getMethodDescriptor()
+                .getOptions()
+                .getExtension(Options.method);
+        Needs declared = switch (policy.getAccess()) {
+            case USER -> Needs.LOGIN;
+            case READ -> Needs.READ;
+            case WRITE -> Needs.WRITE;
+            case READ_WRITE -> Needs.READ_AND_WRITE;
+            case ROOT -> Needs.ROOT;
+            case UNDECLARED, UNRECOGNIZED -> Needs.NOTHING;
+        };
+        if (Set.of("althing/audit/", "the prefix /").contains(policy.getKeys())) {
+            // Only root has these keys here.
+            declared = Needs.ROOT;
+        } else if (method.getFullMethodName().endsWith("/CancelScheduled")) {
+            declared = Needs.LOGIN;
+        }
+        assertThat(declared).isEqualTo(needs);
     }
 
     /// Returns the error of the call; empty if there was a response.

@@ -55,20 +55,16 @@ public final class DatacentersService extends DatacentersGrpc.DatacentersImplBas
 
     @Override
     public void list(ListDatacentersRequest request, StreamObserver<ListDatacentersResponse> call) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        UnaryResponses.checked(call, () -> {
-            StoreView store = context.member().store();
-            GrpcErrors.throwIfFailed(store.authorizer().checkAuthenticated(caller));
-            var response = ListDatacentersResponse.newBuilder()
-                    .setLocal(Datacenters.of(context).local());
-            new DatacentersView(store)
-                    .all().stream()
-                            .map(Registered::value)
-                            .sorted(Comparator.comparing((Datacenter each) -> !each.hasCopy())
-                                    .thenComparing(Datacenter::roundTripMicros))
-                            .forEach(each -> response.addOthers(message(each, store)));
-            UnaryResponses.complete(call, response.build());
-        });
+        StoreView store = context.member().store();
+        var response = ListDatacentersResponse.newBuilder()
+                .setLocal(Datacenters.of(context).local());
+        new DatacentersView(store)
+                .all().stream()
+                        .map(Registered::value)
+                        .sorted(Comparator.comparing((Datacenter each) -> !each.hasCopy())
+                                .thenComparing(Datacenter::roundTripMicros))
+                        .forEach(each -> response.addOthers(message(each, store)));
+        UnaryResponses.complete(call, response.build());
     }
 
     private static io.althing.api.v1.Datacenter message(Datacenter datacenter, StoreView store) {

@@ -1,0 +1,86 @@
+package io.althing.platform.grpc;
+
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// A call that an interceptor starts or refuses later, from any thread. It stores the events of the
+/// call until then.
+public final class DeferredCall<Q, A> extends ServerCall.Listener<Q> {
+    private final ServerCall<Q, A> call;
+    private final Metadata headers;
+    private final ServerCallHandler<Q, A> next;
+    private final Context context = Context.current();
+    private final List<Consumer<ServerCall.Listener<Q>>> events = new ArrayList<>();
+    private ServerCall.@Nullable Listener<Q> handler;
+
+    public DeferredCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        this.call = call;
+        this.headers = headers;
+        this.next = next;
+    }
+
+    public void start() {
+        context.run(() -> {
+            ServerCall.Listener<Q> started;
+            try {
+                started = next.startCall(call, headers);
+            } catch (RuntimeException e) {
+                // As gRPC's server does, which starts the call otherwise.
+                refuse(Status.UNKNOWN.withCause(e));
+                return;
+            }
+            begin(started);
+        });
+    }
+
+    public void refuse(Status status) {
+        context.run(() -> call.close(status, new Metadata()));
+        begin(new ServerCall.Listener<>() {});
+    }
+
+    private synchronized void begin(ServerCall.Listener<Q> started) {
+        handler = started;
+        events.forEach(event -> event.accept(started));
+        events.clear();
+    }
+
+    private synchronized void pass(Consumer<ServerCall.Listener<Q>> event) {
+        if (handler == null) {
+            events.add(event);
+        } else {
+            event.accept(handler);
+        }
+    }
+
+    @Override
+    public void onMessage(Q message) {
+        pass(each -> each.onMessage(message));
+    }
+
+    @Override
+    public void onHalfClose() {
+        pass(ServerCall.Listener::onHalfClose);
+    }
+
+    @Override
+    public void onCancel() {
+        pass(ServerCall.Listener::onCancel);
+    }
+
+    @Override
+    public void onComplete() {
+        pass(ServerCall.Listener::onComplete);
+    }
+
+    @Override
+    public void onReady() {
+        pass(ServerCall.Listener::onReady);
+    }
+}

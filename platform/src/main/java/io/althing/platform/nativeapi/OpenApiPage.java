@@ -1,0 +1,65 @@
+package io.althing.platform.nativeapi;
+
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import io.althing.platform.endpoint.HttpExchange;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/// Serves the OpenAPI document. It needs no login, because it says nothing about the cluster's data.
+final class OpenApiPage {
+    private final SortedMap<String, MethodDescriptor> methods;
+    private final Executor executor;
+
+    /// Made at the first request, and shared by all responses. Guarded by this object.
+    private @Nullable CompletableFuture<byte[]> document;
+
+    /// @param methods by the paths of their JSON routes
+    OpenApiPage(SortedMap<String, MethodDescriptor> methods, Executor executor) {
+        this.methods = methods;
+        this.executor = executor;
+    }
+
+    void respond(HttpExchange exchange) {
+        HttpMethod method = exchange.request().method();
+        if (!method.equals(HttpMethod.GET) && !method.equals(HttpMethod.HEAD)) {
+            var refusal = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.METHOD_NOT_ALLOWED);
+            refusal.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD");
+            exchange.respond(refusal);
+            return;
+        }
+        document().whenComplete((json, failure) -> {
+            if (failure != null) {
+                exchange.respond(500, "the OpenAPI document cannot be made: " + failure.getMessage() + "\n");
+                return;
+            }
+            FullHttpResponse response = new DefaultFullHttpResponse(
+                    HttpVersion.HTTP_1_1, HttpResponseStatus.OK, Unpooled.wrappedBuffer(json));
+            response.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/json");
+            exchange.respond(response);
+        });
+    }
+
+    private synchronized CompletableFuture<byte[]> document() {
+        if (document == null) {
+            try {
+                document = CompletableFuture.supplyAsync(
+                        () -> OpenApiDocument.of(methods).getBytes(StandardCharsets.UTF_8), executor);
+            } catch (RejectedExecutionException _) {
+                return CompletableFuture.failedFuture(new IOException("this member is busy or stops; try again"));
+            }
+        }
+        return document;
+    }
+}
