@@ -147,7 +147,7 @@ bench() {
 
 sim() {
     find_jdk
-    if [ ! -f "$simulation_jar" ] || [ -n "$(cd "$root" && find api core platform features verification/simulation -path '*/src/main/*' -newer "$simulation_jar" -print 2>/dev/null)" ]; then
+    if [ ! -f "$simulation_jar" ] || [ -n "$(cd "$root" && find api core platform features verification/simulation \( -path '*/src/main/*' -o -path '*/src/simulation/*' \) -newer "$simulation_jar" -print 2>/dev/null)" ]; then
         say 'Building the simulator ...'
         package verification/simulation
         [ -f "$simulation_jar" ] || fail "the build succeeded but created no $simulation_jar"
@@ -159,7 +159,7 @@ sim() {
 chaos() {
     find_jdk
     ensure_built
-    if [ ! -f "$chaos_jar" ] || [ -n "$(cd "$root" && find api core platform features clients/java verification/simulation verification/testkit verification/chaos -path '*/src/main/*' -newer "$chaos_jar" -print 2>/dev/null)" ]; then
+    if [ ! -f "$chaos_jar" ] || [ -n "$(cd "$root" && find api core platform features clients/java verification/simulation verification/testkit verification/chaos \( -path '*/src/main/*' -o -path '*/src/simulation/*' \) -newer "$chaos_jar" -print 2>/dev/null)" ]; then
         say 'Building the chaos driver ...'
         package verification/chaos
         [ -f "$chaos_jar" ] || fail "the build succeeded but created no $chaos_jar"

@@ -25,6 +25,10 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
+      <artifactId>althing-feature-consul</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
       <artifactId>althing-feature-config</artifactId>
     </dependency>
     <dependency>
@@ -49,8 +53,40 @@
     </dependency>
   </dependencies>
 
+  <!-- Each feature keeps its workload, checks and patches in its own folder. They are compiled here, so that the
+       server contains no simulator. -->
   <build>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <resource><directory>../../features/config/src/simulation/resources</directory></resource>
+      <resource><directory>../../features/consul/src/simulation/resources</directory></resource>
+      <resource><directory>../../features/coordination/src/simulation/resources</directory></resource>
+      <resource><directory>../../features/messaging/src/simulation/resources</directory></resource>
+      <resource><directory>../../features/registry/src/simulation/resources</directory></resource>
+      <resource><directory>../../features/transactions/src/simulation/resources</directory></resource>
+      <resource><directory>../../features/zookeeper/src/simulation/resources</directory></resource>
+    </resources>
     <plugins>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/main/java</root>
+                <root>${project.basedir}/../../features/config/src/simulation/java</root>
+                <root>${project.basedir}/../../features/consul/src/simulation/java</root>
+                <root>${project.basedir}/../../features/coordination/src/simulation/java</root>
+                <root>${project.basedir}/../../features/messaging/src/simulation/java</root>
+                <root>${project.basedir}/../../features/registry/src/simulation/java</root>
+                <root>${project.basedir}/../../features/transactions/src/simulation/java</root>
+                <root>${project.basedir}/../../features/zookeeper/src/simulation/java</root>
+              </compileSourceRoots>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>

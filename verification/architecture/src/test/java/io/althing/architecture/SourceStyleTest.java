@@ -171,7 +171,7 @@ class SourceStyleTest {
         List<String> findings = new ArrayList<>();
         for (Path file : files(".java")) {
             Path page = file.resolveSibling("package-info.java");
-            boolean isMain = file.toString().contains("/src/main/");
+            boolean isMain = file.toString().matches(".*/src/(main|simulation)/.*");
             if (isMain && (!Files.exists(page) || !Files.readString(page).contains("@NullMarked"))) {
                 findings.add(ROOT.relativize(file.getParent()) + ": no package-info.java with @NullMarked");
             }

@@ -1,7 +1,7 @@
 package io.althing.simulation;
 
+import io.althing.feature.transactions.simulation.CommitCommand;
 import io.althing.simulation.command.SimulationCommand;
-import io.althing.simulation.commit.CommitCommand;
 import io.althing.simulation.gossip.GossipCommand;
 import java.util.List;
 import java.util.logging.Level;

@@ -1,5 +1,7 @@
 package io.althing.simulation.patch;
 
+import io.althing.platform.feature.Feature;
+import io.althing.platform.feature.Features;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -34,14 +36,23 @@ public final class PatchFile {
 
     private PatchFile() {}
 
-    /// Returns the patches of one kind that come with the simulator.
+    /// Returns the patches of one kind: those of the core, then those of each feature, which are
+    /// resources of the package `io.althing.feature.NAME.simulation`.
     public static List<Patch> of(Patch.Kind kind) {
         String resource = kind.name().toLowerCase(Locale.ROOT) + "s.txt";
+        List<Patch> all = new ArrayList<>(read(resource));
+        if (all.isEmpty()) {
+            throw new IllegalStateException("the simulator was built without " + resource);
+        }
+        for (Feature feature : Features.installed()) {
+            all.addAll(read("/io/althing/feature/" + feature.name() + "/simulation/" + resource));
+        }
+        return List.copyOf(all);
+    }
+
+    private static List<Patch> read(String resource) {
         try (InputStream in = PatchFile.class.getResourceAsStream(resource)) {
-            if (in == null) {
-                throw new IllegalStateException("the simulator was built without " + resource);
-            }
-            return parse(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+            return in == null ? List.of() : parse(new String(in.readAllBytes(), StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new IllegalStateException("cannot read " + resource, e);
         }

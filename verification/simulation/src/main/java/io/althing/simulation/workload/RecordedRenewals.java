@@ -11,18 +11,18 @@ public final class RecordedRenewals {
 
     private long releasedNanos = Long.MAX_VALUE;
 
-    RecordedRenewals(long ttlNanos) {
+    public RecordedRenewals(long ttlNanos) {
         this.ttlNanos = ttlNanos;
     }
 
     /// @param sent when the renewal was sent; it took effect between then and `confirmed`
-    void renewed(long sent, long confirmed) {
+    public void renewed(long sent, long confirmed) {
         var before = sentNanos.lastEntry();
         sentNanos.put(confirmed, before == null ? sent : Math.max(before.getValue(), sent));
     }
 
     /// From this moment on the client may have ended it.
-    void released(long nanos) {
+    public void released(long nanos) {
         releasedNanos = Math.min(releasedNanos, nanos);
     }
 

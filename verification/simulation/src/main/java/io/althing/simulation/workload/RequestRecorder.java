@@ -54,7 +54,7 @@ public final class RequestRecorder {
         isClosed = true;
     }
 
-    boolean isClosed() {
+    public boolean isClosed() {
         return isClosed;
     }
 
@@ -67,7 +67,7 @@ public final class RequestRecorder {
         return observedRevision;
     }
 
-    long nowNanos() {
+    public long nowNanos() {
         return scheduler.nowNanos();
     }
 
@@ -77,7 +77,7 @@ public final class RequestRecorder {
     }
 
     /// Runs a task of this client later.
-    void after(int client, long nanos, Runnable task) {
+    public void after(int client, long nanos, Runnable task) {
         scheduler.after(nanos, () -> whenAwake(client, task));
     }
 
@@ -100,7 +100,7 @@ public final class RequestRecorder {
     }
 
     /// @param goesAlong whether it may wait to share a log entry with other commands
-    void write(
+    public void write(
             int client,
             SimMember member,
             Command command,
@@ -119,7 +119,7 @@ public final class RequestRecorder {
         });
     }
 
-    void read(int client, SimMember member, RangeQuery query, boolean isLocal, Consumer<RecordedCall> then) {
+    public void read(int client, SimMember member, RangeQuery query, boolean isLocal, Consumer<RecordedCall> then) {
         RecordedCall.Kind kind = isLocal ? RecordedCall.Kind.LOCAL_READ : RecordedCall.Kind.LINEARIZABLE_READ;
         long floorRevision = isLocal ? observedByMember.getOrDefault(member.id.value(), 0L) : observedRevision;
         RecordedCall recordedCall =
@@ -186,7 +186,7 @@ public final class RequestRecorder {
         whenAwake(recordedCall.client, () -> then.accept(recordedCall));
     }
 
-    void say(int client, String what) {
+    public void say(int client, String what) {
         scheduler.traceDetail(TraceKind.CLIENT, "client " + client, what);
     }
 }

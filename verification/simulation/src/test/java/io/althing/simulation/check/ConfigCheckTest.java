@@ -2,9 +2,10 @@ package io.althing.simulation.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.feature.config.simulation.ConfigCheck;
+import io.althing.feature.config.simulation.ConfigRequests;
 import io.althing.feature.config.state.ConfigModule;
 import io.althing.platform.feature.Features;
-import io.althing.simulation.workload.ConfigRequests;
 import io.althing.simulation.workload.RecordedCall;
 import io.althing.store.Store;
 import io.althing.store.command.Command;

@@ -2,14 +2,14 @@ package io.althing.simulation.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.feature.messaging.simulation.MessagingMembers;
+import io.althing.feature.messaging.simulation.MessagingWorkload;
 import io.althing.feature.messaging.state.MessagingModule;
 import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingReader;
 import io.althing.feature.messaging.state.MessagingRequest;
 import io.althing.feature.messaging.state.MessagingResponse;
 import io.althing.simulation.cluster.SimScheduler;
-import io.althing.simulation.messaging.MessagingMembers;
-import io.althing.simulation.messaging.MessagingWorkload;
 import io.althing.simulation.run.TraceListener;
 import io.althing.simulation.script.Randomness;
 import io.althing.store.Store;

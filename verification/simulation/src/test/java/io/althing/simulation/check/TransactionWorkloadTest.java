@@ -2,6 +2,8 @@ package io.althing.simulation.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.feature.transactions.simulation.TransactionMembers;
+import io.althing.feature.transactions.simulation.TransactionWorkload;
 import io.althing.feature.transactions.state.TransactionOperation;
 import io.althing.feature.transactions.state.TransactionReader;
 import io.althing.feature.transactions.state.TransactionRequest;
@@ -10,8 +12,6 @@ import io.althing.feature.transactions.state.TransactionsModule;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.simulation.run.TraceListener;
 import io.althing.simulation.script.Randomness;
-import io.althing.simulation.transactions.TransactionMembers;
-import io.althing.simulation.transactions.TransactionWorkload;
 import io.althing.store.Store;
 import io.althing.store.StoreView;
 import io.althing.store.command.CommandResult;

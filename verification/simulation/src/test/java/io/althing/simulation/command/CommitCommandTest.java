@@ -2,7 +2,7 @@ package io.althing.simulation.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.simulation.commit.CommitCommand;
+import io.althing.feature.transactions.simulation.CommitCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -1,0 +1,359 @@
+package io.althing.feature.coordination.simulation;
+
+import io.althing.feature.coordination.state.CoordinationCodec;
+import io.althing.feature.coordination.state.CoordinationModule;
+import io.althing.feature.coordination.state.CoordinationQueries;
+import io.althing.feature.coordination.state.CoordinationRequest;
+import io.althing.feature.coordination.state.CoordinationResponse;
+import io.althing.feature.coordination.state.OwnerId;
+import io.althing.feature.coordination.state.ResourceRequest;
+import io.althing.feature.coordination.state.ResourceType;
+import io.althing.node.Outcome;
+import io.althing.simulation.cluster.SimMember;
+import io.althing.simulation.cluster.SimScheduler;
+import io.althing.simulation.script.SimConditions;
+import io.althing.simulation.workload.RequestRecorder;
+import io.althing.store.command.Command;
+import io.althing.store.command.CommandResult;
+import io.althing.store.data.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/// Clients that use the coordination requests for locks, semaphores, elections and counters. They
+/// acquire several resources at once, wait, cancel, repeat requests without a response, hold,
+/// release, and crash.
+public final class CoordinationWorkload {
+    public static final int PERMITS = 2;
+
+    /// All resources, each as an exclusive request.
+    public static final List<ResourceRequest> RESOURCES = List.of(
+            new ResourceRequest(ResourceType.LOCK, Bytes.utf8("one"), ResourceRequest.ALL),
+            new ResourceRequest(ResourceType.LOCK, Bytes.utf8("two"), ResourceRequest.ALL),
+            new ResourceRequest(ResourceType.SEMAPHORE, Bytes.utf8("pool"), PERMITS),
+            new ResourceRequest(ResourceType.ELECTION, Bytes.utf8("chair"), ResourceRequest.ALL));
+
+    private static final long SECOND = 1_000_000_000L;
+    private static final int POLLS_MAX = 20;
+
+    /// The counter that all clients add to.
+    public static final Bytes COUNTER = Bytes.utf8("counter");
+
+    private final SimScheduler scheduler;
+    private final RequestRecorder recorder;
+    private final SimConditions simConditions;
+    private final ReportedOutcomes reported = new ReportedOutcomes();
+    private long lastRequest;
+    private long lastSession = 1L << 40;
+
+    public CoordinationWorkload(
+            SimScheduler simScheduler, RequestRecorder requestRecorder, SimConditions simConditions) {
+        this.scheduler = simScheduler;
+        this.recorder = requestRecorder;
+        this.simConditions = simConditions;
+    }
+
+    public ReportedOutcomes reported() {
+        return reported;
+    }
+
+    public void start() {
+        for (int i = 1; i <= simConditions.claimants(); i++) {
+            int client = simConditions.clients() + simConditions.lockers() + simConditions.watchers() + i;
+            RandomGenerator random = scheduler.randomness().of("claimant", client);
+            recorder.after(client, random.nextLong(SECOND), () -> open(client, random));
+        }
+    }
+
+    private void open(int client, RandomGenerator random) {
+        if (recorder.isClosed()) {
+            return;
+        }
+        SimMember member = recorder.anyMember(random).orElse(null);
+        if (member == null) {
+            again(client, random);
+            return;
+        }
+        long session = ++lastSession;
+        long ttlSeconds = random.nextLong(1, 4);
+        recorder.write(client, member, Command.GrantLease.ofSeconds(session, ttlSeconds), List.of(), recordedCall -> {
+            if (recordedCall.result() instanceof CommandResult.LeaseGranted) {
+                new ClientSession(client, random, session, ttlSeconds * SECOND).begin();
+            } else {
+                again(client, random);
+            }
+        });
+    }
+
+    private void again(int client, RandomGenerator random) {
+        recorder.after(client, random.nextLong(SECOND), () -> open(client, random));
+    }
+
+    /// One session, from its lease to its end.
+    private final class ClientSession {
+        private final int client;
+        private final RandomGenerator random;
+        private final OwnerId who;
+        private final long ttlNanos;
+        private boolean isOver;
+
+        ClientSession(int client, RandomGenerator random, long session, long ttlNanos) {
+            this.client = client;
+            this.random = random;
+            this.who = new OwnerId(session, "owner");
+            this.ttlNanos = ttlNanos;
+        }
+
+        void begin() {
+            keepAlive();
+            if (random.nextInt(3) == 0) {
+                ask(
+                        new CoordinationRequest.DescribeSession(who.session(), random.nextLong(3), ""),
+                        (coordinationResponse, revision) -> acquire());
+            } else {
+                acquire();
+            }
+        }
+
+        private void later(long nanos, Runnable task) {
+            recorder.after(client, nanos, () -> {
+                if (!isOver && !recorder.isClosed()) {
+                    task.run();
+                }
+            });
+        }
+
+        private void keepAlive() {
+            later(ttlNanos / 3, () -> {
+                recorder.anyMember(random)
+                        .ifPresent(member ->
+                                member.attempt(() -> member.member().keepAlive(who.session(), this::renewed)));
+                keepAlive();
+            });
+        }
+
+        private void renewed(Outcome<Long> outcome) {
+            if (outcome instanceof Outcome.Answered<Long>(var seconds) && seconds == 0) {
+                recorder.after(client, 0, this::over);
+            }
+        }
+
+        private void over() {
+            if (!isOver) {
+                isOver = true;
+                again(client, random);
+            }
+        }
+
+        private interface Then {
+            void next(CoordinationResponse coordinationResponse, long revision);
+        }
+
+        /// Repeats the request until there is a response; repeated requests take effect once.
+        private void ask(CoordinationRequest coordinationRequest, Then then) {
+            SimMember member = recorder.anyMember(random).orElse(null);
+            if (member == null) {
+                later(SECOND / 5, () -> ask(coordinationRequest, then));
+                return;
+            }
+            boolean goesAlong =
+                    coordinationRequest instanceof CoordinationRequest.Acquire acquire && acquire.request() % 3 == 0;
+            recorder.write(
+                    client,
+                    member,
+                    CoordinationCodec.toCommand(coordinationRequest),
+                    goesAlong,
+                    List.of(),
+                    recordedCall -> {
+                        if (isOver) {
+                            return;
+                        }
+                        if (recordedCall.result() instanceof CommandResult.ModuleResult moduleResult) {
+                            then.next((CoordinationResponse) moduleResult.response(), moduleResult.revision());
+                        } else {
+                            later(random.nextLong(SECOND / 5), () -> ask(retry(coordinationRequest), then));
+                        }
+                    });
+        }
+
+        private static CoordinationRequest retry(CoordinationRequest coordinationRequest) {
+            return coordinationRequest
+                            instanceof CoordinationRequest.Release(var who, var request, var resourceRequests, var _)
+                    ? new CoordinationRequest.Release(who, request, resourceRequests, true)
+                    : coordinationRequest;
+        }
+
+        private void acquire() {
+            boolean waits = random.nextInt(4) > 0;
+            long holdSeconds = random.nextInt(5) == 0 ? random.nextLong(1, 3) : 0;
+            CoordinationRequest.AcquireOptions acquireOptions =
+                    new CoordinationRequest.AcquireOptions(waits, false, 0, holdSeconds, 0);
+            CoordinationRequest.Acquire ask =
+                    new CoordinationRequest.Acquire(who, ++lastRequest, parts(), sized(acquireOptions), Bytes.EMPTY);
+            ask(ask, (coordinationResponse, revision) -> acquired(ask, coordinationResponse));
+        }
+
+        /// The first request creates the semaphore with this size.
+        private static CoordinationRequest.AcquireOptions sized(CoordinationRequest.AcquireOptions acquireOptions) {
+            return new CoordinationRequest.AcquireOptions(
+                    acquireOptions.waits(),
+                    acquireOptions.barges(),
+                    acquireOptions.priority(),
+                    acquireOptions.holdSeconds(),
+                    PERMITS);
+        }
+
+        private List<ResourceRequest> parts() {
+            List<ResourceRequest> resourceRequests = new ArrayList<>();
+            for (ResourceRequest resourceRequest : RESOURCES) {
+                if (random.nextInt(3) == 0) {
+                    boolean isShared = resourceRequest.resourceType() == ResourceType.SEMAPHORE
+                            || resourceRequest.resourceType() == ResourceType.LOCK && random.nextBoolean();
+                    resourceRequests.add(
+                            isShared
+                                    ? new ResourceRequest(resourceRequest.resourceType(), resourceRequest.name(), 1)
+                                    : resourceRequest);
+                }
+            }
+            return resourceRequests.isEmpty() ? List.of(RESOURCES.getFirst()) : resourceRequests;
+        }
+
+        private void acquired(CoordinationRequest.Acquire ask, CoordinationResponse coordinationResponse) {
+            switch (coordinationResponse) {
+                case CoordinationResponse.Granted(var tokens) -> hold(ask, tokens);
+                case CoordinationResponse.Waiting _ -> await(ask, POLLS_MAX);
+                case CoordinationResponse.Busy _, CoordinationResponse.Cancelled _ ->
+                    later(random.nextLong(SECOND), this::acquire);
+                case CoordinationResponse.Rejected _ -> over();
+                case CoordinationResponse.Released _,
+                        CoordinationResponse.Done _,
+                        CoordinationResponse.CounterChanged _,
+                        CoordinationResponse.WorkerNumberGranted _,
+                        CoordinationResponse.PermitsTaken _ ->
+                    throw new AssertionError("unexpected response to an acquisition: " + coordinationResponse);
+            }
+        }
+
+        private void await(CoordinationRequest.Acquire ask, int polls) {
+            later(random.nextLong(SECOND / 5), () -> {
+                if (polls == 0) {
+                    cancel(ask);
+                    return;
+                }
+                SimMember member = recorder.anyMember(random).orElse(null);
+                CoordinationResponse seen = member == null
+                        ? null
+                        : new CoordinationQueries(member.member().store().keys(CoordinationModule.NUMBER)).outcome(ask);
+                if (seen instanceof CoordinationResponse.Granted) {
+                    acquired(ask, seen);
+                } else {
+                    // This member may lag behind.
+                    await(ask, polls - 1);
+                }
+            });
+        }
+
+        private void cancel(CoordinationRequest.Acquire ask) {
+            reported.cancelling(who, ask.request(), recorder.observedRevision());
+            CoordinationRequest cancel =
+                    new CoordinationRequest.Cancel(who, ask.request(), ask.resources(), random.nextBoolean());
+            ask(cancel, (coordinationResponse, revision) -> {
+                if (coordinationResponse instanceof CoordinationResponse.Cancelled) {
+                    reported.cancelled(who, ask.request(), revision);
+                    if (random.nextBoolean()) {
+                        // A member may forward the request late.
+                        ask(ask, (late, _) -> acquired(ask, late));
+                        return;
+                    }
+                }
+                acquired(ask, coordinationResponse);
+            });
+        }
+
+        private void hold(CoordinationRequest.Acquire ask, List<Long> tokens) {
+            for (int i = 0; i < tokens.size(); i++) {
+                reported.holds()
+                        .add(new ReportedOutcomes.ReportedHold(
+                                who, ask.resources().get(i), tokens.get(i)));
+            }
+            later(random.nextLong(2 * SECOND), () -> {
+                int how = random.nextInt(8);
+                if (how == 0) {
+                    // The client crashes and never releases its resources.
+                    over();
+                } else if (how == 1) {
+                    recorder.anyMember(random)
+                            .ifPresent(member -> recorder.write(
+                                    client,
+                                    member,
+                                    new Command.RevokeLease(who.session()),
+                                    List.of(),
+                                    recordedCall -> {}));
+                    over();
+                } else if (how == 2) {
+                    count(() -> release(ask));
+                } else if (how == 3) {
+                    force();
+                    release(ask);
+                } else {
+                    release(ask);
+                }
+            });
+        }
+
+        private void release(CoordinationRequest.Acquire ask) {
+            CoordinationRequest.Release release =
+                    new CoordinationRequest.Release(who, ++lastRequest, ask.resources(), false);
+            ask(release, (coordinationResponse, revision) -> {
+                if (coordinationResponse instanceof CoordinationResponse.Rejected) {
+                    // A resource was lost, so none was released. Release the others.
+                    ask(retry(release), (rest, _) -> later(random.nextLong(SECOND / 2), this::acquire));
+                } else {
+                    later(random.nextLong(SECOND / 2), this::acquire);
+                }
+            });
+        }
+
+        /// Releases a resource of another client by force, as an operator does. The member may show
+        /// an old holder; then the request is rejected.
+        private void force() {
+            SimMember member = recorder.anyMember(random).orElse(null);
+            ResourceRequest resourceRequest = RESOURCES.get(random.nextInt(RESOURCES.size()));
+            if (member == null) {
+                return;
+            }
+            for (CoordinationQueries.Holder holder : new CoordinationQueries(
+                            member.member().store().keys(CoordinationModule.NUMBER))
+                    .status(resourceRequest, 1)
+                    .holders()) {
+                String by = "client " + client;
+                CoordinationRequest force =
+                        new CoordinationRequest.ForceRelease(holder.ownerId(), resourceRequest, holder.token(), by);
+                recorder.write(client, member, CoordinationCodec.toCommand(force), List.of(), recordedCall -> {
+                    if (recordedCall.result()
+                            instanceof CommandResult.ModuleResult(long revision, CoordinationResponse.Done _)) {
+                        reported.forcedReleases()
+                                .add(new ReportedOutcomes.ForcedRelease(
+                                        holder.ownerId(), resourceRequest, holder.token(), by, revision));
+                    }
+                });
+            }
+        }
+
+        private void count(Runnable then) {
+            long wanted = random.nextLong(1, 100);
+            reported.requestNumbers(wanted);
+            ask(
+                    new CoordinationRequest.ChangeCounter(
+                            COUNTER, ++lastRequest, CoordinationRequest.CounterChange.ADD, wanted, 0),
+                    (coordinationResponse, revision) -> {
+                        if (!(coordinationResponse
+                                instanceof CoordinationResponse.CounterChanged(var before, var after, var _))) {
+                            throw new AssertionError("unexpected response of a counter: " + coordinationResponse);
+                        }
+                        reported.counterRanges().add(new ReportedOutcomes.CounterRange(before, after));
+                        then.run();
+                    });
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package io.althing.feature.messaging.simulation;
+
+import io.althing.feature.messaging.state.MessagingModule;
+import io.althing.feature.messaging.state.MessagingOperation;
+import io.althing.feature.messaging.state.MessagingReader;
+import io.althing.feature.messaging.state.MessagingRequest;
+import io.althing.feature.messaging.state.MessagingResponse;
+import io.althing.node.membership.FeatureGate;
+import io.althing.platform.feature.Features;
+import io.althing.simulation.cluster.SimCluster;
+import io.althing.simulation.cluster.SimMember;
+import io.althing.simulation.cluster.SimScheduler;
+import io.althing.simulation.workload.RecordedCall;
+import io.althing.simulation.workload.RequestRecorder;
+import io.althing.store.StoreView;
+import io.althing.store.command.Command;
+import io.althing.store.command.CommandResult;
+import io.althing.store.module.StateMachineModules;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// A [MessagingWorkload] on a simulated cluster.
+public final class ClusterMessaging implements MessagingMembers {
+    private static final long SECOND = 1_000_000_000L;
+
+    private final SimScheduler scheduler;
+    private final SimCluster cluster;
+    private final RequestRecorder recorder;
+    private final RandomGenerator random;
+    private final MessagingWorkload workload;
+    private final StateMachineModules modules = Features.stateMachines();
+    private boolean isUsed;
+
+    public ClusterMessaging(SimScheduler simScheduler, SimCluster cluster, RequestRecorder requestRecorder) {
+        this.scheduler = simScheduler;
+        this.cluster = cluster;
+        this.recorder = requestRecorder;
+        this.random = simScheduler.randomness().of("messages", 0);
+        this.workload = new MessagingWorkload(simScheduler, this, 2 * SECOND);
+    }
+
+    /// @param clients how many producers; 0 for no messages
+    public void start(int clients) {
+        isUsed = clients > 0;
+        if (isUsed) {
+            workload.start(clients);
+        }
+    }
+
+    /// Lets all messages be consumed.
+    public void close() {
+        workload.calm();
+    }
+
+    public boolean isOver() {
+        return !isUsed || cluster.leader().stream().allMatch(leader -> workload.isOver(reader(leader)));
+    }
+
+    public long checked() {
+        return workload.received();
+    }
+
+    /// @throws AssertionError if a guarantee is violated
+    public void check() {
+        if (isUsed) {
+            cluster.leader().ifPresent(leader -> workload.check(reader(leader)));
+        }
+    }
+
+    private static MessagingReader reader(SimMember member) {
+        return new MessagingReader(member.member().store().keys(MessagingModule.NUMBER));
+    }
+
+    @Override
+    public SortedMap<Long, StoreView> leaders() {
+        var leaders = new TreeMap<Long, StoreView>();
+        for (SimMember member : cluster.up()) {
+            if (member.member().status().leaderId() == member.id.value()) {
+                leaders.put(member.id.value(), member.member().store());
+            }
+        }
+        return leaders;
+    }
+
+    @Override
+    public @Nullable StoreView state() {
+        return recorder.anyMember(random).map(member -> member.member().store()).orElse(null);
+    }
+
+    @Override
+    public long nowMillis(long member) {
+        return member == ANY
+                ? cluster.timeMillis()
+                : cluster.up().stream()
+                        .filter(each -> each.id.value() == member)
+                        .mapToLong(each -> each.member().clusterClock().millis())
+                        .findFirst()
+                        .orElse(0);
+    }
+
+    @Override
+    public void write(
+            int client, long member, MessagingOperation operation, Consumer<@Nullable MessagingResponse> then) {
+        var through = member == ANY
+                ? recorder.anyMember(random)
+                : cluster.up().stream()
+                        .filter(each -> each.id.value() == member)
+                        .findFirst();
+        long nowMillis = through.map(SimMember::wallMillis).orElse(0L);
+        write(
+                client,
+                through,
+                MessagingRequest.of(nowMillis, operation).command(),
+                call -> then.accept(
+                        call != null && call.result() instanceof CommandResult.ModuleResult result
+                                ? (MessagingResponse) result.response()
+                                : null));
+    }
+
+    private void write(
+            int client, Optional<SimMember> through, Command command, Consumer<@Nullable RecordedCall> then) {
+        if (through.isEmpty()
+                || cluster.timeMillis() == 0
+                || FeatureGate.refusal(command, through.get().member().store().membership(), modules) != null) {
+            scheduler.after(SECOND, () -> then.accept(null));
+        } else {
+            recorder.write(client, through.get(), command, List.of(), then::accept);
+        }
+    }
+
+    @Override
+    public void grantLease(int client, long id, int seconds, Consumer<Boolean> then) {
+        write(
+                client,
+                recorder.anyMember(random),
+                Command.GrantLease.ofSeconds(id, seconds),
+                call -> then.accept(call != null && call.result() != null));
+    }
+}

@@ -1,0 +1,291 @@
+package io.althing.feature.messaging.simulation;
+
+import io.althing.feature.messaging.state.MessagingModule;
+import io.althing.feature.messaging.state.MessagingOperation;
+import io.althing.feature.messaging.state.MessagingReader;
+import io.althing.feature.messaging.state.MessagingResponse;
+import io.althing.feature.messaging.state.MessagingResponse.Acknowledged;
+import io.althing.feature.messaging.state.MessagingResponse.Done;
+import io.althing.feature.messaging.state.MessagingResponse.Extended;
+import io.althing.feature.messaging.state.MessagingResponse.Taken;
+import io.althing.feature.messaging.state.model.Delivery;
+import io.althing.feature.messaging.state.model.Handle;
+import io.althing.simulation.cluster.SimScheduler;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// Programs that receive messages, and acknowledge, reject, give up or forget them.
+final class Consumers {
+    private static final long SECOND = 1_000_000_000L;
+    private static final long EXPIRES_MILLIS = 3_000;
+    private static final int LEASE_SECONDS = 8;
+    private static final long LOOK_NANOS_MAX = SECOND / 4;
+
+    private final SimScheduler scheduler;
+    private final MessagingMembers members;
+    private final Map<String, SentMessage> sent;
+
+    /// Whether all messages are processed at the first attempt.
+    boolean isCalm;
+
+    boolean isStopped;
+
+    /// @param sent by text
+    Consumers(SimScheduler simScheduler, MessagingMembers members, Map<String, SentMessage> sent) {
+        this.scheduler = simScheduler;
+        this.members = members;
+        this.sent = sent;
+    }
+
+    void start(int client, GroupHistory history) {
+        new Run(client, history, scheduler.randomness().of("consumers", client)).pause();
+    }
+
+    /// One program, which does one thing after the other.
+    private final class Run {
+        private final int client;
+        private final GroupHistory history;
+        private final String group;
+        private final RandomGenerator random;
+        private long lease;
+        private long leaseEndNanos;
+
+        Run(int client, GroupHistory history, RandomGenerator random) {
+            this.client = client;
+            this.history = history;
+            this.group = history.group.name();
+            this.random = random;
+        }
+
+        void pause() {
+            scheduler.after(random.nextLong(SECOND / 5), () -> {
+                if (!isStopped) {
+                    next();
+                }
+            });
+        }
+
+        private boolean happens(int oneOf) {
+            return !isCalm && random.nextInt(oneOf) == 0;
+        }
+
+        private void next() {
+            boolean isWaiting = random.nextInt(3) > 0;
+            if (isWaiting && lease == 0) {
+                long id = random.nextLong(1, Long.MAX_VALUE);
+                // Clocks of members can be fast.
+                long endNanos = scheduler.nowNanos() + LEASE_SECONDS * SECOND * 4 / 5;
+                members.grantLease(client, id, LEASE_SECONDS, isGranted -> {
+                    lease = isGranted ? id : 0;
+                    leaseEndNanos = endNanos;
+                    pause();
+                });
+                return;
+            }
+            boolean endsWithLease = lease != 0 && random.nextBoolean();
+            var take = new MessagingOperation.Take(
+                    MessagingWorkload.TOPIC,
+                    group,
+                    history.filter,
+                    random.nextInt(1, 5),
+                    random.nextInt(1, 1_000),
+                    EXPIRES_MILLIS,
+                    isWaiting,
+                    isWaiting || endsWithLease ? lease : 0,
+                    endsWithLease);
+            members.write(client, MessagingMembers.ANY, take, response -> taken(take, response));
+        }
+
+        private void taken(MessagingOperation.Take take, @Nullable MessagingResponse response) {
+            if (!(response instanceof Done(var revision, var results))) {
+                if (response == null) {
+                    lost();
+                }
+                lease = 0;
+                pause();
+                return;
+            }
+            var taken = (Taken) results.getFirst();
+            if (taken.delivery() != null) {
+                receive(revision, taken.delivery(), take.endsWithLease());
+            } else if (taken.waiting() != 0) {
+                await(taken.waiting(), scheduler.nowNanos() + random.nextLong(2 * SECOND), take.endsWithLease());
+            } else {
+                pause();
+            }
+        }
+
+        /// A request can wait until its lease ends.
+        private void lost() {
+            history.lost(scheduler.nowNanos() + 2 * LEASE_SECONDS * SECOND);
+        }
+
+        private void await(long id, long untilNanos, boolean endsWithLease) {
+            if (scheduler.nowNanos() >= untilNanos) {
+                stop(id);
+                return;
+            }
+            var state = members.state();
+            if (state != null) {
+                var keys = state.keys(MessagingModule.NUMBER);
+                var reader = new MessagingReader(keys);
+                var delivery = reader.delivery(MessagingWorkload.TOPIC, group, id);
+                if (delivery != null) {
+                    receive(reader.deliveredAt(MessagingWorkload.TOPIC, group, id), delivery, endsWithLease);
+                    return;
+                }
+            }
+            if (happens(100)) {
+                restart();
+            } else {
+                scheduler.after(random.nextLong(LOOK_NANOS_MAX), () -> await(id, untilNanos, endsWithLease));
+            }
+        }
+
+        /// Messages that have come since the last look are for others.
+        private void stop(long id) {
+            var stop = new MessagingOperation.StopWaiting(MessagingWorkload.TOPIC, group, id);
+            members.write(client, MessagingMembers.ANY, stop, response -> {
+                if (response == null) {
+                    lost();
+                }
+                pause();
+            });
+        }
+
+        /// The program fails and starts again, without its lease.
+        private void restart() {
+            lost();
+            lease = 0;
+            pause();
+        }
+
+        private void receive(long revision, Delivery delivery, boolean endsWithLease) {
+            var receipts = new ArrayList<Receipt>();
+            for (Delivery.Received received : delivery.messages()) {
+                var stored = received.message();
+                var message =
+                        Objects.requireNonNull(sent.get(stored.message().body().toString()));
+                MessagingWorkload.checkStored(message, stored);
+                var receipt = new Receipt(
+                        message,
+                        revision,
+                        received.attempt(),
+                        members.nowMillis(MessagingMembers.ANY),
+                        scheduler.nowNanos(),
+                        endsWithLease ? leaseEndNanos : Long.MAX_VALUE,
+                        delivery.handle(received));
+                history.received(receipt);
+                receipts.add(receipt);
+            }
+            if (happens(12)) {
+                restart();
+                return;
+            }
+            long workNanos = happens(12) ? 5 * SECOND : SECOND / 10;
+            scheduler.after(random.nextLong(workNanos), () -> finish(receipts));
+        }
+
+        /// Acknowledges all messages, or only the first ones.
+        private void finish(List<Receipt> receipts) {
+            int good = happens(3) ? random.nextInt(receipts.size() + 1) : receipts.size();
+            var rest = receipts.subList(good, receipts.size());
+            acknowledge(receipts.subList(0, good), 2, () -> {
+                if (rest.isEmpty()) {
+                    pause();
+                    return;
+                }
+                switch (random.nextInt(8)) {
+                    case 0 -> giveUp(rest);
+                    case 1 -> pause();
+                    case 2, 3, 4 -> scheduler.after(random.nextLong(2 * SECOND), () -> extend(rest));
+                    default -> reject(rest);
+                }
+            });
+        }
+
+        private static List<Handle> handles(List<Receipt> receipts) {
+            return receipts.stream().map(receipt -> receipt.handle).toList();
+        }
+
+        private void acknowledge(List<Receipt> receipts, int attempts, Runnable then) {
+            if (receipts.isEmpty()) {
+                then.run();
+                return;
+            }
+            var operation = new MessagingOperation.Acknowledge(MessagingWorkload.TOPIC, group, handles(receipts));
+            members.write(client, MessagingMembers.ANY, operation, response -> {
+                if (response instanceof Done(var revision, var results)) {
+                    var known = ((Acknowledged) results.getFirst()).known();
+                    for (int i = 0; i < receipts.size(); i++) {
+                        if (known.get(i)) {
+                            receipts.get(i).isAcknowledged = true;
+                            receipts.get(i).endRevision = revision;
+                        }
+                    }
+                    then.run();
+                    return;
+                }
+                receipts.forEach(receipt -> receipt.isMaybeAcknowledged = true);
+                if (attempts > 1) {
+                    acknowledge(receipts, attempts - 1, then);
+                } else {
+                    then.run();
+                }
+            });
+        }
+
+        private void giveUp(List<Receipt> receipts) {
+            receipts.forEach(receipt -> receipt.isGivenUp = true);
+            var operation = new MessagingOperation.GiveUp(MessagingWorkload.TOPIC, group, handles(receipts));
+            members.write(client, MessagingMembers.ANY, operation, response -> {
+                if (response instanceof Done(var revision, var results)) {
+                    var known = ((Acknowledged) results.getFirst()).known();
+                    for (int i = 0; i < receipts.size(); i++) {
+                        receipts.get(i).endRevision = known.get(i) ? revision : 0;
+                    }
+                }
+                pause();
+            });
+        }
+
+        private void reject(List<Receipt> receipts) {
+            receipts.forEach(receipt -> receipt.isReturned = true);
+            long delayMillis = random.nextInt(-1, 2) * random.nextLong(1, 1_000);
+            long earliestMillis = members.nowMillis(MessagingMembers.ANY)
+                    + Math.max(delayMillis, delayMillis < 0 ? history.group.firstDelayMillis() : 0);
+            var operation =
+                    new MessagingOperation.Reject(MessagingWorkload.TOPIC, group, handles(receipts), delayMillis);
+            members.write(client, MessagingMembers.ANY, operation, response -> {
+                if (response instanceof Done(var _, var results)) {
+                    var known = ((Acknowledged) results.getFirst()).known();
+                    for (int i = 0; i < receipts.size(); i++) {
+                        receipts.get(i).retryMillis = known.get(i) ? earliestMillis : 0;
+                    }
+                }
+                pause();
+            });
+        }
+
+        /// Keeps the first message for longer, and leaves the others.
+        private void extend(List<Receipt> receipts) {
+            var receipt = receipts.getFirst();
+            var operation =
+                    new MessagingOperation.Extend(MessagingWorkload.TOPIC, group, receipt.handle, EXPIRES_MILLIS);
+            members.write(client, MessagingMembers.ANY, operation, response -> {
+                if (response instanceof Done(var _, var results)) {
+                    receipt.handle = ((Extended) results.getFirst()).handle();
+                    scheduler.after(
+                            random.nextLong(EXPIRES_MILLIS * 900_000),
+                            () -> acknowledge(List.of(receipt), 2, this::pause));
+                } else {
+                    pause();
+                }
+            });
+        }
+    }
+}

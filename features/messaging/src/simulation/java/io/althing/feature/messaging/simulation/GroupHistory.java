@@ -1,0 +1,129 @@
+package io.althing.feature.messaging.simulation;
+
+import io.althing.feature.messaging.state.MessagingReader;
+import io.althing.feature.messaging.state.model.ConsumerGroup;
+import io.althing.feature.messaging.state.model.StoredMessage;
+import io.althing.simulation.check.Checks;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// What the consumers of a group have received, and the checks of it.
+final class GroupHistory {
+    private static final long SECOND = 1_000_000_000L;
+
+    /// A request can take effect this long after its client has given it up.
+    private static final long LATE_NANOS = 10 * SECOND;
+
+    final ConsumerGroup group;
+
+    /// The tag of the messages that it wants; empty for all.
+    final String filter;
+
+    private final SortedMap<String, List<Receipt>> receipts = new TreeMap<>();
+
+    /// Until when requests can get messages whose consumers do not learn it.
+    private final List<Long> lostUntilNanos = new ArrayList<>();
+
+    GroupHistory(ConsumerGroup group, String filter) {
+        this.group = group;
+        this.filter = filter;
+    }
+
+    void received(Receipt receipt) {
+        var message = receipt.message;
+        Checks.require(filter.isEmpty() || filter.equals(message.tag), () -> "was not wanted: " + receipt);
+        Checks.require(
+                message.fate != SentMessage.Fate.NEVER
+                        && (message.fate == SentMessage.Fate.SENT || !message.isPrepared),
+                () -> "was delivered without a commit: " + receipt);
+        receipts.computeIfAbsent(message.text, _ -> new ArrayList<>()).add(receipt);
+    }
+
+    /// A request has an unknown outcome, or its consumer fails while it waits.
+    void lost(long untilNanos) {
+        lostUntilNanos.add(untilNanos + LATE_NANOS);
+    }
+
+    /// How many messages its consumers have received at this attempt or a later one.
+    int received(int attempt) {
+        return (int) receipts.values().stream()
+                .flatMap(List::stream)
+                .filter(receipt -> receipt.attempt >= attempt)
+                .count();
+    }
+
+    /// Compares what was received with what was sent, after all of it was consumed.
+    ///
+    /// @throws AssertionError if a guarantee is violated
+    void check(Collection<SentMessage> sent, MessagingReader reader) {
+        var dead = new TreeSet<String>();
+        for (StoredMessage each :
+                reader.messages(ConsumerGroup.deadLetters(group.name()), 0, 0, Integer.MAX_VALUE, Integer.MAX_VALUE)) {
+            String text = each.message().body().toString();
+            Checks.require(dead.add(text), () -> "is two dead letters: " + text);
+        }
+        receipts.values().forEach(each -> each.sort(Comparator.comparingLong(receipt -> receipt.revision)));
+        for (SentMessage message : sent) {
+            var all = receipts.getOrDefault(message.text, List.of());
+            for (int i = 1; i < all.size(); i++) {
+                checkRepetition(all.get(i - 1), all.get(i));
+            }
+            if (dead.contains(message.text)) {
+                checkDeadLetter(message, all);
+            } else if (message.fate == SentMessage.Fate.SENT && (filter.isEmpty() || filter.equals(message.tag))) {
+                Checks.require(
+                        all.stream().anyMatch(each -> each.isAcknowledged || each.isMaybeAcknowledged),
+                        () -> "was lost for " + group.name() + ": " + message + " " + all);
+            }
+        }
+        if (group.isOrdered()) {
+            checkOrder();
+        }
+    }
+
+    private void checkRepetition(Receipt before, Receipt next) {
+        Checks.require(before.endRevision == 0, () -> "was delivered after its end: " + before + "; " + next);
+        boolean isExpected = before.isReturned
+                || next.receivedMillis >= before.handle.expiresMillis()
+                || next.receivedNanos >= before.leaseEndNanos;
+        Checks.require(isExpected, () -> "was delivered again without a reason: " + before + "; " + next);
+        Checks.require(
+                next.receivedMillis >= before.retryMillis,
+                () -> "was delivered again too early: " + before + "; " + next);
+        Checks.require(
+                next.attempt > before.attempt && next.attempt <= group.maxAttempts(),
+                () -> "has a wrong number of attempts: " + before + "; " + next);
+    }
+
+    private void checkDeadLetter(SentMessage message, List<Receipt> all) {
+        Checks.require(
+                message.fate != SentMessage.Fate.NEVER && all.stream().noneMatch(each -> each.isAcknowledged),
+                () -> "is a dead letter of " + group.name() + ": " + message + " " + all);
+        int attempts = all.isEmpty() ? 0 : all.getLast().attempt;
+        long sinceNanos = all.isEmpty() ? 0 : all.getLast().receivedNanos;
+        long lost = lostUntilNanos.stream().filter(until -> until >= sinceNanos).count();
+        Checks.require(
+                attempts + lost >= group.maxAttempts() || all.stream().anyMatch(each -> each.isGivenUp),
+                () -> "is a dead letter of " + group.name() + " too early: " + all);
+    }
+
+    /// Of the messages with one order key, each is delivered for the last time before the next one is for
+    /// the first time.
+    private void checkOrder() {
+        var last = new TreeMap<String, Receipt>();
+        receipts.values().stream()
+                .filter(all -> !all.getFirst().message.orderKey.isEmpty())
+                .sorted(Comparator.comparing(all -> all.getFirst().handle.position()))
+                .forEach(all -> {
+                    var before = last.put(all.getFirst().message.orderKey, all.getLast());
+                    Checks.require(
+                            before == null || before.revision < all.getFirst().revision,
+                            () -> "was delivered before " + before + " was over: " + all.getFirst());
+                });
+    }
+}

@@ -1,0 +1,143 @@
+package io.althing.feature.messaging.simulation;
+
+import io.althing.feature.messaging.state.MessagingOperation;
+import io.althing.feature.messaging.state.MessagingReader;
+import io.althing.feature.messaging.state.MessagingResponse.Done;
+import io.althing.feature.messaging.state.model.ConsumerGroup;
+import io.althing.feature.messaging.state.model.Position;
+import io.althing.feature.messaging.state.model.StoredMessage;
+import io.althing.feature.messaging.state.model.Topic;
+import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.simulation.check.Checks;
+import io.althing.simulation.cluster.SimScheduler;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/// Producers and consumers of one topic. See [GroupHistory] for what is checked of what consumers
+/// receive.
+public final class MessagingWorkload {
+    static final String TOPIC = "orders";
+
+    private static final int FIRST_CLIENT = 501;
+    private static final int ATTEMPTS_MAX = 3;
+
+    private final MessagingMembers members;
+    private final Producers producers;
+    private final Consumers consumers;
+    private final MessagingLeaders leaders;
+    private final List<GroupHistory> groups;
+    private boolean isStarted;
+
+    /// @param pauseNanosMax between two messages of a producer
+    public MessagingWorkload(SimScheduler simScheduler, MessagingMembers members, long pauseNanosMax) {
+        this.members = members;
+        this.producers = new Producers(simScheduler, members, pauseNanosMax);
+        this.consumers = new Consumers(simScheduler, members, producers.sent);
+        this.leaders = new MessagingLeaders(simScheduler, members, producers);
+        this.groups = List.of(group("mail", false, ""), group("stock", true, ""), group("reports", true, "tag1"));
+    }
+
+    private GroupHistory group(String name, boolean isOrdered, String filter) {
+        return new GroupHistory(new ConsumerGroup(name, isOrdered, ATTEMPTS_MAX, 100, 1_000), filter);
+    }
+
+    /// @param clients how many producers; each group has half as many consumers
+    public void start(int clients) {
+        var setUp = new ArrayList<MessagingOperation>();
+        setUp.add(new MessagingOperation.SaveTopic(new Topic(TOPIC, TopicType.ANY, 2, 1L << 40, 1L << 40), true));
+        groups.forEach(each -> setUp.add(new MessagingOperation.SaveGroup(each.group, true)));
+        leaders.lostAnswers = 0.2;
+        leaders.run();
+        setUp(setUp, clients);
+    }
+
+    /// A new cluster accepts messages only after a moment, so this tries again.
+    private void setUp(List<MessagingOperation> operations, int clients) {
+        if (producers.isClosed) {
+            return;
+        }
+        if (operations.isEmpty()) {
+            isStarted = true;
+            for (int i = 0; i < clients; i++) {
+                producers.start(FIRST_CLIENT + i);
+            }
+            for (int i = 0; i < clients / 2 * groups.size(); i++) {
+                consumers.start(FIRST_CLIENT + clients + i, groups.get(i % groups.size()));
+            }
+            return;
+        }
+        members.write(
+                FIRST_CLIENT,
+                MessagingMembers.ANY,
+                operations.getFirst(),
+                response -> setUp(
+                        response instanceof Done ? operations.subList(1, operations.size()) : operations, clients));
+    }
+
+    static void checkStored(SentMessage message, StoredMessage stored) {
+        if (stored.position().queue() != Position.DEAD_LETTERS) {
+            message.isAt(stored.position());
+        }
+        Checks.require(
+                stored.storedMillis() >= message.deliverAtMillis,
+                () -> "was delivered early, at " + stored.storedMillis() + ": " + message);
+    }
+
+    /// From now on no message is sent, and all are processed.
+    public void calm() {
+        producers.isClosed = true;
+        consumers.isCalm = true;
+        leaders.lostAnswers = 0;
+    }
+
+    /// Returns whether all messages were consumed. Consumers stop then.
+    public boolean isOver(MessagingReader reader) {
+        if (!isStarted) {
+            return producers.isClosed;
+        }
+        boolean isOver = producers.isIdle()
+                && reader.scheduled() == 0
+                && reader.prepared().nextCheckMillis() == Long.MAX_VALUE
+                && groups.stream().allMatch(each -> isConsumed(reader, each.group.name()));
+        consumers.isStopped |= isOver;
+        return isOver;
+    }
+
+    private static boolean isConsumed(MessagingReader reader, String group) {
+        var state = reader.state(TOPIC, group);
+        return state != null && state.waiting() + state.delivered() + state.retries() + state.blocked() == 0;
+    }
+
+    public int sent() {
+        return producers.sent.size();
+    }
+
+    public int received() {
+        return groups.stream().mapToInt(each -> each.received(1)).sum();
+    }
+
+    /// How many messages were received at the last attempt before they become dead letters.
+    public int receivedAtLast() {
+        return groups.stream().mapToInt(each -> each.received(ATTEMPTS_MAX)).sum();
+    }
+
+    /// Compares what was received with what was sent, after all of it was consumed.
+    ///
+    /// @throws AssertionError if a guarantee is violated
+    public void check(MessagingReader reader) {
+        groups.forEach(each -> each.check(producers.sent.values(), reader));
+        var last = new TreeMap<String, Position>();
+        for (int i = 1; i <= producers.sent.size(); i++) {
+            var message = Objects.requireNonNull(producers.sent.get("m" + i));
+            var position = message.position();
+            if (message.isInOrder() && position != null) {
+                var before = last.put(message.producer + " " + message.orderKey, position);
+                Checks.require(
+                        before == null || before.compareTo(position) < 0,
+                        () -> "is after a later message: " + before + "; " + message);
+            }
+        }
+    }
+}

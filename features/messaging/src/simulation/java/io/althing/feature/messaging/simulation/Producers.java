@@ -1,0 +1,204 @@
+package io.althing.feature.messaging.simulation;
+
+import io.althing.feature.messaging.simulation.SentMessage.Fate;
+import io.althing.feature.messaging.state.MessagingOperation;
+import io.althing.feature.messaging.state.MessagingResponse;
+import io.althing.feature.messaging.state.MessagingResponse.Done;
+import io.althing.feature.messaging.state.MessagingResponse.Published;
+import io.althing.simulation.check.Checks;
+import io.althing.simulation.cluster.SimScheduler;
+import java.util.ArrayList;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// Programs that send messages: at once, for later, and prepared ones. Some fail before they have
+/// decided, or before the cluster knows the decision.
+final class Producers {
+    private static final long SECOND = 1_000_000_000L;
+
+    /// How often a request with an unknown outcome is sent.
+    private static final int ATTEMPTS_MAX = 20;
+
+    private static final int ORDER_KEYS = 4;
+    private static final int TAGS = 3;
+
+    private final SimScheduler scheduler;
+    private final MessagingMembers members;
+    private final long pauseNanosMax;
+    private int active;
+
+    /// By text.
+    final SortedMap<String, SentMessage> sent = new TreeMap<>();
+
+    /// Sends no more messages.
+    boolean isClosed;
+
+    Producers(SimScheduler simScheduler, MessagingMembers members, long pauseNanosMax) {
+        this.scheduler = simScheduler;
+        this.members = members;
+        this.pauseNanosMax = pauseNanosMax;
+    }
+
+    void start(int client) {
+        new Run(client, scheduler.randomness().of("producers", client)).pause();
+    }
+
+    boolean isIdle() {
+        return isClosed && active == 0;
+    }
+
+    /// What a sender says of a prepared message; null if it has not decided.
+    @Nullable
+    Boolean decision(String transaction) {
+        var fate = Objects.requireNonNull(sent.get(transaction)).fate;
+        return fate == Fate.OPEN ? null : fate == Fate.SENT;
+    }
+
+    /// Checks the response to a decision.
+    static void checkDecided(String transaction, @Nullable MessagingResponse response) {
+        Checks.require(
+                !(response instanceof MessagingResponse.Refused),
+                () -> "the decision of " + transaction + " was refused: " + response);
+    }
+
+    private final class Run {
+        private final int client;
+        private final RandomGenerator random;
+        private long sequence;
+
+        Run(int client, RandomGenerator random) {
+            this.client = client;
+            this.random = random;
+        }
+
+        void pause() {
+            scheduler.after(random.nextLong(pauseNanosMax), () -> {
+                if (!isClosed) {
+                    active++;
+                    next();
+                }
+            });
+        }
+
+        private void end() {
+            active--;
+            pause();
+        }
+
+        private void next() {
+            int kind = random.nextInt(6);
+            if (kind == 0) {
+                prepare();
+            } else {
+                publish(kind == 1);
+            }
+        }
+
+        private SentMessage message(long deliverAtMillis, boolean isPrepared) {
+            int orderKey = random.nextInt(ORDER_KEYS);
+            var message = new SentMessage(
+                    "m" + (sent.size() + 1),
+                    client,
+                    orderKey == 0 ? "" : "key " + orderKey,
+                    "tag" + random.nextInt(TAGS),
+                    deliverAtMillis,
+                    isPrepared);
+            sent.put(message.text, message);
+            return message;
+        }
+
+        private void publish(boolean isLater) {
+            long atMillis = isLater ? members.nowMillis(MessagingMembers.ANY) + random.nextLong(3_000) : 0;
+            var messages = new ArrayList<SentMessage>();
+            for (int i = random.nextInt(1, 4); i > 0; i--) {
+                messages.add(message(atMillis, false));
+            }
+            var operation = new MessagingOperation.Publish(
+                    MessagingWorkload.TOPIC,
+                    messages.stream().map(SentMessage::message).toList(),
+                    "producer" + client,
+                    ++sequence,
+                    atMillis);
+            send(operation, ATTEMPTS_MAX, response -> {
+                if (!(response instanceof Done(var _, var results))) {
+                    end();
+                    return;
+                }
+                var published = (Published) results.getFirst();
+                for (int i = 0; i < messages.size(); i++) {
+                    messages.get(i).fate = Fate.SENT;
+                    if (!published.positions().isEmpty()) {
+                        messages.get(i).isAt(published.positions().get(i));
+                    }
+                }
+                if (published.scheduled() != 0 && random.nextInt(3) == 0) {
+                    int cancelled = random.nextInt(messages.size());
+                    cancel(messages.get(cancelled), published.scheduled() + cancelled);
+                } else {
+                    end();
+                }
+            });
+        }
+
+        /// Sends a request until its outcome is known, or too often.
+        ///
+        /// @param then gets null if it is not known
+        private void send(MessagingOperation operation, int attempts, Consumer<@Nullable MessagingResponse> then) {
+            members.write(client, MessagingMembers.ANY, operation, response -> {
+                if (response == null && attempts > 1) {
+                    send(operation, attempts - 1, then);
+                } else {
+                    then.accept(response);
+                }
+            });
+        }
+
+        private void cancel(SentMessage message, long scheduled) {
+            var operation = new MessagingOperation.CancelScheduled(message.deliverAtMillis, scheduled);
+            scheduler.after(
+                    random.nextLong(2 * SECOND),
+                    () -> members.write(client, MessagingMembers.ANY, operation, response -> {
+                        if (response == null) {
+                            message.fate = Fate.OPEN;
+                        } else if (response instanceof Done) {
+                            message.fate = Fate.NEVER;
+                        }
+                        end();
+                    }));
+        }
+
+        /// The id of the transaction is the text of its message.
+        private void prepare() {
+            var message = message(0, true);
+            var operation = new MessagingOperation.Prepare(
+                    message.text, MessagingWorkload.TOPIC, message.message(), random.nextLong(500, 3_000));
+            send(operation, 3, response -> {
+                if (response instanceof Done) {
+                    scheduler.after(random.nextLong(4 * SECOND), () -> decide(message));
+                } else {
+                    message.fate = Fate.NEVER;
+                    end();
+                }
+            });
+        }
+
+        private void decide(SentMessage message) {
+            // A program that fails now has rolled back its own changes.
+            boolean isCommit = random.nextInt(3) > 0;
+            message.fate = isCommit ? Fate.SENT : Fate.NEVER;
+            if (random.nextInt(3) == 0) {
+                // The cluster has to ask.
+                end();
+                return;
+            }
+            send(new MessagingOperation.EndPrepared(message.text, isCommit), 2, response -> {
+                checkDecided(message.text, response);
+                end();
+            });
+        }
+    }
+}

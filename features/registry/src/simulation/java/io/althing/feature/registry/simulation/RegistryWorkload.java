@@ -1,0 +1,290 @@
+package io.althing.feature.registry.simulation;
+
+import io.althing.feature.registry.state.RegistryModule;
+import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.RegistryRequest;
+import io.althing.feature.registry.state.RegistryResponse;
+import io.althing.feature.registry.state.RegistryView;
+import io.althing.feature.registry.state.model.Health;
+import io.althing.feature.registry.state.model.InstanceState;
+import io.althing.node.Outcome;
+import io.althing.node.membership.FeatureGate;
+import io.althing.platform.feature.Features;
+import io.althing.simulation.cluster.SimMember;
+import io.althing.simulation.cluster.SimScheduler;
+import io.althing.simulation.script.SimConditions;
+import io.althing.simulation.workload.RecordedRenewals;
+import io.althing.simulation.workload.RequestRecorder;
+import io.althing.store.StoreView;
+import io.althing.store.command.Command;
+import io.althing.store.command.CommandResult;
+import io.althing.store.module.StateMachineModules;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// Owners of service instances. Each registers some on a lease of its own, renews it, reports their
+/// health, changes them, and leaves or fails. Once in each run no owner reaches the cluster for a
+/// while, so that many instances expire at once.
+public final class RegistryWorkload {
+    private static final long SECOND = 1_000_000_000L;
+    private static final long THINK_NANOS = SECOND / 5;
+    private static final int FIRST_CLIENT = 201;
+
+    private final SimScheduler scheduler;
+    private final RequestRecorder recorder;
+    private final SimConditions simConditions;
+    private final StateMachineModules modules = Features.stateMachines();
+    private final RegistryObservations observations = new RegistryObservations();
+    private long lastLease = 1L << 41;
+    private long faultNanos;
+
+    public RegistryWorkload(SimScheduler simScheduler, RequestRecorder requestRecorder, SimConditions simConditions) {
+        this.scheduler = simScheduler;
+        this.recorder = requestRecorder;
+        this.simConditions = simConditions;
+    }
+
+    public RegistryObservations observations() {
+        return observations;
+    }
+
+    public void start() {
+        RandomGenerator random = scheduler.randomness().of("registry", 0);
+        faultNanos = random.nextLong(Math.max(1, simConditions.safetyNanos()));
+        for (int client = FIRST_CLIENT; client < FIRST_CLIENT + simConditions.registryClients(); client++) {
+            open(client, scheduler.randomness().of("registry", client));
+        }
+    }
+
+    /// A run does not wait for the timers that keep an operator's drain for an hour.
+    public static boolean hasLeasesToAwait(StoreView store) {
+        return store.leases().stream().anyMatch(lease -> lease.ttl().toHours() < 1);
+    }
+
+    private boolean isCutOff() {
+        long sinceNanos = recorder.nowNanos() - faultNanos;
+        return sinceNanos >= 0 && sinceNanos < 5 * SECOND;
+    }
+
+    /// Deletes everything, so that the run does not wait for the last timers. Some runs do wait.
+    public void clear() {
+        RandomGenerator random = scheduler.randomness().of("registry", 1);
+        if (simConditions.registryClients() > 0 && random.nextInt(8) > 0) {
+            observations.clears(recorder.nowNanos());
+            RegistryRequests.NODES.forEach(node -> clear(node, random));
+        }
+    }
+
+    private void clear(String node, RandomGenerator random) {
+        var delete = RegistryRequest.of(new RegistryOperation.DeleteNode(node, RegistryOperation.ANY));
+        send(FIRST_CLIENT, delete, random, response -> {
+            if (response == null) {
+                clear(node, random);
+            }
+        });
+    }
+
+    /// Grants a lease after a while.
+    private void open(int client, RandomGenerator random) {
+        recorder.after(client, random.nextLong(SECOND), () -> {
+            SimMember member = recorder.anyMember(random).orElse(null);
+            if (recorder.isClosed()) {
+                return;
+            }
+            if (member == null) {
+                open(client, random);
+                return;
+            }
+            long lease = ++lastLease;
+            long ttlSeconds = random.nextLong(1, 4);
+            RecordedRenewals renewals = new RecordedRenewals(ttlSeconds * SECOND);
+            observations.leases().put(lease, renewals);
+            long sentNanos = recorder.nowNanos();
+            recorder.write(client, member, Command.GrantLease.ofSeconds(lease, ttlSeconds), List.of(), call -> {
+                if (call.result() instanceof CommandResult.LeaseGranted) {
+                    renewals.renewed(sentNanos, recorder.nowNanos());
+                    new Owner(client, random, lease, ttlSeconds * SECOND, renewals).begin();
+                } else {
+                    open(client, random);
+                }
+            });
+        });
+    }
+
+    /// @param then receives null if the outcome is unknown or the request was not executed
+    private void send(
+            int client, RegistryRequest request, RandomGenerator random, Consumer<@Nullable RegistryResponse> then) {
+        Command command = request.command();
+        SimMember member = recorder.anyMember(random).orElse(null);
+        if (member == null
+                || FeatureGate.refusal(command, member.member().store().membership(), modules) != null) {
+            recorder.after(client, THINK_NANOS, () -> then.accept(null));
+            return;
+        }
+        observations.requests().put(command, request);
+        recorder.write(
+                client,
+                member,
+                command,
+                List.of(),
+                call -> then.accept(
+                        call.result() instanceof CommandResult.ModuleResult result
+                                        && result.response() instanceof RegistryResponse response
+                                ? response
+                                : null));
+    }
+
+    /// One owner, from its lease to its end.
+    private final class Owner {
+        private final int client;
+        private final RandomGenerator random;
+        private final long lease;
+        private final long ttlNanos;
+        private final RecordedRenewals renewals;
+        private final RegistryRequests requests;
+        private boolean isOver;
+
+        Owner(int client, RandomGenerator random, long lease, long ttlNanos, RecordedRenewals renewals) {
+            this.client = client;
+            this.random = random;
+            this.lease = lease;
+            this.ttlNanos = ttlNanos;
+            this.renewals = renewals;
+            this.requests = new RegistryRequests(client, lease, random);
+        }
+
+        private void later(long nanos, Runnable task) {
+            recorder.after(client, nanos, () -> {
+                if (!isOver && !recorder.isClosed()) {
+                    task.run();
+                }
+            });
+        }
+
+        private void over() {
+            if (!isOver) {
+                isOver = true;
+                open(client, random);
+            }
+        }
+
+        void begin() {
+            keepAlive();
+            requests.checks().forEach(this::heartbeat);
+            register();
+        }
+
+        private void register() {
+            long sentNanos = recorder.nowNanos();
+            send(client, requests.register(), random, response -> {
+                if (response instanceof RegistryResponse.Done) {
+                    requests.checks().forEach(check -> reports(check).renewed(sentNanos, recorder.nowNanos()));
+                    act();
+                } else {
+                    over();
+                }
+            });
+        }
+
+        private RecordedRenewals reports(String check) {
+            return observations
+                    .checks()
+                    .computeIfAbsent(check, any -> new RecordedRenewals(RegistryRequests.CHECK_INTERVAL.toNanos()));
+        }
+
+        private void keepAlive() {
+            later(ttlNanos / 3, () -> {
+                renew(lease, renewals, this::over);
+                keepAlive();
+            });
+        }
+
+        /// Renews a lease. Its end is certain if the leader does not know it any more.
+        private void renew(long id, RecordedRenewals recorded, Runnable ended) {
+            long sentNanos = recorder.nowNanos();
+            SimMember member = isCutOff() ? null : recorder.anyMember(random).orElse(null);
+            if (member != null) {
+                member.attempt(() -> member.member().keepAlive(id, outcome -> {
+                    if (outcome instanceof Outcome.Answered<Long>(var seconds)) {
+                        if (seconds > 0) {
+                            recorded.renewed(sentNanos, recorder.nowNanos());
+                        } else {
+                            recorder.after(client, 0, ended);
+                        }
+                    }
+                }));
+            }
+        }
+
+        /// As protocols do: renews the timer of the check, or reports its health if there is none.
+        private void heartbeat(String check) {
+            later(RegistryRequests.CHECK_INTERVAL.toNanos() / 3, () -> {
+                SimMember member = recorder.anyMember(random).orElse(null);
+                if (member != null && member.isUp() && !isCutOff()) {
+                    RegistryView view = new RegistryView(member.member().store().keys(RegistryModule.NUMBER));
+                    long timer = view.ttlLease(requests.check(check));
+                    if (timer == 0) {
+                        report(check, Health.PASSING);
+                    } else {
+                        renew(timer, reports(check), () -> {});
+                    }
+                }
+                heartbeat(check);
+            });
+        }
+
+        private void report(String check, Health health) {
+            long sentNanos = recorder.nowNanos();
+            send(client, requests.report(check, health), random, response -> {
+                if (response instanceof RegistryResponse.Done && health != Health.CRITICAL) {
+                    reports(check).renewed(sentNanos, recorder.nowNanos());
+                }
+            });
+        }
+
+        /// A session that ends with one of the checks, or is not renewed.
+        private void link() {
+            SimMember member = recorder.anyMember(random).orElse(null);
+            if (member == null) {
+                act();
+                return;
+            }
+            long session = ++lastLease;
+            recorder.write(
+                    client,
+                    member,
+                    Command.GrantLease.ofSeconds(session, 3),
+                    List.of(),
+                    call -> send(client, requests.link(session), random, response -> act()));
+        }
+
+        private void act() {
+            later(random.nextLong(THINK_NANOS), () -> {
+                if (isCutOff()) {
+                    act();
+                    return;
+                }
+                switch (random.nextInt(40)) {
+                    case 0 -> over();
+                    case 1 -> {
+                        renewals.released(recorder.nowNanos());
+                        send(client, requests.leave(), random, response -> over());
+                    }
+                    case 2, 3, 4, 5 -> {
+                        report(requests.checks().getFirst(), Health.values()[random.nextInt(3)]);
+                        act();
+                    }
+                    case 6 -> register();
+                    case 7 -> link();
+                    case 8, 9, 10 -> {
+                        InstanceState state = InstanceState.values()[random.nextInt(4)];
+                        send(client, requests.drain(state), random, response -> act());
+                    }
+                    default -> send(client, requests.change(), random, response -> act());
+                }
+            });
+        }
+    }
+}

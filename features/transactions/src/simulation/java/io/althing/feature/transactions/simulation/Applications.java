@@ -1,0 +1,220 @@
+package io.althing.feature.transactions.simulation;
+
+import io.althing.feature.transactions.state.TransactionOperation;
+import io.althing.feature.transactions.state.TransactionOperation.AddBranch;
+import io.althing.feature.transactions.state.TransactionOperation.Begin;
+import io.althing.feature.transactions.state.TransactionOperation.Decide;
+import io.althing.feature.transactions.state.TransactionOperation.ReportTry;
+import io.althing.feature.transactions.state.TransactionResponse;
+import io.althing.feature.transactions.state.model.BranchCall;
+import io.althing.feature.transactions.state.model.BranchSpec;
+import io.althing.feature.transactions.state.model.RetryPolicy;
+import io.althing.feature.transactions.state.model.TransactionKind;
+import io.althing.simulation.check.Checks;
+import io.althing.simulation.cluster.SimScheduler;
+import io.althing.store.data.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/// Programs that run one transaction after another, and stop in the middle of some.
+final class Applications {
+    private static final long SECOND = 1_000_000_000L;
+    private static final RetryPolicy RETRY = new RetryPolicy(100, 1_000, 3, 0);
+    private static final RetryPolicy IMPATIENT = new RetryPolicy(100, 1_000, 3, 3);
+
+    /// How often a request with an unknown outcome is sent.
+    private static final int ATTEMPTS_MAX = 4;
+
+    private static final int ROWS = 4;
+
+    private final SimScheduler scheduler;
+    private final TransactionMembers members;
+    private final Participants participants;
+    private final long pauseNanosMax;
+    private int number;
+
+    Applications(SimScheduler simScheduler, TransactionMembers members, Participants participants, long pauseNanosMax) {
+        this.scheduler = simScheduler;
+        this.members = members;
+        this.participants = participants;
+        this.pauseNanosMax = pauseNanosMax;
+    }
+
+    void start(int client) {
+        pause(client, scheduler.randomness().of("transactions", client));
+    }
+
+    /// Stops to begin transactions.
+    boolean isClosed;
+
+    private void pause(int client, RandomGenerator random) {
+        scheduler.after(random.nextLong(pauseNanosMax), () -> {
+            if (!isClosed) {
+                new Run(client, random).begin();
+            }
+        });
+    }
+
+    /// One transaction of a program.
+    private final class Run {
+        private final int client;
+        private final RandomGenerator random;
+        private final SimulatedTransaction transaction;
+        private final int branches;
+        private boolean isTriedWell = true;
+        private boolean isReportMissing;
+
+        Run(int client, RandomGenerator random) {
+            this.client = client;
+            this.random = random;
+            var kind = new TransactionKind[] {
+                        TransactionKind.SAGA,
+                        TransactionKind.SAGA,
+                        TransactionKind.SAGA,
+                        TransactionKind.TCC,
+                        TransactionKind.TCC,
+                        TransactionKind.AT,
+                        TransactionKind.AT,
+                        TransactionKind.MESSAGE
+                    }
+                    [random.nextInt(8)];
+            this.transaction = new SimulatedTransaction("t" + ++number, kind);
+            this.branches = random.nextInt(2, 5);
+        }
+
+        void begin() {
+            participants.add(transaction);
+            boolean isSaga = transaction.kind == TransactionKind.SAGA;
+            boolean isMessage = transaction.kind == TransactionKind.MESSAGE;
+            var specs = new ArrayList<BranchSpec>();
+            for (int i = 1; (isSaga || isMessage) && i <= branches; i++) {
+                specs.add(spec(i));
+            }
+            var begin = new Begin(
+                    transaction.id,
+                    transaction.kind,
+                    "app",
+                    random.nextLong(1_000, 4_000),
+                    isSaga && random.nextInt(4) == 0 ? IMPATIENT : RETRY,
+                    isMessage ? new BranchCall("worker:sender", "check", 1_000) : null,
+                    specs,
+                    isSaga);
+            send(begin, _ -> {
+                if (isSaga) {
+                    end();
+                } else if (isMessage) {
+                    commitMessage();
+                } else {
+                    addBranch(1);
+                }
+            });
+        }
+
+        /// Sends a request until its outcome is known. The program gives up if it is refused, stops, or
+        /// never learns it.
+        private void send(TransactionOperation operation, Consumer<TransactionResponse> then) {
+            if (random.nextInt(40) == 0) {
+                end();
+            } else {
+                send(operation, ATTEMPTS_MAX, then);
+            }
+        }
+
+        private void send(TransactionOperation operation, int attempts, Consumer<TransactionResponse> then) {
+            members.write(client, List.of(operation), response -> {
+                if (response instanceof TransactionResponse.Done) {
+                    then.accept(response);
+                } else if (response == null && attempts > 1) {
+                    send(operation, attempts - 1, then);
+                } else {
+                    end();
+                }
+            });
+        }
+
+        private void end() {
+            pause(client, random);
+        }
+
+        private BranchSpec spec(int branch) {
+            String name = "b" + branch;
+            boolean isSaga = transaction.kind == TransactionKind.SAGA;
+            var before = transaction.branches.values().stream()
+                    .filter(_ -> isSaga && random.nextInt(3) > 0)
+                    .toList();
+            var work = new BranchWork(name, before);
+            if (transaction.kind == TransactionKind.AT) {
+                work.rows.put("row " + random.nextInt(ROWS), "");
+                work.rows.put("row " + random.nextInt(ROWS), "");
+            }
+            transaction.branches.put(name, work);
+            String target = "worker:" + random.nextInt(3);
+            return new BranchSpec(
+                    name,
+                    before.stream().map(each -> each.name).toList(),
+                    new BranchCall(target, "do", 1_000),
+                    transaction.kind == TransactionKind.MESSAGE ? null : new BranchCall(target, "undo", 1_000),
+                    Bytes.EMPTY,
+                    List.copyOf(work.rows.keySet()));
+        }
+
+        private void commitMessage() {
+            scheduler.after(random.nextLong(SECOND), () -> {
+                if (transaction.sender == SimulatedTransaction.Sender.UNDECIDED) {
+                    transaction.sender = random.nextInt(3) == 0
+                            ? SimulatedTransaction.Sender.ROLLED_BACK
+                            : SimulatedTransaction.Sender.COMMITTED;
+                }
+                if (random.nextInt(3) == 0) {
+                    // The cluster has to ask.
+                    end();
+                } else {
+                    decide(transaction.sender == SimulatedTransaction.Sender.COMMITTED);
+                }
+            });
+        }
+
+        private void addBranch(int branch) {
+            var spec = spec(branch);
+            boolean isReported = transaction.kind == TransactionKind.TCC && random.nextInt(4) == 0;
+            send(new AddBranch(transaction.id, spec, isReported), _ -> {
+                var work = Objects.requireNonNull(transaction.branches.get(spec.name()));
+                work.isAdded = true;
+                // The participant may be slow, so that the transaction is rolled back meanwhile.
+                scheduler.after(random.nextLong(random.nextInt(8) == 0 ? 4 * SECOND : SECOND / 10), () -> {
+                    boolean isDone = participants.begin(transaction, work);
+                    if (isDone && random.nextBoolean()) {
+                        isReportMissing |= isReported;
+                        next(branch);
+                    } else {
+                        send(new ReportTry(transaction.id, spec.name(), isDone, ""), _ -> next(branch));
+                        isTriedWell &= isDone || transaction.kind == TransactionKind.TCC && random.nextBoolean();
+                    }
+                });
+            });
+        }
+
+        private void next(int branch) {
+            if (branch < branches && isTriedWell) {
+                addBranch(branch + 1);
+            } else {
+                decide(isTriedWell && random.nextInt(4) > 0);
+            }
+        }
+
+        private void decide(boolean isCommit) {
+            send(new Decide(transaction.id, isCommit, ""), _ -> {
+                if (isCommit) {
+                    Checks.require(!isReportMissing, () -> transaction.id + " is committed without a promised report");
+                    transaction.isCommitConfirmed = true;
+                } else {
+                    transaction.isRollbackConfirmed = true;
+                }
+                end();
+            });
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.althing.feature.transactions.simulation;
+
+import io.althing.feature.transactions.state.TransactionOperation;
+import io.althing.feature.transactions.state.TransactionReader;
+import io.althing.feature.transactions.state.TransactionRequest;
+import io.althing.feature.transactions.state.TransactionResponse;
+import io.althing.feature.transactions.state.TransactionsModule;
+import io.althing.node.membership.FeatureGate;
+import io.althing.platform.feature.Features;
+import io.althing.simulation.cluster.SimCluster;
+import io.althing.simulation.cluster.SimMember;
+import io.althing.simulation.cluster.SimScheduler;
+import io.althing.simulation.workload.RequestRecorder;
+import io.althing.store.StoreView;
+import io.althing.store.command.CommandResult;
+import io.althing.store.module.StateMachineModules;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A [TransactionWorkload] on a simulated cluster.
+public final class ClusterTransactions implements TransactionMembers {
+    private static final long SECOND = 1_000_000_000L;
+
+    private final SimScheduler scheduler;
+    private final SimCluster cluster;
+    private final RequestRecorder recorder;
+    private final RandomGenerator random;
+    private final TransactionWorkload workload;
+    private final StateMachineModules modules = Features.stateMachines();
+    private boolean isUsed;
+
+    public ClusterTransactions(SimScheduler simScheduler, SimCluster cluster, RequestRecorder requestRecorder) {
+        this.scheduler = simScheduler;
+        this.cluster = cluster;
+        this.recorder = requestRecorder;
+        this.random = simScheduler.randomness().of("transactions", 0);
+        this.workload = new TransactionWorkload(simScheduler, this, 2 * SECOND);
+    }
+
+    /// @param clients how many applications; 0 for no transactions
+    public void start(int clients) {
+        isUsed = clients > 0;
+        workload.start(clients);
+    }
+
+    /// Lets all transactions end.
+    public void close() {
+        workload.calm();
+    }
+
+    public boolean isOver() {
+        return !isUsed || cluster.leader().stream().allMatch(leader -> workload.isOver(reader(leader)));
+    }
+
+    /// The log on the members that consider themselves the leader.
+    Stream<TransactionReader> leaderStates() {
+        return leaders().values().stream().map(store -> new TransactionReader(store.keys(TransactionsModule.NUMBER)));
+    }
+
+    public long checked() {
+        return workload.checked();
+    }
+
+    /// @throws AssertionError if a guarantee is violated
+    public void check() {
+        cluster.leader().ifPresent(leader -> workload.check(reader(leader)));
+    }
+
+    private static TransactionReader reader(SimMember member) {
+        return new TransactionReader(member.member().store().keys(TransactionsModule.NUMBER));
+    }
+
+    @Override
+    public SortedMap<Long, StoreView> leaders() {
+        var leaders = new TreeMap<Long, StoreView>();
+        for (SimMember member : cluster.up()) {
+            if (member.member().status().leaderId() == member.id.value()) {
+                leaders.put(member.id.value(), member.member().store());
+            }
+        }
+        return leaders;
+    }
+
+    @Override
+    public long nowMillis(long member) {
+        return cluster.up().stream()
+                .filter(each -> each.id.value() == member)
+                .mapToLong(each -> each.member().clusterClock().millis())
+                .findFirst()
+                .orElse(0);
+    }
+
+    @Override
+    public void write(int client, List<TransactionOperation> operations, Consumer<@Nullable TransactionResponse> then) {
+        var member = recorder.anyMember(random);
+        long nowMillis = member.map(SimMember::wallMillis).orElse(0L);
+        var command = new TransactionRequest("", nowMillis, operations).command();
+        if (member.isEmpty()
+                || cluster.timeMillis() == 0
+                || FeatureGate.refusal(command, member.get().member().store().membership(), modules) != null) {
+            scheduler.after(SECOND, () -> then.accept(null));
+            return;
+        }
+        recorder.write(
+                client,
+                member.get(),
+                command,
+                List.of(),
+                call -> then.accept(
+                        call.result() instanceof CommandResult.ModuleResult result
+                                ? (TransactionResponse) result.response()
+                                : null));
+    }
+}

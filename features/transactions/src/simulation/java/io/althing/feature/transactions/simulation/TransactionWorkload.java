@@ -1,0 +1,93 @@
+package io.althing.feature.transactions.simulation;
+
+import io.althing.feature.transactions.state.TransactionReader;
+import io.althing.feature.transactions.state.model.Branch;
+import io.althing.feature.transactions.state.model.BranchState;
+import io.althing.feature.transactions.state.model.TransactionState;
+import io.althing.simulation.check.Checks;
+import io.althing.simulation.cluster.SimScheduler;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/// Transactions of several applications, and the calls to their participants. See [Participants] for
+/// what is checked during a run, and [#check] for the rest.
+public final class TransactionWorkload {
+    private static final int FIRST_CLIENT = 401;
+    private static final double REFUSALS = 0.08;
+    private static final double FAULTS = 0.06;
+
+    private final Participants participants;
+    private final Applications applications;
+    private final Coordinators coordinators;
+
+    /// @param pauseNanosMax between two transactions of an application
+    public TransactionWorkload(SimScheduler simScheduler, TransactionMembers members, long pauseNanosMax) {
+        this.participants = new Participants(simScheduler.randomness().of("participants", 0));
+        this.applications = new Applications(simScheduler, members, participants, pauseNanosMax);
+        this.coordinators = new Coordinators(simScheduler, members, participants);
+    }
+
+    /// @param clients how many applications
+    public void start(int clients) {
+        participants.refusals = REFUSALS;
+        coordinators.faults = FAULTS;
+        for (int client = 0; client < clients; client++) {
+            applications.start(FIRST_CLIENT + client);
+        }
+        if (clients > 0) {
+            coordinators.run();
+        }
+    }
+
+    /// From now on no transaction begins, and all calls succeed.
+    public void calm() {
+        applications.isClosed = true;
+        participants.refusals = 0;
+        coordinators.faults = 0;
+    }
+
+    public boolean isOver(TransactionReader reader) {
+        var totals = reader.totals();
+        return totals.active() + totals.committing() + totals.rollingBack() == 0;
+    }
+
+    public long checked() {
+        return participants.executed();
+    }
+
+    /// Compares the log with what the participants have done, after all transactions are over.
+    ///
+    /// @throws AssertionError if a guarantee is violated
+    public void check(TransactionReader reader) {
+        participants.transactions().values().forEach(each -> check(each, reader));
+    }
+
+    private static void check(SimulatedTransaction transaction, TransactionReader reader) {
+        var logged = reader.find(transaction.id);
+        var state = logged == null ? null : logged.state();
+        boolean isCommitted = state == TransactionState.COMMITTED;
+        Checks.require(
+                (!transaction.isCommitConfirmed || isCommitted)
+                        && (!transaction.isRollbackConfirmed || state == TransactionState.ROLLED_BACK),
+                () -> "ends as " + state + " against its confirmed decision: " + transaction);
+        Map<String, Branch> branches = reader.branches(transaction.id).stream()
+                .collect(Collectors.toMap(branch -> branch.spec().name(), branch -> branch));
+        for (BranchWork work : transaction.branches.values()) {
+            var branch = branches.get(work.name);
+            Checks.require(
+                    branch != null || !work.isAdded && !work.hasEffect(),
+                    () -> "the log has lost branch " + work + " of " + transaction);
+            Checks.require(
+                    branch != null && isCommitted ? isFinished(transaction, work, branch) : !work.hasEffect(),
+                    () -> "is " + state + ", but not its branch " + work + " of " + transaction);
+        }
+    }
+
+    private static boolean isFinished(SimulatedTransaction transaction, BranchWork work, Branch branch) {
+        return switch (transaction.kind) {
+            case SAGA, SEATA_SAGA, MESSAGE -> work.hasEffect();
+            // An application may do without a participant that has refused.
+            case TCC, XA, AT -> work.hasEffect() ? work.isConfirmed : branch.state() == BranchState.SKIPPED;
+        };
+    }
+}
