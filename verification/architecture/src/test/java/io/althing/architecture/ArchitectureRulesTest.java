@@ -20,8 +20,10 @@ import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.Features;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -113,12 +115,13 @@ class ArchitectureRulesTest {
                 Map.entry("example.transfer", "client testkit chaos"),
                 Map.entry("testkit", "client server platform node raft store feature.coordination"),
                 Map.entry("bench", "api client feature.messaging store testkit"),
-                Map.entry(
-                        "simulation",
-                        "raft gossip journal store node platform feature.coordination feature.zookeeper"
-                                + " feature.registry feature.config feature.transactions feature.messaging"),
+                Map.entry("simulation", "raft gossip journal store node platform"),
                 Map.entry("chaos", "client testkit simulation platform raft store node feature.coordination")));
-        for (String module : uses.keySet()) {
+        for (String module : List.copyOf(uses.keySet())) {
+            if (module.startsWith("feature.") && CLASSES.containPackage("io.althing." + module + ".simulation")) {
+                // No entry names these, so nothing else uses them.
+                uses.put(module + ".simulation", uses.get(module) + " simulation " + module);
+            }
             assertThat(CLASSES.containPackage("io.althing." + module))
                     .as(module)
                     .isTrue();
@@ -142,11 +145,11 @@ class ArchitectureRulesTest {
         assertThat(findings).isEmpty();
     }
 
-    /// Returns the module with a package, or an empty string for others.
+    /// Returns the innermost module with a package, or an empty string for others.
     private static String moduleOf(String name, Set<String> modules) {
         return modules.stream()
                 .filter(module -> (name + ".").startsWith("io.althing." + module + "."))
-                .findFirst()
+                .max(Comparator.comparingInt(String::length))
                 .orElse("");
     }
 
@@ -376,7 +379,7 @@ class ArchitectureRulesTest {
                 .because("every member must reach the same state from the same log"));
         check(useClockOrRandomness(noClasses()
                         .that()
-                        .resideInAPackage("io.althing.simulation..")
+                        .resideInAnyPackage("io.althing.simulation..", "io.althing.feature.*.simulation..")
                         .and()
                         .resideOutsideOfPackages("io.althing.simulation.command..", "io.althing.simulation.patch.."))
                 .because("a seed must give the same run on every machine"));

@@ -1,13 +1,16 @@
 package io.althing.simulation;
 
-import io.althing.feature.transactions.simulation.CommitCommand;
 import io.althing.simulation.command.SimulationCommand;
 import io.althing.simulation.gossip.GossipCommand;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.ToIntFunction;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/// Entry point of the simulator: see [SimulationCommand], [CommitCommand] and [GossipCommand].
+/// Entry point of the simulator: see [SimulationCommand], [GossipCommand] and
+/// [FeatureSimulation#commands].
 public final class Main {
     private Main() {}
 
@@ -15,12 +18,13 @@ public final class Main {
         // The trace shows what members do; their logs would repeat it.
         Logger.getLogger("").setLevel(Level.OFF);
         List<String> words = List.of(arguments);
-        String first = words.isEmpty() ? "" : words.getFirst();
+        Map<String, ToIntFunction<List<String>>> commands = new HashMap<>();
+        commands.put("gossip", new GossipCommand(System.out)::run);
+        FeatureSimulation.installed().forEach(feature -> commands.putAll(feature.commands(System.out)));
+        var command = words.isEmpty() ? null : commands.get(words.getFirst());
         System.exit(
-                switch (first) {
-                    case "gossip" -> new GossipCommand(System.out).run(words.subList(1, words.size()));
-                    case "commit" -> new CommitCommand(System.out).run(words.subList(1, words.size()));
-                    default -> new SimulationCommand(System.out).run(words);
-                });
+                command == null
+                        ? new SimulationCommand(System.out).run(words)
+                        : command.applyAsInt(words.subList(1, words.size())));
     }
 }

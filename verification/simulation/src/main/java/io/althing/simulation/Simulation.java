@@ -1,20 +1,5 @@
 package io.althing.simulation;
 
-import io.althing.feature.config.simulation.ConfigCheck;
-import io.althing.feature.config.simulation.ConfigRequests;
-import io.althing.feature.config.state.ConfigModule;
-import io.althing.feature.coordination.simulation.CoordinationCheck;
-import io.althing.feature.coordination.simulation.CoordinationWorkload;
-import io.althing.feature.coordination.simulation.ReportedOutcomes;
-import io.althing.feature.coordination.state.CoordinationModule;
-import io.althing.feature.messaging.simulation.ClusterMessaging;
-import io.althing.feature.registry.simulation.RegistryCheck;
-import io.althing.feature.registry.simulation.RegistryWorkload;
-import io.althing.feature.registry.state.RegistryModule;
-import io.althing.feature.transactions.simulation.ClusterTransactions;
-import io.althing.feature.zookeeper.simulation.ZooKeeperCheck;
-import io.althing.feature.zookeeper.simulation.ZooKeeperWorkload;
-import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import io.althing.node.Member;
 import io.althing.node.Member.MemberStatus;
 import io.althing.platform.feature.Features;
@@ -52,10 +37,10 @@ import io.althing.simulation.workload.RequestRecorder;
 import io.althing.simulation.workload.WatchWorkload;
 import io.althing.store.module.StateMachineModules;
 import io.althing.store.watch.KeyEvent;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -73,9 +58,6 @@ public final class Simulation {
 
     private static final long LEASES_END_NANOS = 120 * SECOND;
 
-    /// The registry removes some instances only minutes after their leases.
-    private static final long INSTANCES_END_NANOS = 1_200 * SECOND;
-
     private final SimulationScript simulationScript;
     private final Randomness randomness;
     private final SimScheduler scheduler;
@@ -88,13 +70,7 @@ public final class Simulation {
     private final RequestRecorder recorder;
     private final LeaseLockWorkload leaseLockClients;
     private final WatchWorkload watchWorkload;
-    private final CoordinationWorkload coordinationClients;
-    private final ZooKeeperWorkload zooKeeperClients;
-    private final RegistryWorkload registryClients;
-    private final ConfigRequests configRequests;
-    private final ClusterTransactions transactions;
-    private final ClusterMessaging messaging;
-    private final @Nullable ModuleWorkload moduleWorkload;
+    private final List<Workload> workloads = new ArrayList<>();
 
     /// The history of each state machine module's keyspace, by number.
     private final SortedMap<Integer, HistoryRecorder> moduleHistories = new TreeMap<>();
@@ -106,8 +82,7 @@ public final class Simulation {
     private long checked;
     private long undecided;
 
-    private Simulation(
-            SimulationScript simulationScript, TraceListener traceListener, @Nullable ModuleWorkload moduleWorkload) {
+    private Simulation(SimulationScript simulationScript, TraceListener traceListener, List<FeatureSimulation> others) {
         this.simulationScript = simulationScript;
         this.randomness = new Randomness(simulationScript.seed());
         this.scheduler = new SimScheduler(randomness, traceListener);
@@ -122,13 +97,11 @@ public final class Simulation {
                 scheduler, cluster, simulationScript.simConditions().replyLoss());
         this.leaseLockClients = new LeaseLockWorkload(scheduler, recorder, simulationScript.simConditions());
         this.watchWorkload = new WatchWorkload(scheduler, recorder, simulationScript.simConditions());
-        this.coordinationClients = new CoordinationWorkload(scheduler, recorder, simulationScript.simConditions());
-        this.zooKeeperClients = new ZooKeeperWorkload(scheduler, recorder, simulationScript.simConditions());
-        this.registryClients = new RegistryWorkload(scheduler, recorder, simulationScript.simConditions());
-        this.configRequests = new ConfigRequests(cluster::timeMillis);
-        this.transactions = new ClusterTransactions(scheduler, cluster, recorder);
-        this.messaging = new ClusterMessaging(scheduler, cluster, recorder);
-        this.moduleWorkload = moduleWorkload;
+        var context =
+                new WorkloadContext(scheduler, cluster, recorder, simulationScript.simConditions(), moduleHistories);
+        FeatureSimulation.installed().forEach(feature -> workloads.add(feature.workload(context)));
+        others.forEach(feature -> workloads.add(feature.workload(context)));
+        workloads.forEach(cluster::addProvider);
         this.faultInjector = new FaultInjector(scheduler, cluster, simulationScript, this::pauseClient);
     }
 
@@ -146,13 +119,22 @@ public final class Simulation {
     }
 
     public static SimulationResult run(SimulationScript simulationScript, TraceListener traceListener) {
-        return new Simulation(simulationScript, traceListener, null).run();
+        return new Simulation(simulationScript, traceListener, List.of()).run();
     }
 
     /// Runs a script with clients of one more state machine module, which is on the class path.
     public static SimulationResult run(
             SimulationScript simulationScript, TraceListener traceListener, ModuleWorkload moduleWorkload) {
-        return new Simulation(simulationScript, traceListener, moduleWorkload).run();
+        return run(
+                simulationScript,
+                traceListener,
+                context -> new ModuleClients(context.scheduler(), context.recorder(), moduleWorkload, 101, 3)::start);
+    }
+
+    /// Runs a script with the workload of one more feature, which is on the class path.
+    public static SimulationResult run(
+            SimulationScript simulationScript, TraceListener traceListener, FeatureSimulation feature) {
+        return new Simulation(simulationScript, traceListener, List.of(feature)).run();
     }
 
     private SimulationResult run() {
@@ -179,16 +161,7 @@ public final class Simulation {
         new KeyValueWorkload(scheduler, recorder, simulationScript.simConditions()).start();
         leaseLockClients.start();
         watchWorkload.start();
-        coordinationClients.start();
-        zooKeeperClients.start();
-        registryClients.start();
-        int configClients = simulationScript.simConditions().configClients();
-        new ModuleClients(scheduler, recorder, configRequests, 301, configClients).start();
-        transactions.start(simulationScript.simConditions().transactionClients());
-        messaging.start(simulationScript.simConditions().messagingClients());
-        if (moduleWorkload != null) {
-            new ModuleClients(scheduler, recorder, moduleWorkload, 101, 3).start();
-        }
+        workloads.forEach(Workload::start);
         faultInjector.start();
         scheduler.run(simulationScript.simConditions().safetyNanos(), this::afterEvent, () -> false);
         // Leases still exist here, unlike in the final state.
@@ -207,11 +180,8 @@ public final class Simulation {
             throw new AssertionError("the healed cluster does not serve: " + states());
         }
         recorder.close();
-        registryClients.clear();
-        transactions.close();
-        messaging.close();
-        long endNanos =
-                simulationScript.simConditions().registryClients() == 0 ? LEASES_END_NANOS : INSTANCES_END_NANOS;
+        workloads.forEach(Workload::calm);
+        long endNanos = workloads.stream().mapToLong(Workload::endNanos).reduce(LEASES_END_NANOS, Math::max);
         if (!scheduler.run(endNanos, this::afterEvent, this::isIdleAndEqual)) {
             throw new AssertionError("members do not reach the same state: " + states());
         }
@@ -232,49 +202,19 @@ public final class Simulation {
         LinearizabilityCheck blind = new LinearizabilityCheck(recorder.calls());
         SerializabilityCheck graph = new SerializabilityCheck(recorder.calls());
         WatchCheck watches = new WatchCheck(keyHistory.history());
-        ReportedOutcomes reported = coordinationClients.reported();
-        CoordinationCheck held = new CoordinationCheck(
-                Objects.requireNonNull(moduleHistories.get(CoordinationModule.NUMBER))
-                        .history(),
-                reported.cancelledRequests(),
-                reported.forcedReleases());
         LeaseCheck leases =
                 new LeaseCheck(keyHistory, simulationScript.simConditions().clockDrift());
-        HistoryRecorder treeHistory = Objects.requireNonNull(moduleHistories.get(ZooKeeperModule.NUMBER));
-        ZooKeeperCheck zooKeeper = new ZooKeeperCheck(
-                treeHistory, simulationScript.simConditions().clockDrift(), zooKeeperClients.observations());
-        WatchCheck changes = new WatchCheck(treeHistory.history());
-        RegistryCheck registry = new RegistryCheck(
-                Objects.requireNonNull(moduleHistories.get(RegistryModule.NUMBER)),
-                simulationScript.simConditions().clockDrift(),
-                registryClients.observations());
-        ConfigCheck config = new ConfigCheck(
-                Objects.requireNonNull(moduleHistories.get(ConfigModule.NUMBER)).history(), configRequests);
         revisions.check();
         blind.check();
         graph.check();
         watches.check(watchWorkload.recordedWatches());
         leases.check(leaseLockClients.sessions(), leaseLockClients.resources());
-        zooKeeper.check(recorder.calls());
-        changes.check(zooKeeperClients.observations().watches());
-        registry.check(recorder.calls());
-        config.check(recorder.calls());
-        transactions.check();
-        messaging.check();
-        held.check(reported.holds());
-        held.checkCounter(reported.counterRanges(), reported.requestedNumbers());
         checked = revisions.checked()
                 + blind.checked()
                 + graph.checked()
                 + watches.checked()
                 + leases.checked()
-                + held.checked()
-                + zooKeeper.checked()
-                + registry.checked()
-                + config.checked()
-                + transactions.checked()
-                + messaging.checked()
-                + changes.checked();
+                + workloads.stream().mapToLong(Workload::check).sum();
         undecided = blind.undecided();
     }
 
@@ -298,7 +238,7 @@ public final class Simulation {
                 recorder.calls().size()
                         + leaseLockClients.sessions().size()
                         + watchWorkload.recordedWatches().size()
-                        + coordinationClients.reported().holds().size(),
+                        + workloads.stream().mapToLong(Workload::requests).sum(),
                 checked + replicas.checked() + keyHistory.observedRevisions(),
                 leaseLockClients.resources().stream()
                         .mapToLong(ProtectedCounter::lostUnfenced)
@@ -371,17 +311,15 @@ public final class Simulation {
     }
 
     private boolean isIdleAndEqual() {
-        // First, because the members wait longest for the end of leases. Consumers of messages take new
-        // leases until all is consumed.
-        if (!messaging.isOver()
-                || cluster.leader().stream()
-                        .anyMatch(leader -> RegistryWorkload.hasLeasesToAwait(
-                                leader.member().store()))) {
+        // Every workload is asked, because one may stop its clients when it finds its work done.
+        boolean isWorking = workloads.stream().filter(each -> !each.isOver()).count() > 0;
+        // Early, because the members wait longest for the end of leases.
+        if (isWorking || cluster.leader().stream().anyMatch(leader -> hasLeasesToAwait(leader.member()))) {
             return false;
         }
         boolean isRequestOpen =
                 !recorder.calls().isEmpty() && !recorder.calls().getLast().isOver();
-        boolean isOngoing = isRequestOpen || !isEveryMemberServing() || !transactions.isOver();
+        boolean isOngoing = isRequestOpen || !isEveryMemberServing();
         if (isOngoing || cluster.leader().orElseThrow().configuration().isJoint()) {
             return false;
         }
@@ -390,7 +328,12 @@ public final class Simulation {
         return isSame(all, each -> each.status().appliedIndex())
                 && isSame(all, each -> each.status().stateHash())
                 && recorder.calls().stream().allMatch(RecordedCall::isOver)
-                && all.stream().noneMatch(each -> RegistryWorkload.hasLeasesToAwait(each.store()));
+                && all.stream().noneMatch(Simulation::hasLeasesToAwait);
+    }
+
+    /// A run does not wait for leases of an hour or more, which modules use as timers.
+    private static boolean hasLeasesToAwait(Member member) {
+        return member.store().leases().stream().anyMatch(lease -> lease.ttl().toHours() < 1);
     }
 
     private static <T> boolean isSame(List<T> all, Function<T, Object> what) {

@@ -23,6 +23,7 @@ public final class SimCluster {
     public final SimNetwork network;
     private final SimScheduler scheduler;
     private final List<SimMember> members = new ArrayList<>();
+    private final List<SimMember.Provider> providers = new ArrayList<>();
     private final SimConditions simConditions;
     private final RandomGenerator random;
 
@@ -46,6 +47,7 @@ public final class SimCluster {
         return new SimMember(
                 scheduler,
                 network,
+                providers,
                 id,
                 run -> options(
                         id,
@@ -94,6 +96,11 @@ public final class SimCluster {
         SimMember fresh = machine(id, false, ids);
         members.add(fresh);
         return fresh;
+    }
+
+    /// Adds a source of simulated I/O for all machines, including those that join later.
+    public void addProvider(SimMember.Provider provider) {
+        providers.add(provider);
     }
 
     /// All machines, removed and unusable ones too.

@@ -35,12 +35,19 @@ public final class SimMember {
     /// @param diskNanos the longest duration of a disk operation
     public record StartConditions(double clockRate, long diskNanos) {}
 
+    /// Supplies simulated I/O to the production code of a member.
+    public interface Provider {
+        /// Returns its implementation of a type for the current run of a member's process, or null.
+        <T> @Nullable T provide(Class<T> type, SimMember member);
+    }
+
     public final MemberId id;
     public final SimDisk disk;
     private final SimScheduler scheduler;
     private final SimNetwork network;
     private final IntFunction<MemberOptions> options;
     private final RandomGenerator random;
+    private final List<Provider> providers;
     private MemoryDirectory home = new MemoryDirectory();
     private @Nullable SimProcess simProcess;
     private @Nullable RunningMember node;
@@ -54,7 +61,13 @@ public final class SimMember {
     private @Nullable String outOfOrder;
 
     /// @param options of each run, from 1 on
-    public SimMember(SimScheduler simScheduler, SimNetwork network, MemberId id, IntFunction<MemberOptions> options) {
+    public SimMember(
+            SimScheduler simScheduler,
+            SimNetwork network,
+            List<Provider> providers,
+            MemberId id,
+            IntFunction<MemberOptions> options) {
+        this.providers = providers;
         this.scheduler = simScheduler;
         this.network = network;
         this.options = options;
@@ -161,6 +174,17 @@ public final class SimMember {
                 outOfOrder = e.getMessage();
             }
         }
+    }
+
+    /// Returns the simulated implementation of a type from the first provider that has one, or null.
+    public <T> @Nullable T provided(Class<T> type) {
+        for (Provider provider : providers) {
+            T provided = provider.provide(type, this);
+            if (provided != null) {
+                return provided;
+            }
+        }
+        return null;
     }
 
     /// The time since 1970 by the clock of this machine.

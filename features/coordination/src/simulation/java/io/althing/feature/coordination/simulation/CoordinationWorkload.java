@@ -9,6 +9,8 @@ import io.althing.feature.coordination.state.OwnerId;
 import io.althing.feature.coordination.state.ResourceRequest;
 import io.althing.feature.coordination.state.ResourceType;
 import io.althing.node.Outcome;
+import io.althing.simulation.Workload;
+import io.althing.simulation.WorkloadContext;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.simulation.script.SimConditions;
@@ -23,7 +25,7 @@ import java.util.random.RandomGenerator;
 /// Clients that use the coordination requests for locks, semaphores, elections and counters. They
 /// acquire several resources at once, wait, cancel, repeat requests without a response, hold,
 /// release, and crash.
-public final class CoordinationWorkload {
+public final class CoordinationWorkload implements Workload {
     public static final int PERMITS = 2;
 
     /// All resources, each as an exclusive request.
@@ -39,6 +41,7 @@ public final class CoordinationWorkload {
     /// The counter that all clients add to.
     public static final Bytes COUNTER = Bytes.utf8("counter");
 
+    private final WorkloadContext context;
     private final SimScheduler scheduler;
     private final RequestRecorder recorder;
     private final SimConditions simConditions;
@@ -46,17 +49,30 @@ public final class CoordinationWorkload {
     private long lastRequest;
     private long lastSession = 1L << 40;
 
-    public CoordinationWorkload(
-            SimScheduler simScheduler, RequestRecorder requestRecorder, SimConditions simConditions) {
-        this.scheduler = simScheduler;
-        this.recorder = requestRecorder;
-        this.simConditions = simConditions;
+    CoordinationWorkload(WorkloadContext context) {
+        this.context = context;
+        this.scheduler = context.scheduler();
+        this.recorder = context.recorder();
+        this.simConditions = context.conditions();
     }
 
-    public ReportedOutcomes reported() {
-        return reported;
+    @Override
+    public long check() {
+        var held = new CoordinationCheck(
+                context.history(CoordinationModule.NUMBER).history(),
+                reported.cancelledRequests(),
+                reported.forcedReleases());
+        held.check(reported.holds());
+        held.checkCounter(reported.counterRanges(), reported.requestedNumbers());
+        return held.checked();
     }
 
+    @Override
+    public long requests() {
+        return reported.holds().size();
+    }
+
+    @Override
     public void start() {
         for (int i = 1; i <= simConditions.claimants(); i++) {
             int client = simConditions.clients() + simConditions.lockers() + simConditions.watchers() + i;

@@ -7,6 +7,7 @@ import io.althing.feature.messaging.state.MessagingRequest;
 import io.althing.feature.messaging.state.MessagingResponse;
 import io.althing.node.membership.FeatureGate;
 import io.althing.platform.feature.Features;
+import io.althing.simulation.Workload;
 import io.althing.simulation.cluster.SimCluster;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
@@ -25,7 +26,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// A [MessagingWorkload] on a simulated cluster.
-public final class ClusterMessaging implements MessagingMembers {
+public final class ClusterMessaging implements MessagingMembers, Workload {
     private static final long SECOND = 1_000_000_000L;
 
     private final SimScheduler scheduler;
@@ -34,9 +35,12 @@ public final class ClusterMessaging implements MessagingMembers {
     private final RandomGenerator random;
     private final MessagingWorkload workload;
     private final StateMachineModules modules = Features.stateMachines();
-    private boolean isUsed;
+    private final int clients;
 
-    public ClusterMessaging(SimScheduler simScheduler, SimCluster cluster, RequestRecorder requestRecorder) {
+    /// @param clients how many producers; 0 for no messages
+    public ClusterMessaging(
+            SimScheduler simScheduler, SimCluster cluster, RequestRecorder requestRecorder, int clients) {
+        this.clients = clients;
         this.scheduler = simScheduler;
         this.cluster = cluster;
         this.recorder = requestRecorder;
@@ -44,32 +48,30 @@ public final class ClusterMessaging implements MessagingMembers {
         this.workload = new MessagingWorkload(simScheduler, this, 2 * SECOND);
     }
 
-    /// @param clients how many producers; 0 for no messages
-    public void start(int clients) {
-        isUsed = clients > 0;
-        if (isUsed) {
+    @Override
+    public void start() {
+        if (clients > 0) {
             workload.start(clients);
         }
     }
 
     /// Lets all messages be consumed.
-    public void close() {
+    @Override
+    public void calm() {
         workload.calm();
     }
 
+    @Override
     public boolean isOver() {
-        return !isUsed || cluster.leader().stream().allMatch(leader -> workload.isOver(reader(leader)));
+        return clients == 0 || cluster.leader().stream().allMatch(leader -> workload.isOver(reader(leader)));
     }
 
-    public long checked() {
-        return workload.received();
-    }
-
-    /// @throws AssertionError if a guarantee is violated
-    public void check() {
-        if (isUsed) {
+    @Override
+    public long check() {
+        if (clients > 0) {
             cluster.leader().ifPresent(leader -> workload.check(reader(leader)));
         }
+        return workload.received();
     }
 
     private static MessagingReader reader(SimMember member) {

@@ -10,12 +10,13 @@ import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.node.Outcome;
 import io.althing.node.membership.FeatureGate;
 import io.althing.platform.feature.Features;
+import io.althing.simulation.Workload;
+import io.althing.simulation.WorkloadContext;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.simulation.script.SimConditions;
 import io.althing.simulation.workload.RecordedRenewals;
 import io.althing.simulation.workload.RequestRecorder;
-import io.althing.store.StoreView;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.module.StateMachineModules;
@@ -27,11 +28,12 @@ import org.jspecify.annotations.Nullable;
 /// Owners of service instances. Each registers some on a lease of its own, renews it, reports their
 /// health, changes them, and leaves or fails. Once in each run no owner reaches the cluster for a
 /// while, so that many instances expire at once.
-public final class RegistryWorkload {
+public final class RegistryWorkload implements Workload {
     private static final long SECOND = 1_000_000_000L;
     private static final long THINK_NANOS = SECOND / 5;
     private static final int FIRST_CLIENT = 201;
 
+    private final WorkloadContext context;
     private final SimScheduler scheduler;
     private final RequestRecorder recorder;
     private final SimConditions simConditions;
@@ -40,16 +42,28 @@ public final class RegistryWorkload {
     private long lastLease = 1L << 41;
     private long faultNanos;
 
-    public RegistryWorkload(SimScheduler simScheduler, RequestRecorder requestRecorder, SimConditions simConditions) {
-        this.scheduler = simScheduler;
-        this.recorder = requestRecorder;
-        this.simConditions = simConditions;
+    RegistryWorkload(WorkloadContext context) {
+        this.context = context;
+        this.scheduler = context.scheduler();
+        this.recorder = context.recorder();
+        this.simConditions = context.conditions();
     }
 
-    public RegistryObservations observations() {
-        return observations;
+    @Override
+    public long check() {
+        var registry =
+                new RegistryCheck(context.history(RegistryModule.NUMBER), simConditions.clockDrift(), observations);
+        registry.check(recorder.calls());
+        return registry.checked();
     }
 
+    /// The registry removes some instances only minutes after their leases.
+    @Override
+    public long endNanos() {
+        return simConditions.registryClients() == 0 ? 0 : 1_200 * SECOND;
+    }
+
+    @Override
     public void start() {
         RandomGenerator random = scheduler.randomness().of("registry", 0);
         faultNanos = random.nextLong(Math.max(1, simConditions.safetyNanos()));
@@ -58,18 +72,14 @@ public final class RegistryWorkload {
         }
     }
 
-    /// A run does not wait for the timers that keep an operator's drain for an hour.
-    public static boolean hasLeasesToAwait(StoreView store) {
-        return store.leases().stream().anyMatch(lease -> lease.ttl().toHours() < 1);
-    }
-
     private boolean isCutOff() {
         long sinceNanos = recorder.nowNanos() - faultNanos;
         return sinceNanos >= 0 && sinceNanos < 5 * SECOND;
     }
 
     /// Deletes everything, so that the run does not wait for the last timers. Some runs do wait.
-    public void clear() {
+    @Override
+    public void calm() {
         RandomGenerator random = scheduler.randomness().of("registry", 1);
         if (simConditions.registryClients() > 0 && random.nextInt(8) > 0) {
             observations.clears(recorder.nowNanos());

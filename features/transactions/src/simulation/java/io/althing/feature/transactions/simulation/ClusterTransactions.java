@@ -7,6 +7,7 @@ import io.althing.feature.transactions.state.TransactionResponse;
 import io.althing.feature.transactions.state.TransactionsModule;
 import io.althing.node.membership.FeatureGate;
 import io.althing.platform.feature.Features;
+import io.althing.simulation.Workload;
 import io.althing.simulation.cluster.SimCluster;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A [TransactionWorkload] on a simulated cluster.
-public final class ClusterTransactions implements TransactionMembers {
+public final class ClusterTransactions implements TransactionMembers, Workload {
     private static final long SECOND = 1_000_000_000L;
 
     private final SimScheduler scheduler;
@@ -32,9 +33,12 @@ public final class ClusterTransactions implements TransactionMembers {
     private final RandomGenerator random;
     private final TransactionWorkload workload;
     private final StateMachineModules modules = Features.stateMachines();
-    private boolean isUsed;
+    private final int clients;
 
-    public ClusterTransactions(SimScheduler simScheduler, SimCluster cluster, RequestRecorder requestRecorder) {
+    /// @param clients how many applications; 0 for no transactions
+    public ClusterTransactions(
+            SimScheduler simScheduler, SimCluster cluster, RequestRecorder requestRecorder, int clients) {
+        this.clients = clients;
         this.scheduler = simScheduler;
         this.cluster = cluster;
         this.recorder = requestRecorder;
@@ -42,19 +46,20 @@ public final class ClusterTransactions implements TransactionMembers {
         this.workload = new TransactionWorkload(simScheduler, this, 2 * SECOND);
     }
 
-    /// @param clients how many applications; 0 for no transactions
-    public void start(int clients) {
-        isUsed = clients > 0;
+    @Override
+    public void start() {
         workload.start(clients);
     }
 
     /// Lets all transactions end.
-    public void close() {
+    @Override
+    public void calm() {
         workload.calm();
     }
 
+    @Override
     public boolean isOver() {
-        return !isUsed || cluster.leader().stream().allMatch(leader -> workload.isOver(reader(leader)));
+        return clients == 0 || cluster.leader().stream().allMatch(leader -> workload.isOver(reader(leader)));
     }
 
     /// The log on the members that consider themselves the leader.
@@ -62,13 +67,10 @@ public final class ClusterTransactions implements TransactionMembers {
         return leaders().values().stream().map(store -> new TransactionReader(store.keys(TransactionsModule.NUMBER)));
     }
 
-    public long checked() {
-        return workload.checked();
-    }
-
-    /// @throws AssertionError if a guarantee is violated
-    public void check() {
+    @Override
+    public long check() {
         cluster.leader().ifPresent(leader -> workload.check(reader(leader)));
+        return workload.checked();
     }
 
     private static TransactionReader reader(SimMember member) {

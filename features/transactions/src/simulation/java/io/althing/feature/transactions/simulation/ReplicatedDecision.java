@@ -66,7 +66,7 @@ public final class ReplicatedDecision {
                 0,
                 0);
         this.cluster = new SimCluster(scheduler, conditions, List.of());
-        this.members = new ClusterTransactions(scheduler, cluster, new RequestRecorder(scheduler, cluster, 0));
+        this.members = new ClusterTransactions(scheduler, cluster, new RequestRecorder(scheduler, cluster, 0), 0);
         this.participants = new Participants(scheduler.randomness().of("participants", 0));
         this.isCutOff = isCutOff;
         this.replicas = new ReplicaCheck(scheduler);

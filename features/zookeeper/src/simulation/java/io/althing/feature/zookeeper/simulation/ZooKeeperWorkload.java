@@ -12,6 +12,9 @@ import io.althing.feature.zookeeper.state.ZooKeeperResponse;
 import io.althing.node.Outcome;
 import io.althing.node.membership.FeatureGate;
 import io.althing.platform.feature.Features;
+import io.althing.simulation.Workload;
+import io.althing.simulation.WorkloadContext;
+import io.althing.simulation.check.WatchCheck;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.simulation.script.SimConditions;
@@ -34,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// Clients of ZooKeeper's protocol: each has a session, sends requests one after the other, reads
 /// the state of its member, and receives all changes. When its member fails, it continues with
 /// another one that has everything that it has seen.
-public final class ZooKeeperWorkload {
+public final class ZooKeeperWorkload implements Workload {
     private static final long SECOND = 1_000_000_000L;
     private static final long MILLI = 1_000_000L;
     private static final long REFUSED_NANOS = 100 * MILLI;
@@ -42,22 +45,31 @@ public final class ZooKeeperWorkload {
     private static final KeyRange CHANGES = KeyRange.single(TreeEvents.KEY);
     private static final Bytes WRONG_PASSWORD = Bytes.utf8("wrong");
 
+    private final WorkloadContext context;
     private final SimScheduler scheduler;
     private final RequestRecorder recorder;
     private final SimConditions simConditions;
     private final StateMachineModules modules = Features.stateMachines();
     private final ZooKeeperObservations observations = new ZooKeeperObservations();
 
-    public ZooKeeperWorkload(SimScheduler simScheduler, RequestRecorder requestRecorder, SimConditions simConditions) {
-        this.scheduler = simScheduler;
-        this.recorder = requestRecorder;
-        this.simConditions = simConditions;
+    ZooKeeperWorkload(WorkloadContext context) {
+        this.context = context;
+        this.scheduler = context.scheduler();
+        this.recorder = context.recorder();
+        this.simConditions = context.conditions();
     }
 
-    public ZooKeeperObservations observations() {
-        return observations;
+    @Override
+    public long check() {
+        var history = context.history(ZooKeeperModule.NUMBER);
+        var tree = new ZooKeeperCheck(history, simConditions.clockDrift(), observations);
+        var changes = new WatchCheck(history.history());
+        tree.check(recorder.calls());
+        changes.check(observations.watches());
+        return tree.checked() + changes.checked();
     }
 
+    @Override
     public void start() {
         int others = simConditions.clients()
                 + simConditions.lockers()

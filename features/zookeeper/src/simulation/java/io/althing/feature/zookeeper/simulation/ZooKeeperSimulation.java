@@ -1,0 +1,13 @@
+package io.althing.feature.zookeeper.simulation;
+
+import io.althing.simulation.FeatureSimulation;
+import io.althing.simulation.Workload;
+import io.althing.simulation.WorkloadContext;
+
+/// Adds clients of ZooKeeper's tree to the simulator.
+public final class ZooKeeperSimulation implements FeatureSimulation {
+    @Override
+    public Workload workload(WorkloadContext context) {
+        return new ZooKeeperWorkload(context);
+    }
+}
