@@ -67,6 +67,7 @@ public final class ProtocolContext implements AutoCloseable {
     private final HotKeys hotKeys = new HotKeys(System.nanoTime());
     private final RevisionTimes revisionTimes = new RevisionTimes();
     private final CompletableFuture<Void> modulesReady;
+    private final ExecutorService blockingExecutor = Executors.newVirtualThreadPerTaskExecutor();
     private final StateReaders stateReaders;
     private final MemberControllers controllers;
     private final Map<Class<?>, Object> shared = new HashMap<>();
@@ -97,7 +98,7 @@ public final class ProtocolContext implements AutoCloseable {
                 1,
                 TimeUnit.SECONDS);
         this.stateReaders = new StateReaders(member, threads("state-reads"), watchExecutor, timers);
-        this.controllers = new MemberControllers(member, this::provided);
+        this.controllers = new MemberControllers(member, blockingExecutor, this::provided);
         this.modulesReady = ModuleReadiness.await(member, timers);
     }
 
@@ -177,6 +178,11 @@ public final class ProtocolContext implements AutoCloseable {
     /// wait.
     public ExecutorService backgroundExecutor() {
         return backgroundExecutor;
+    }
+
+    /// Runs each task on a virtual thread of its own, so it may block. The caller limits how many there are.
+    public ExecutorService blockingExecutor() {
+        return blockingExecutor;
     }
 
     /// Runs short tasks later; they never block.
@@ -259,6 +265,7 @@ public final class ProtocolContext implements AutoCloseable {
         passwordHasher.close();
         watchExecutor.shutdown();
         backgroundExecutor.shutdownNow();
+        blockingExecutor.shutdownNow();
     }
 
     private static void close(Object each) {

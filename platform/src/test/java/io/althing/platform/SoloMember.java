@@ -17,6 +17,7 @@ import io.althing.store.command.MemoryBudget;
 import io.althing.store.command.RangePageQuery;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.engine.MemoryDirectory;
+import io.althing.store.module.StateMachineModules;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -45,7 +46,7 @@ public final class SoloMember implements Member, AutoCloseable {
     public static final long ELECTION_TIMEOUT_MILLIS = 100;
 
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
-    private final Store store = Store.open(new MemoryDirectory().open(), Features.stateMachines());
+    private final Store store;
     private final AtomicLong lastId = new AtomicLong(1000);
 
     /// For temporary files of protocols.
@@ -76,6 +77,11 @@ public final class SoloMember implements Member, AutoCloseable {
     public volatile Outcome.@Nullable Reason trouble;
 
     public SoloMember() {
+        this(Features.stateMachines());
+    }
+
+    public SoloMember(StateMachineModules modules) {
+        store = Store.open(new MemoryDirectory().open(), modules);
         store.apply(TERM, 1, List.of(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST)));
         store.publish();
     }

@@ -10,8 +10,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -26,13 +25,14 @@ public final class MemberControllers implements MetricsSource, AutoCloseable {
 
     private final Member member;
     private final Function<Class<?>, Object> provided;
-    private final ExecutorService blocking = Executors.newVirtualThreadPerTaskExecutor();
+    private final Executor blocking;
     private final List<Running> running = new CopyOnWriteArrayList<>();
     private final LogThrottle throttle = new LogThrottle();
 
     /// @param provided returns the settings or the I/O of a type
-    public MemberControllers(Member member, Function<Class<?>, Object> provided) {
+    public MemberControllers(Member member, Executor blocking, Function<Class<?>, Object> provided) {
         this.member = member;
+        this.blocking = blocking;
         this.provided = provided;
     }
 
@@ -81,6 +81,5 @@ public final class MemberControllers implements MetricsSource, AutoCloseable {
             each.scheduler.close();
         }
         running.clear();
-        blocking.shutdownNow();
     }
 }

@@ -64,7 +64,9 @@ public final class StateReaders implements AutoCloseable {
 
     void add(Subscription subscription) {
         subscriptions.add(subscription);
-        if (isDrained) {
+        if (subscription.isOver()) {
+            subscriptions.remove(subscription);
+        } else if (isDrained) {
             subscription.fail(GrpcErrors.serverStopped());
         }
     }

@@ -53,6 +53,10 @@ public final class Subscription implements AutoCloseable {
         return !isOver.get();
     }
 
+    boolean isOver() {
+        return isOver.get();
+    }
+
     void fail(StatusRuntimeException error) {
         if (end()) {
             onEnd.accept(error);

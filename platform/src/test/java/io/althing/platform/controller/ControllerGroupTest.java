@@ -1,0 +1,179 @@
+package io.althing.platform.controller;
+
+import static io.althing.platform.Notes.MACHINE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.node.Outcome;
+import io.althing.node.environment.Cancellable;
+import io.althing.node.environment.SerialScheduler;
+import io.althing.platform.Notes;
+import io.althing.platform.SoloMember;
+import io.althing.platform.grpc.ModuleRequests;
+import io.althing.store.command.RangeQuery;
+import io.althing.store.module.StateMachineModules;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Controllers in virtual time, over a member that applies on a thread of its own.
+class ControllerGroupTest {
+    private static final long MILLI = 1_000_000;
+
+    private record Task(long atNanos, long number, Runnable action) {}
+
+    private final SoloMember member = new SoloMember(StateMachineModules.of(MACHINE));
+    private final PriorityQueue<Task> tasks =
+            new PriorityQueue<>(Comparator.comparingLong(Task::atNanos).thenComparingLong(Task::number));
+    private final List<String> events = new ArrayList<>();
+    private long nowNanos;
+    private long lastNumber;
+
+    private final SerialScheduler scheduler = new SerialScheduler() {
+        @Override
+        public void execute(Runnable task) {
+            schedule(0, task);
+        }
+
+        @Override
+        public Cancellable schedule(long delayNanos, Runnable action) {
+            synchronized (tasks) {
+                var task = new Task(nowNanos + delayNanos, ++lastNumber, action);
+                tasks.add(task);
+                return () -> tasks.remove(task);
+            }
+        }
+
+        @Override
+        public void close() {}
+    };
+
+    @AfterEach
+    void close() {
+        member.close();
+    }
+
+    private void start(ControllerSpec spec) {
+        var environment = new ControllerEnvironment(
+                member,
+                scheduler,
+                () -> nowNanos,
+                new SplittableRandom(1),
+                Runnable::run,
+                _ -> "provided",
+                (_, defect) -> events.add("defect " + defect.getMessage()));
+        ControllerGroup.start(environment, List.of(spec));
+    }
+
+    private void startAtLeader(Function<ControllerContext, CompletionStage<Long>> pass) {
+        start(ControllerSpec.atLeader("test", context -> {
+            context.watch(MACHINE, Notes.NOTES.all().range());
+            return new Controller() {
+                @Override
+                public CompletionStage<Long> reconcile(long nowMillis) {
+                    events.add("pass " + nowNanos / MILLI);
+                    return pass.apply(context);
+                }
+
+                @Override
+                public void close() {
+                    events.add("close");
+                }
+            };
+        }));
+    }
+
+    /// Runs the tasks up to a time, each after the member has answered all earlier requests.
+    private void runUntil(long millis) {
+        while (true) {
+            var idle = new CompletableFuture<Object>();
+            member.readLocal(RangeQuery.of(Notes.NOTES.all().range()), idle::complete);
+            idle.join();
+            Task next;
+            synchronized (tasks) {
+                boolean isDue = !tasks.isEmpty() && tasks.peek().atNanos <= millis * MILLI;
+                next = isDue ? tasks.remove() : null;
+                nowNanos = isDue ? next.atNanos : millis * MILLI;
+            }
+            if (next == null) {
+                return;
+            }
+            next.action.run();
+        }
+    }
+
+    private void write(Notes.Operation operation) {
+        ModuleRequests.send(member, MACHINE.command(operation)).join();
+    }
+
+    @Test
+    void passesFollowTheStartChangesAndTheRequestedTime() {
+        startAtLeader(_ -> Controller.next(events.size() == 2 ? 500 : Controller.IDLE));
+        runUntil(50);
+        write(new Notes.Write("a", "ann", ""));
+        runUntil(5_000);
+        assertThat(events).containsExactly("pass 0", "pass 50", "pass 550");
+        assertThat(member.confirmed).hasValue(3);
+    }
+
+    @Test
+    void aLeaderThatNoMajorityConfirmsMakesNoPass() {
+        member.trouble = Outcome.Reason.TIMED_OUT;
+        startAtLeader(_ -> Controller.next(Controller.IDLE));
+        runUntil(1_000);
+        assertThat(events).isEmpty();
+        member.trouble = null;
+        runUntil(2_000);
+        assertThat(events).containsExactly("pass 1750");
+    }
+
+    @Test
+    void theEndOfTheTermClosesTheControllerAndDropsItsTasks() {
+        startAtLeader(context -> {
+            context.schedule(1_000, () -> events.add("task"));
+            return Controller.next(Controller.IDLE);
+        });
+        runUntil(50);
+        member.leaderId = 8;
+        write(new Notes.Write("a", "ann", ""));
+        runUntil(2_000);
+        member.leaderId = SoloMember.ID;
+        runUntil(2_500);
+        assertThat(events).containsExactly("pass 0", "close", "pass 2100");
+    }
+
+    @Test
+    void failuresBackOffAndOnlyUnexpectedOnesAreDefects() {
+        startAtLeader(context -> switch (events.size()) {
+            case 1 -> CompletableFuture.failedFuture(new IOException("refused"));
+            case 2 -> context.await(new CompletableFuture<Long>(), 100);
+            case 3 -> throw new IllegalStateException("bug");
+            default -> Controller.next(Controller.IDLE);
+        });
+        runUntil(10);
+        write(new Notes.Write("a", "ann", "does not shorten the back-off"));
+        runUntil(60_000);
+        assertThat(events).containsExactly("pass 0", "pass 250", "pass 850", "defect bug", "pass 1850");
+    }
+
+    @Test
+    void anOperationIsProposedUntilNothingIsDueWithOneConfirmation() {
+        for (int i = 1; i <= 5; i++) {
+            write(new Notes.Write("n" + i, new Notes.Note("ann", ""), 0, i));
+        }
+        write(new Notes.Write("later", new Notes.Note("ann", ""), 0, Long.MAX_VALUE / 2));
+        start(ControllerSpec.whenDue("expiry", MACHINE, Notes.EXPIRIES, new Notes.Expire()));
+        runUntil(1_000);
+        assertThat(Notes.NOTES.all().keys(member.store().keys(MACHINE.number()), 10))
+                .containsExactly("later");
+        assertThat(member.logged).hasValue(6 + 3);
+        assertThat(member.confirmed).hasValue(1);
+    }
+}

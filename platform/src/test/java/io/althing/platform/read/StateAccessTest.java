@@ -1,0 +1,194 @@
+package io.althing.platform.read;
+
+import static io.althing.platform.Notes.MACHINE;
+import static io.althing.platform.Notes.NOTES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.node.Outcome;
+import io.althing.platform.Notes;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.ProtocolOptions;
+import io.althing.platform.SoloMember;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.RangePermission;
+import io.althing.store.command.AuthChange;
+import io.althing.store.command.Command;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.StateMachineModules;
+import io.althing.store.watch.KeyEvent;
+import io.grpc.StatusRuntimeException;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class StateAccessTest {
+    private static final Caller ROOT = Caller.of("root");
+    private static final Caller ANN = Caller.of("ann");
+    private static final KeyRange KEY = KeyRange.single(Bytes.utf8("a"));
+    private static final ReadPermission PERMISSION = ReadPermission.of(KEY);
+
+    private final SoloMember member = new SoloMember(StateMachineModules.of(MACHINE));
+    private final ProtocolContext context = new ProtocolContext(member, ProtocolOptions.DEFAULT);
+    private final StateAccess<Notes.Operation> notes = context.access(MACHINE);
+    private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
+    private volatile boolean isReady = true;
+
+    @BeforeEach
+    void enableAuthentication() {
+        for (String name : List.of("root", "ann")) {
+            apply(new AuthChange.AddUser(name, ""));
+            apply(new AuthChange.AddRole(name));
+            apply(new AuthChange.GrantRole(name, name));
+        }
+        apply(new AuthChange.GrantPermission("ann", new RangePermission(RangePermission.Access.READ, KEY)));
+        apply(new AuthChange.Enable(Bytes.utf8("key")));
+        write("a", "first");
+    }
+
+    @AfterEach
+    void close() {
+        context.close();
+        member.close();
+    }
+
+    private void apply(Command command) {
+        var done = new CompletableFuture<Object>();
+        member.write(command.onBehalfOf(ROOT), done::complete);
+        done.join();
+    }
+
+    private void write(String name, String text) {
+        notes.write(ROOT, new Notes.Write(name, "root", text), Notes.Done.class).join();
+    }
+
+    private static String text(KeyspaceView keys, String name) {
+        return NOTES.get(keys, name) instanceof Notes.Note note ? note.text() : "";
+    }
+
+    private static String errorOf(CompletableFuture<?> result) {
+        return result.handle((_, failure) -> GrpcErrors.of(failure).getMessage())
+                .join();
+    }
+
+    private String next() throws InterruptedException {
+        return received.poll(30, TimeUnit.SECONDS);
+    }
+
+    private void ended(StatusRuntimeException error) {
+        received.add(error.getStatus().getCode().name());
+    }
+
+    /// Observes the text of the note that the text of the note "a" names.
+    private Subscription observe() {
+        return notes.observe(
+                ANN,
+                PERMISSION,
+                Consistency.LINEARIZABLE,
+                keys -> Observed.of(
+                        text(keys, "a") + "=" + text(keys, text(keys, "a")),
+                        NOTES.where("a").range(),
+                        NOTES.where(text(keys, "a")).range()),
+                new Observer<>() {
+                    @Override
+                    public void next(String value) {
+                        isReady = !value.equals("b=1");
+                        received.add(value);
+                    }
+
+                    @Override
+                    public void ended(StatusRuntimeException error) {
+                        StateAccessTest.this.ended(error);
+                    }
+
+                    @Override
+                    public boolean isReady() {
+                        return isReady;
+                    }
+                });
+    }
+
+    private void follow(long from) {
+        var listener = new ChangeFeed.Listener() {
+            @Override
+            public void changed(List<KeyEvent> events) {
+                events.forEach(
+                        event -> received.add(NOTES.rowOf(event.pair()).value().text()));
+            }
+
+            @Override
+            public long restart() {
+                long revision = member.store().revision();
+                received.add("restart");
+                return revision;
+            }
+        };
+        notes.follow(ANN, PERMISSION, NOTES.where("a").range(), from, listener, this::ended);
+    }
+
+    @Test
+    void readsAndWritesNeedTheirPermissionAndFailWithTheCause() {
+        assertThat(notes.read(ANN, PERMISSION, keys -> text(keys, "a")).join()).isEqualTo("first");
+        assertThat(errorOf(notes.read(ANN, ReadPermission.ROOT, _ -> ""))).startsWith("PERMISSION_DENIED");
+        assertThat(errorOf(notes.write(ANN, new Notes.Write("a", "ann", ""), Notes.Done.class)))
+                .startsWith("PERMISSION_DENIED");
+        assertThat(errorOf(notes.write(ROOT, new Notes.Write("a", "", "refuse"), Notes.Done.class)))
+                .isEqualTo("ABORTED: althing: the text asks for it");
+        member.trouble = Outcome.Reason.NO_LEADER;
+        assertThat(errorOf(notes.read(ANN, PERMISSION, _ -> ""))).startsWith("UNAVAILABLE");
+        assertThat(notes.read(ANN, PERMISSION, Consistency.SERIALIZABLE, keys -> text(keys, "a"))
+                        .join())
+                .isEqualTo("first");
+    }
+
+    @Test
+    void anObservationFollowsWhatItsValueDependsOnAndWaitsForItsClient() throws InterruptedException {
+        Subscription subscription = observe();
+        assertThat(next()).isEqualTo("first=");
+        write("a", "b");
+        assertThat(next()).isEqualTo("b=");
+        write("b", "1");
+        assertThat(next()).isEqualTo("b=1");
+        write("b", "2");
+        write("b", "3");
+        isReady = true;
+        subscription.resume();
+        assertThat(next()).isEqualTo("b=3");
+        context.drain();
+        assertThat(next()).isEqualTo("UNAVAILABLE");
+    }
+
+    @Test
+    void aSubscriptionGoesOnAfterACompaction() throws InterruptedException {
+        write("a", "second");
+        write("a", "third");
+        apply(new Command.Compact(member.store().revision()));
+        follow(1);
+        assertThat(next()).isEqualTo("restart");
+        write("a", "fourth");
+        assertThat(next()).isEqualTo("fourth");
+    }
+
+    @Test
+    void nothingIsDeliveredAfterThePermissionIsRevoked() throws InterruptedException {
+        follow(member.store().revision() + 1);
+        apply(new AuthChange.RevokePermission("ann", KEY));
+        write("a", "secret");
+        assertThat(next()).isEqualTo("PERMISSION_DENIED");
+    }
+
+    @Test
+    void anIdleSubscriptionEndsWhenItsUserIsDeleted() throws InterruptedException {
+        observe();
+        assertThat(next()).isEqualTo("first=");
+        apply(new AuthChange.DeleteUser("ann"));
+        assertThat(next()).isEqualTo("PERMISSION_DENIED");
+    }
+}
