@@ -7,12 +7,16 @@ import io.althing.node.environment.FatalErrorHandler;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.node.runtime.MemberStartup;
 import io.althing.node.runtime.RunningMember;
+import io.althing.platform.controller.ControllerEnvironment;
+import io.althing.platform.controller.ControllerGroup;
+import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.Features;
 import io.althing.raft.membership.Configuration;
 import io.althing.raft.membership.MemberId;
 import io.althing.simulation.run.TraceListener.TraceKind;
 import io.althing.store.engine.MemoryDirectory;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -154,6 +158,33 @@ public final class SimMember {
                 new NodeMetrics(Long.MAX_VALUE),
                 Features.stateMachines());
         next.attempt(() -> begin(environment));
+        if (isUp()) {
+            startControllers(next);
+        }
+    }
+
+    /// Runs the background work of all features, on a scheduler for each feature as in a real member.
+    private void startControllers(SimProcess process) {
+        for (Feature feature : Features.installed()) {
+            if (!feature.controllers().isEmpty()) {
+                var environment = new ControllerEnvironment(
+                        member(),
+                        process.executor(20_000),
+                        process.clock(),
+                        scheduler.randomness().of("controllers of " + feature.name() + " at " + id, lives),
+                        process.executor(2_000_000),
+                        type -> Objects.requireNonNull(provided(type), () -> "no workload provides " + type),
+                        this::failRun);
+                ControllerGroup.start(environment, feature.controllers());
+            }
+        }
+    }
+
+    /// Throws in an event of its own, because a future would swallow the error here.
+    private void failRun(String controller, Throwable defect) {
+        scheduler.after(0, () -> {
+            throw new AssertionError("controller " + controller + " of member " + id + " failed: " + defect, defect);
+        });
     }
 
     private void begin(Environment environment) {
