@@ -222,7 +222,11 @@ class PagesTest {
                     .startsWith("HTTP/1.1 200")
                     .contains("application/json", "\"/althing/v1/sessions/open\"", "A session is a lease.");
             assertThat(ask(clients(server), "POST", "/althing/v1/openapi.json", ""))
-                    .startsWith("HTTP/1.1 405");
+                    .startsWith("HTTP/1.1 405")
+                    .contains("allow: GET, HEAD");
+            assertThat(ask(clients(server), "HEAD", "/althing/v1/openapi.json", ""))
+                    .startsWith("HTTP/1.1 200")
+                    .endsWith("\r\n\r\n");
         }
     }
 

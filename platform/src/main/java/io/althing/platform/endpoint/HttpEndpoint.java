@@ -12,4 +12,14 @@ import java.util.function.Consumer;
 /// @param listen the setting that holds the URLs, one of the module's own
 /// @param bodyBytesMax a longer request gets the status 413, and its connection is closed
 /// @param handler runs on the event loop of all clients, must not block, and responds now or later
-public record HttpEndpoint(ProtocolSetting<List<ListenUrl>> listen, int bodyBytesMax, Consumer<HttpExchange> handler) {}
+/// @param routes what the handler serves: those of its [HttpRouter]
+public record HttpEndpoint(
+        ProtocolSetting<List<ListenUrl>> listen,
+        int bodyBytesMax,
+        Consumer<HttpExchange> handler,
+        List<? extends RoutePattern> routes) {
+    /// An endpoint whose handler has no router.
+    public HttpEndpoint(ProtocolSetting<List<ListenUrl>> listen, int bodyBytesMax, Consumer<HttpExchange> handler) {
+        this(listen, bodyBytesMax, handler, List.of());
+    }
+}

@@ -7,11 +7,12 @@ import java.util.function.Consumer;
 /// connections and the length of requests, does TLS, checks `--host-whitelist` and `--cors`, and
 /// responds with 503 until the member has caught up with the cluster.
 ///
+/// @param method the server responds to other methods with 405; `GET` includes `HEAD`
 /// @param path begins with a slash and has none at its end. The route serves this path and all
 ///     below it; of two routes the longer one wins. Paths that the server itself serves, such as
 ///     `/health`, are not allowed, nor are those of JSON routes, such as `/v3`
 /// @param handler runs on the event loop of all clients, must not block, and responds now or later
-public record HttpRoute(String path, Consumer<HttpExchange> handler) {
+public record HttpRoute(String method, String path, Consumer<HttpExchange> handler) implements RoutePattern {
     private static final Set<String> OF_SERVER =
             Set.of("ui", "health", "livez", "readyz", "metrics", "version", "debug");
 
@@ -22,8 +23,13 @@ public record HttpRoute(String path, Consumer<HttpExchange> handler) {
         }
     }
 
-    public boolean serves(String requested) {
-        return requested.startsWith(path)
-                && (requested.length() == path.length() || requested.charAt(path.length()) == '/');
+    /// A route for all methods.
+    public HttpRoute(String path, Consumer<HttpExchange> handler) {
+        this(ANY_METHOD, path, handler);
+    }
+
+    @Override
+    public String pattern() {
+        return path + "/{*}";
     }
 }

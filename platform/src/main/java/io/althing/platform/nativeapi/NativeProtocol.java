@@ -68,7 +68,7 @@ final class NativeProtocol implements Protocol, ActivitySource {
     public List<HttpRoute> httpRoutes() {
         var document = new OpenApiPage(methods.byPath(), context.backgroundExecutor());
         return Stream.concat(
-                        Stream.of(new HttpRoute(JsonGateway.OPENAPI_PATH, document::respond)),
+                        Stream.of(new HttpRoute("GET", JsonGateway.OPENAPI_PATH, document::respond)),
                         features.stream().flatMap(feature -> feature.httpRoutes().stream()))
                 .toList();
     }

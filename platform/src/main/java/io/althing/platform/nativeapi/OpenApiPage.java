@@ -6,7 +6,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import java.io.IOException;
@@ -32,13 +31,6 @@ final class OpenApiPage {
     }
 
     void respond(HttpExchange exchange) {
-        HttpMethod method = exchange.request().method();
-        if (!method.equals(HttpMethod.GET) && !method.equals(HttpMethod.HEAD)) {
-            var refusal = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.METHOD_NOT_ALLOWED);
-            refusal.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD");
-            exchange.respond(refusal);
-            return;
-        }
         document().whenComplete((json, failure) -> {
             if (failure != null) {
                 exchange.respond(500, "the OpenAPI document cannot be made: " + failure.getMessage() + "\n");

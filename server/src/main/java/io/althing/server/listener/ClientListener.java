@@ -126,7 +126,7 @@ public final class ClientListener implements AutoCloseable {
                 gateway,
                 protocols.gateway()::isResponsibleFor,
                 gateway == null ? null : new ConsoleHandler(gateway, clusterOverview),
-                protocols.httpRoutes(),
+                protocols.httpRouter(),
                 member::isCaughtUp);
         try {
             listener.listen(config, member, protocols, calls, http);

@@ -3,6 +3,7 @@ package io.althing.server.listener;
 import io.althing.node.transport.NettyChannels;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpRoute;
+import io.althing.platform.endpoint.HttpRouter;
 import io.althing.platform.gateway.JsonGateway;
 import io.althing.server.config.ClientListenerOptions;
 import io.althing.server.console.ConsoleHandler;
@@ -41,6 +42,9 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     private static final String NOT_READY =
             "this member has not caught up with the cluster yet; try again, or another member\n";
+
+    private static final HttpPages.Page WRONG_METHOD =
+            text(HttpResponseStatus.METHOD_NOT_ALLOWED, "Method Not Allowed\n");
 
     private final HttpServices services;
     private final String certificateUser;
@@ -88,8 +92,10 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
         boolean isKept = HttpUtil.isKeepAlive(request);
         boolean isHead = request.method().equals(HttpMethod.HEAD);
-        String path = new QueryStringDecoder(request.uri()).path();
-        HttpRoute route = services.route(path);
+        var uri = new QueryStringDecoder(request.uri());
+        String path = uri.path();
+        var found = services.router().find(isHead ? "GET" : request.method().name(), uri.rawPath());
+        HttpRoute route = found instanceof HttpRouter.Found<HttpRoute> match ? match.route() : null;
         JsonGateway gateway = services.gateway();
         ConsoleHandler console = services.console();
         if (isBusy()) {
@@ -118,13 +124,15 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
                     new RouteExchange(context, request, new ClientConnection(address(context), certificateUser));
             open = exchange;
             route.handler().accept(exchange);
-        } else if (!request.method().equals(HttpMethod.GET) && !isHead) {
+        } else if (found instanceof HttpRouter.Missing<HttpRoute>(var allowed) && !allowed.isEmpty()) {
             send(
                     context,
                     isKept,
-                    false,
-                    text(HttpResponseStatus.METHOD_NOT_ALLOWED, "Method Not Allowed\n"),
-                    "GET, HEAD");
+                    isHead,
+                    WRONG_METHOD,
+                    String.join(", ", allowed).replace("GET", "GET, HEAD"));
+        } else if (!request.method().equals(HttpMethod.GET) && !isHead) {
+            send(context, isKept, false, WRONG_METHOD, "GET, HEAD");
         } else {
             services.pages().get(request.uri(), page -> send(context, isKept, isHead, page));
         }
@@ -133,7 +141,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private void call(
             JsonGateway gateway, ChannelHandlerContext context, FullHttpRequest request, String path, boolean isKept) {
         if (!request.method().equals(HttpMethod.POST)) {
-            send(context, isKept, false, text(HttpResponseStatus.METHOD_NOT_ALLOWED, "Method Not Allowed\n"), "POST");
+            send(context, isKept, false, WRONG_METHOD, "POST");
             return;
         }
         GatewayResponse answer = new GatewayResponse(context, isKept);

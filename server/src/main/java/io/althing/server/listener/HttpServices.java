@@ -1,6 +1,7 @@
 package io.althing.server.listener;
 
 import io.althing.platform.endpoint.HttpRoute;
+import io.althing.platform.endpoint.HttpRouter;
 import io.althing.platform.gateway.JsonGateway;
 import io.althing.server.console.ConsoleHandler;
 import java.util.List;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param gateway null where it is not served
 /// @param isGatewayPath whether a path belongs to the gateway, also where that is off
 /// @param console null where it is not served
-/// @param routes of protocols, the longest path first
+/// @param router has the routes of protocols
 /// @param isCaughtUp whether the member has applied what was committed when it started, which
 ///     routes need
 record HttpServices(
@@ -21,20 +22,10 @@ record HttpServices(
         @Nullable JsonGateway gateway,
         Predicate<String> isGatewayPath,
         @Nullable ConsoleHandler console,
-        List<HttpRoute> routes,
+        HttpRouter<HttpRoute> router,
         BooleanSupplier isCaughtUp) {
-    HttpServices {
-        routes = List.copyOf(routes);
-    }
-
     /// For a port of monitoring: the same pages, and no access to data.
     HttpServices onlyPages() {
-        return new HttpServices(pages, null, isGatewayPath, null, List.of(), () -> false);
-    }
-
-    /// Returns the route that serves a path; null for none.
-    @Nullable
-    HttpRoute route(String path) {
-        return routes.stream().filter(route -> route.serves(path)).findFirst().orElse(null);
+        return new HttpServices(pages, null, isGatewayPath, null, new HttpRouter<>(List.of()), () -> false);
     }
 }

@@ -8,6 +8,7 @@ import io.althing.platform.ProtocolOptions;
 import io.althing.platform.activity.ActivitySource;
 import io.althing.platform.endpoint.GrpcEndpoint;
 import io.althing.platform.endpoint.HttpRoute;
+import io.althing.platform.endpoint.HttpRouter;
 import io.althing.platform.gateway.JsonGateway;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.server.config.EnabledProtocol;
@@ -123,12 +124,12 @@ public final class RunningProtocols implements AutoCloseable {
     }
 
     /// Longer paths come first: the first route that serves a path is the right one.
-    List<HttpRoute> httpRoutes() {
-        return protocols()
+    HttpRouter<HttpRoute> httpRouter() {
+        return new HttpRouter<>(protocols()
                 .flatMap(protocol -> protocol.httpRoutes().stream())
                 .sorted(Comparator.comparingInt(
                         (HttpRoute route) -> -route.path().length()))
-                .toList();
+                .toList());
     }
 
     List<MetricsSource> metrics() {

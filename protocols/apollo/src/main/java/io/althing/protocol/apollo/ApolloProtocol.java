@@ -15,7 +15,7 @@ import io.althing.protocol.apollo.client.NotificationRoutes;
 import io.althing.protocol.apollo.client.ServiceRoutes;
 import io.althing.protocol.apollo.http.ApiMetrics;
 import io.althing.protocol.apollo.http.ApiRoute;
-import io.althing.protocol.apollo.http.ApiRouter;
+import io.althing.protocol.apollo.http.ApolloApi;
 import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.protocol.apollo.openapi.OpenApi;
 import java.time.InstantSource;
@@ -27,7 +27,7 @@ final class ApolloProtocol implements Protocol {
     private final int requestBytesMax;
     private final ConfigAccess access;
     private final ApiMetrics metrics = new ApiMetrics();
-    private final ApiRouter router;
+    private final ApolloApi api;
 
     ApolloProtocol(ProtocolContext context, ProtocolSettings settings) {
         this.requestBytesMax = context.options().requestBytesMax();
@@ -52,12 +52,12 @@ final class ApolloProtocol implements Protocol {
                         new OpenApi(context.member(), access, namespaces, callers).routes())
                 .flatMap(List::stream)
                 .toList();
-        this.router = new ApiRouter(context.responseBudget(), metrics, routes);
+        this.api = new ApolloApi(context.responseBudget(), metrics, routes);
     }
 
     @Override
     public List<HttpEndpoint> httpEndpoints() {
-        return List.of(new HttpEndpoint(ApolloProtocolModule.LISTEN_URLS, requestBytesMax, router::accept));
+        return List.of(new HttpEndpoint(ApolloProtocolModule.LISTEN_URLS, requestBytesMax, api::accept, api.routes()));
     }
 
     @Override

@@ -12,7 +12,7 @@ import io.althing.protocol.consul.health.HealthRoutes;
 import io.althing.protocol.consul.http.ApiEnvironment;
 import io.althing.protocol.consul.http.ApiMetrics;
 import io.althing.protocol.consul.http.ApiRoute;
-import io.althing.protocol.consul.http.ApiRouter;
+import io.althing.protocol.consul.http.ConsulApi;
 import io.althing.protocol.consul.http.ConsulAuthenticator;
 import io.althing.protocol.consul.http.OtherDatacenters;
 import io.althing.protocol.consul.http.QueryRunner;
@@ -35,7 +35,7 @@ final class ConsulProtocol implements Protocol {
     private final ApiMetrics metrics = new ApiMetrics();
     private final QueryRunner queries;
     private final OtherDatacenters otherDatacenters;
-    private final ApiRouter router;
+    private final ConsulApi api;
 
     /// @param ready registers the node of this member; completes when that is done
     /// @throws IOException if the certificate authorities of another data centre cannot be read
@@ -46,7 +46,7 @@ final class ConsulProtocol implements Protocol {
         var memory = new ResponseMemory(context.responseBudget());
         this.otherDatacenters = new OtherDatacenters(context, memory);
         var environment = new ApiEnvironment(context, authenticator, queries, memory, otherDatacenters, metrics, ready);
-        this.router = new ApiRouter(environment, routes());
+        this.api = new ConsulApi(environment, routes());
     }
 
     private static List<ApiRoute> routes() {
@@ -68,7 +68,7 @@ final class ConsulProtocol implements Protocol {
 
     @Override
     public List<HttpEndpoint> httpEndpoints() {
-        return List.of(new HttpEndpoint(ConsulProtocolModule.LISTEN_URLS, requestBytesMax, router::accept));
+        return List.of(new HttpEndpoint(ConsulProtocolModule.LISTEN_URLS, requestBytesMax, api::accept, api.routes()));
     }
 
     @Override

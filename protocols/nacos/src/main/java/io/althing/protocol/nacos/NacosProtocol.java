@@ -47,7 +47,7 @@ final class NacosProtocol implements Protocol {
 
     @Override
     public List<HttpEndpoint> httpEndpoints() {
-        return List.of(new HttpEndpoint(NacosProtocolModule.LISTEN_URLS, requestBytesMax, http::accept));
+        return List.of(new HttpEndpoint(NacosProtocolModule.LISTEN_URLS, requestBytesMax, http::accept, http.routes()));
     }
 
     @Override

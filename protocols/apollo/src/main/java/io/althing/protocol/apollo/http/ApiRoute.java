@@ -1,14 +1,14 @@
 package io.althing.protocol.apollo.http;
 
+import io.althing.platform.endpoint.RoutePattern;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /// A call of the API.
 ///
-/// @param method such as `GET`
-/// @param path such as `/configs/{}/{}/{}`; each `{}` stands for one part of the path
 /// @param handler runs on the event loop of all clients and must not block. Its result is cancelled
 ///     if the client disconnects. It fails with an [io.grpc.StatusRuntimeException], which the
 ///     client receives as an HTTP status and a text, or an [IllegalArgumentException] for a request
 ///     that is not valid
-public record ApiRoute(String method, String path, Function<ApiRequest, CompletableFuture<ApiResponse>> handler) {}
+public record ApiRoute(String method, String pattern, Function<ApiRequest, CompletableFuture<ApiResponse>> handler)
+        implements RoutePattern {}

@@ -1,15 +1,13 @@
 package io.althing.protocol.consul.http;
 
+import io.althing.platform.endpoint.RoutePattern;
 import java.util.function.Consumer;
 
 /// A call of the API.
 ///
-/// @param method such as `GET`
-/// @param path such as `/v1/agent/service/{}`. `{}` stands for one part of the path, and `{*}` at the
-///     end for the rest of it with its slashes, which may be empty: see [ApiCall#part]
 /// @param handler runs on the event loop of all clients and must not block. It responds, now or
 ///     later, or throws an [ApiException]
-public record ApiRoute(String method, String path, Consumer<ApiCall> handler) {
+public record ApiRoute(String method, String pattern, Consumer<ApiCall> handler) implements RoutePattern {
     public static ApiRoute get(String path, Consumer<ApiCall> handler) {
         return new ApiRoute("GET", path, handler);
     }

@@ -7,7 +7,9 @@ import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.endpoint.HttpExchange;
+import io.althing.platform.endpoint.HttpRouter;
 import io.althing.platform.endpoint.ResponseBodies;
+import io.althing.platform.endpoint.RoutePattern;
 import io.althing.protocol.nacos.config.ConfigFile;
 import io.althing.protocol.nacos.config.ConfigRequests;
 import io.althing.protocol.nacos.config.Configs;
@@ -16,6 +18,7 @@ import io.althing.protocol.nacos.connection.NacosAuthenticator;
 import io.althing.protocol.nacos.naming.NamingRequests;
 import io.althing.protocol.nacos.wire.NacosError;
 import io.althing.store.auth.Caller;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -25,14 +28,15 @@ import java.util.function.Function;
 /// Nacos' HTTP API: logins, and what scripts use of configuration and services. Version 1 responds
 /// with plain texts, the later ones with JSON.
 public final class HttpApi {
-    private interface Route extends Function<HttpCall, CompletableFuture<HttpAnswer>> {}
+    private record Route(String method, String pattern, Function<HttpCall, CompletableFuture<HttpAnswer>> handler)
+            implements RoutePattern {}
 
     private final Member member;
     private final NacosAuthenticator authenticator;
     private final Configs configs;
     private final NamingRequests naming;
     private final ResponseBodies bodies;
-    private final Map<String, Route> routes = new TreeMap<>();
+    private final HttpRouter<Route> router;
 
     public HttpApi(ProtocolContext context, NacosAuthenticator authenticator, Configs configs, NamingRequests naming) {
         this.member = context.member();
@@ -41,30 +45,38 @@ public final class HttpApi {
         this.naming = naming;
         this.bodies = new ResponseBodies(context.responseBudget());
         var login = new Login(context);
-        routes.put("POST /nacos/v1/auth/login", login::respond);
-        routes.put("POST /nacos/v1/auth/users/login", login::respond);
-        routes.put("POST /nacos/v3/auth/user/login", login::respond);
-        routes.put("GET /nacos/v1/cs/configs", call -> find(call, HttpApi::plain));
-        routes.put("POST /nacos/v1/cs/configs", call -> publish(call, HttpAnswer.text(200, "true")));
-        routes.put("DELETE /nacos/v1/cs/configs", call -> remove(call, HttpAnswer.text(200, "true")));
-        routes.put("GET /nacos/v2/cs/config", call -> find(call, file -> HttpAnswer.result(file.text())));
-        routes.put("POST /nacos/v2/cs/config", call -> publish(call, HttpAnswer.result(true)));
-        routes.put("DELETE /nacos/v2/cs/config", call -> remove(call, HttpAnswer.result(true)));
-        routes.put("GET /nacos/v3/client/cs/config", call -> find(call, HttpApi::described));
-        routes.put("POST /nacos/v3/admin/cs/config", call -> publish(call, HttpAnswer.result(true)));
-        routes.put("DELETE /nacos/v3/admin/cs/config", call -> remove(call, HttpAnswer.result(true)));
-        routes.put(
-                "GET /nacos/v1/ns/instance/list",
-                call -> instances(call, service -> HttpAnswer.json(grouped(service))));
-        routes.put(
-                "GET /nacos/v2/ns/instance/list",
-                call -> instances(call, service -> HttpAnswer.result(grouped(service))));
-        routes.put(
-                "GET /nacos/v3/client/ns/instance/list",
-                call -> instances(call, service -> HttpAnswer.result(service.getHosts())));
-        routes.put("GET /nacos/v1/console/health/readiness", _ -> ready(HttpAnswer.text(200, "OK")));
-        routes.put("GET /nacos/v2/console/health/readiness", _ -> ready(HttpAnswer.result("ok")));
-        routes.put("GET /nacos/v3/admin/core/state/readiness", _ -> ready(HttpAnswer.result("ok")));
+        this.router = new HttpRouter<>(List.of(
+                new Route("POST", "/nacos/v1/auth/login", login::respond),
+                new Route("POST", "/nacos/v1/auth/users/login", login::respond),
+                new Route("POST", "/nacos/v3/auth/user/login", login::respond),
+                new Route("GET", "/nacos/v1/cs/configs", call -> find(call, HttpApi::plain)),
+                new Route("POST", "/nacos/v1/cs/configs", call -> publish(call, HttpAnswer.text(200, "true"))),
+                new Route("DELETE", "/nacos/v1/cs/configs", call -> remove(call, HttpAnswer.text(200, "true"))),
+                new Route("GET", "/nacos/v2/cs/config", call -> find(call, file -> HttpAnswer.result(file.text()))),
+                new Route("POST", "/nacos/v2/cs/config", call -> publish(call, HttpAnswer.result(true))),
+                new Route("DELETE", "/nacos/v2/cs/config", call -> remove(call, HttpAnswer.result(true))),
+                new Route("GET", "/nacos/v3/client/cs/config", call -> find(call, HttpApi::described)),
+                new Route("POST", "/nacos/v3/admin/cs/config", call -> publish(call, HttpAnswer.result(true))),
+                new Route("DELETE", "/nacos/v3/admin/cs/config", call -> remove(call, HttpAnswer.result(true))),
+                new Route(
+                        "GET",
+                        "/nacos/v1/ns/instance/list",
+                        call -> instances(call, service -> HttpAnswer.json(grouped(service)))),
+                new Route(
+                        "GET",
+                        "/nacos/v2/ns/instance/list",
+                        call -> instances(call, service -> HttpAnswer.result(grouped(service)))),
+                new Route(
+                        "GET",
+                        "/nacos/v3/client/ns/instance/list",
+                        call -> instances(call, service -> HttpAnswer.result(service.getHosts()))),
+                new Route("GET", "/nacos/v1/console/health/readiness", _ -> ready(HttpAnswer.text(200, "OK"))),
+                new Route("GET", "/nacos/v2/console/health/readiness", _ -> ready(HttpAnswer.result("ok"))),
+                new Route("GET", "/nacos/v3/admin/core/state/readiness", _ -> ready(HttpAnswer.result("ok")))));
+    }
+
+    public List<? extends RoutePattern> routes() {
+        return router.routes();
     }
 
     public void accept(HttpExchange exchange) {
@@ -72,11 +84,11 @@ public final class HttpApi {
         boolean isPlain = exchange.request().uri().startsWith("/nacos/v1/");
         try {
             HttpCall call = HttpCall.of(exchange.request(), exchange.client());
-            Route route = routes.get(call.route());
-            answer = route == null
-                    ? CompletableFuture.completedFuture(
-                            HttpAnswer.text(404, call.route() + " is not served: see the documentation for Nacos"))
-                    : route.apply(call);
+            answer = router.find(call.method(), call.path()) instanceof HttpRouter.Found<Route> match
+                    ? match.route().handler().apply(call)
+                    : CompletableFuture.completedFuture(HttpAnswer.text(
+                            404,
+                            call.method() + " " + call.path() + " is not served: see the documentation for Nacos"));
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
         }
@@ -144,8 +156,8 @@ public final class HttpApi {
     /// Version 3 of Nacos' API has this error in the body only.
     private static HttpAnswer missing(HttpCall call) {
         var answer = failure(
-                new NacosError(404, "config data not exist"), call.route().contains("/v1/"));
-        return call.route().contains("/v3/") ? new HttpAnswer(200, answer.type(), answer.body(), Map.of()) : answer;
+                new NacosError(404, "config data not exist"), call.path().contains("/v1/"));
+        return call.path().contains("/v3/") ? new HttpAnswer(200, answer.type(), answer.body(), Map.of()) : answer;
     }
 
     private static HttpAnswer plain(ConfigFile file) {

@@ -17,10 +17,14 @@ import java.util.stream.Stream;
 
 /// A request of Nacos' HTTP API.
 ///
-/// @param route method and path: `GET /nacos/v1/cs/configs`
 /// @param parameters of the URL and, for a form, of the body
 /// @param headers a copy
-record HttpCall(String route, Map<String, List<String>> parameters, HttpHeaders headers, ClientConnection client) {
+record HttpCall(
+        String method,
+        String path,
+        Map<String, List<String>> parameters,
+        HttpHeaders headers,
+        ClientConnection client) {
     private static final String BEARER = "Bearer ";
 
     /// @throws IllegalArgumentException if the URL or the form is not valid
@@ -35,8 +39,9 @@ record HttpCall(String route, Map<String, List<String>> parameters, HttpHeaders 
                             .addAll(values));
         }
         return new HttpCall(
+                request.method().name(),
                 // Clients before version 3 add a slash to some paths.
-                request.method() + " " + url.path().replaceFirst("/$", ""),
+                url.rawPath().replaceFirst("/$", ""),
                 parameters,
                 request.headers().copy(),
                 client);

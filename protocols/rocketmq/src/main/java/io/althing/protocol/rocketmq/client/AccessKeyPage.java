@@ -10,7 +10,6 @@ import io.althing.platform.grpc.HttpStatus;
 import io.althing.store.auth.Caller;
 import io.grpc.Status;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.Objects;
 
@@ -27,12 +26,12 @@ public final class AccessKeyPage {
     }
 
     public HttpRoute route() {
-        return new HttpRoute(PATH, this::respond);
+        return new HttpRoute("GET", PATH, this::respond);
     }
 
     private void respond(HttpExchange exchange) {
         String path = new QueryStringDecoder(exchange.request().uri()).path();
-        if (!exchange.request().method().equals(HttpMethod.GET) || path.length() <= PATH.length() + 1) {
+        if (path.length() <= PATH.length() + 1) {
             exchange.respond(404, "send GET " + PATH + "/USER\n");
             return;
         }

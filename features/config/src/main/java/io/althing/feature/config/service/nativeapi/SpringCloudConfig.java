@@ -21,7 +21,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
@@ -97,15 +96,11 @@ public final class SpringCloudConfig {
     }
 
     public HttpRoute route() {
-        return new HttpRoute(PATH, this::handle);
+        return new HttpRoute("GET", PATH, this::handle);
     }
 
     private void handle(HttpExchange exchange) {
         var request = exchange.request();
-        if (!request.method().equals(HttpMethod.GET)) {
-            exchange.respond(405, "Method Not Allowed\n");
-            return;
-        }
         Query query;
         List<NamespaceId> namespaces;
         String token;

@@ -1,6 +1,7 @@
 package io.althing.protocol.apollo.http;
 
 import io.althing.platform.endpoint.HttpExchange;
+import io.althing.platform.endpoint.HttpRouter;
 import io.althing.platform.endpoint.ResponseBodies;
 import io.althing.platform.endpoint.UrlEncoding;
 import io.althing.platform.grpc.HttpStatus;
@@ -16,46 +17,66 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
 
 /// Finds the route of each request, and turns its result into a response.
-public final class ApiRouter {
-    private static final System.Logger LOG = System.getLogger(ApiRouter.class.getName());
-
-    /// @param api the first part of the path of the route
-    private record Match(String api, ApiRoute route, ApiRequest request) {}
+public final class ApolloApi {
+    private static final System.Logger LOG = System.getLogger(ApolloApi.class.getName());
 
     /// What a client receives instead of a result.
     private record ErrorBody(int status, String message) {}
 
     private final ResponseBodies bodies;
     private final ApiMetrics metrics;
+    private final HttpRouter<ApiRoute> router;
 
-    /// By the first part of their paths.
-    private final Map<String, List<ApiRoute>> routes = new TreeMap<>();
+    /// The first parts of the routes' paths. Any other first part is an environment.
+    private final Set<String> apis;
 
-    public ApiRouter(ResponseBudget budget, ApiMetrics metrics, List<ApiRoute> routes) {
+    public ApolloApi(ResponseBudget budget, ApiMetrics metrics, List<ApiRoute> routes) {
         this.bodies = new ResponseBodies(budget);
         this.metrics = metrics;
-        routes.forEach(route -> this.routes
-                .computeIfAbsent(route.path().split("/", -1)[1], _ -> new ArrayList<>())
-                .add(route));
+        this.router = new HttpRouter<>(routes);
+        this.apis = routes.stream().map(ApolloApi::api).collect(Collectors.toUnmodifiableSet());
+    }
+
+    private static String api(ApiRoute route) {
+        return route.pattern().split("/", 3)[1];
+    }
+
+    public List<ApiRoute> routes() {
+        return router.routes();
     }
 
     public void accept(HttpExchange exchange) {
         String api = "unknown";
         CompletableFuture<ApiResponse> result;
         try {
-            Match match = find(exchange);
-            api = match.api();
-            result = match.route().handler().apply(match.request());
+            FullHttpRequest http = exchange.request();
+            var uri = new QueryStringDecoder(http.uri());
+            String[] path = uri.rawPath().split("/", 3);
+            boolean isPlain = path.length < 3 || apis.contains(path[1]);
+            var found = router.find(http.method().name(), isPlain ? uri.rawPath() : "/" + path[2]);
+            if (!(found instanceof HttpRouter.Found<ApiRoute> match)) {
+                throw Status.NOT_FOUND
+                        .withDescription("there is no call " + http.method() + " " + uri.path())
+                        .asRuntimeException();
+            }
+            var request = new ApiRequest(
+                    http.uri(),
+                    isPlain ? "" : UrlEncoding.path(path[1]),
+                    match.parts(),
+                    UrlEncoding.parameters(uri.rawQuery()),
+                    http.headers(),
+                    Bytes.wrap(ByteBufUtil.getBytes(http.content())),
+                    exchange.client());
+            api = api(match.route());
+            result = match.route().handler().apply(request);
         } catch (RuntimeException e) {
             result = CompletableFuture.failedFuture(e);
         }
@@ -110,47 +131,5 @@ public final class ApiRouter {
 
     private static ApiResponse error(int status, String text) {
         return ApiResponse.json(status, new ErrorBody(status, text));
-    }
-
-    private Match find(HttpExchange exchange) {
-        FullHttpRequest http = exchange.request();
-        var uri = new QueryStringDecoder(http.uri());
-        String[] path = uri.rawPath().split("/", -1);
-        boolean isPlain = path.length < 3 || routes.containsKey(path[1]);
-        List<String> parts = List.of(path).subList(isPlain ? 1 : 2, path.length);
-        for (ApiRoute route : routes.getOrDefault(parts.getFirst(), List.of())) {
-            List<String> values = http.method().name().equals(route.method()) ? match(route, parts) : null;
-            if (values != null) {
-                var request = new ApiRequest(
-                        http.uri(),
-                        isPlain ? "" : UrlEncoding.path(path[1]),
-                        values,
-                        UrlEncoding.parameters(uri.rawQuery()),
-                        http.headers(),
-                        Bytes.wrap(ByteBufUtil.getBytes(http.content())),
-                        exchange.client());
-                return new Match(parts.getFirst(), route, request);
-            }
-        }
-        throw Status.NOT_FOUND
-                .withDescription("there is no call " + http.method() + " " + uri.path())
-                .asRuntimeException();
-    }
-
-    /// Returns what the placeholders stand for; null if the path is another one.
-    private static @Nullable List<String> match(ApiRoute route, List<String> parts) {
-        String[] pattern = route.path().substring(1).split("/", -1);
-        if (pattern.length != parts.size()) {
-            return null;
-        }
-        List<String> values = new ArrayList<>();
-        for (int i = 0; i < pattern.length; i++) {
-            if (pattern[i].equals("{}")) {
-                values.add(UrlEncoding.path(parts.get(i)));
-            } else if (!pattern[i].equals(parts.get(i))) {
-                return null;
-            }
-        }
-        return values;
     }
 }

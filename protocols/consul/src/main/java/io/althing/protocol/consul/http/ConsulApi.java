@@ -2,38 +2,23 @@ package io.althing.protocol.consul.http;
 
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.platform.endpoint.HttpExchange;
-import io.althing.platform.endpoint.UrlEncoding;
+import io.althing.platform.endpoint.HttpRouter;
 import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.QueryStringDecoder;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// Finds the route of each request, and checks what is the same for all routes.
-public final class ApiRouter {
-    private static final String REST = "{*}";
-
-    private record Match(ApiRoute route, List<String> parts) {}
-
+public final class ConsulApi {
     private final ApiEnvironment environment;
+    private final HttpRouter<ApiRoute> router;
 
-    /// By the first part after the version, such as `agent`.
-    private final Map<String, List<ApiRoute>> routes = new TreeMap<>();
-
-    public ApiRouter(ApiEnvironment environment, List<ApiRoute> routes) {
+    public ConsulApi(ApiEnvironment environment, List<ApiRoute> routes) {
         this.environment = environment;
-        for (ApiRoute route : routes) {
-            this.routes
-                    .computeIfAbsent(group(route.path().split("/", -1)), _ -> new ArrayList<>())
-                    .add(route);
-        }
+        this.router = new HttpRouter<>(routes);
     }
 
-    private static String group(String[] path) {
-        return path.length > 2 ? path[2] : "";
+    public List<ApiRoute> routes() {
+        return router.routes();
     }
 
     public void accept(HttpExchange exchange) {
@@ -52,10 +37,12 @@ public final class ApiRouter {
     private void handle(HttpExchange exchange) {
         FullHttpRequest http = exchange.request();
         var uri = new QueryStringDecoder(http.uri());
-        Match match;
+        HttpRouter.Found<ApiRoute> match = find(http.method().name(), uri.rawPath());
+        // The first part after the version, such as `agent`.
+        String group = match.route().pattern().split("/", 4)[2];
+        environment.metrics().countRequest(group);
         ApiRequest request;
         try {
-            match = find(http.method(), uri.rawPath().split("/", -1));
             request = ApiRequest.of(http, uri, match.parts());
         } catch (IllegalArgumentException e) {
             throw new ApiException(400, "the URL is not valid: " + e.getMessage());
@@ -64,7 +51,7 @@ public final class ApiRouter {
         var disconnection = new Disconnection();
         exchange.onDisconnect(disconnection::happened);
         var others = environment.otherDatacenters();
-        var registry = others.locate(http.method().name(), group(uri.path().split("/", -1)), request);
+        var registry = others.locate(http.method().name(), group, request);
         if (registry == null) {
             if (http.headers().contains(RequestForwarder.MARK)) {
                 throw new ApiException(500, "No path to datacenter");
@@ -101,40 +88,14 @@ public final class ApiRouter {
                         refusal -> refuse(exchange, refusal));
     }
 
-    private Match find(HttpMethod method, String[] path) {
-        List<String> allowed = new ArrayList<>();
-        for (ApiRoute route : routes.getOrDefault(group(path), List.of())) {
-            List<String> parts = match(route.path().split("/", -1), path);
-            if (parts != null) {
-                if (method.name().equals(route.method())) {
-                    environment.metrics().countRequest(group(path));
-                    return new Match(route, parts);
-                }
-                allowed.add(route.method());
-            }
-        }
-        if (allowed.isEmpty()) {
-            throw ApiException.notFound("Invalid URL path: not a recognized HTTP API endpoint");
-        }
-        throw new ApiException(405, "method " + method + " not allowed: use " + String.join(" or ", allowed));
-    }
-
-    /// Returns what the placeholders stand for; null if the path is another one.
-    private static @Nullable List<String> match(String[] pattern, String[] path) {
-        List<String> parts = new ArrayList<>();
-        for (int i = 0; i < pattern.length; i++) {
-            if (pattern[i].equals(REST)) {
-                var rest = i < path.length ? List.of(path).subList(i, path.length) : List.<String>of();
-                parts.add(UrlEncoding.path(String.join("/", rest)));
-                return parts;
-            }
-            if (i >= path.length || !pattern[i].equals("{}") && !pattern[i].equals(path[i])) {
-                return null;
-            }
-            if (pattern[i].equals("{}")) {
-                parts.add(UrlEncoding.path(path[i]));
-            }
-        }
-        return pattern.length == path.length ? parts : null;
+    private HttpRouter.Found<ApiRoute> find(String method, String path) {
+        return switch (router.find(method, path)) {
+            case HttpRouter.Found<ApiRoute> found -> found;
+            case HttpRouter.Missing<ApiRoute>(var allowed) ->
+                throw allowed.isEmpty()
+                        ? ApiException.notFound("Invalid URL path: not a recognized HTTP API endpoint")
+                        : new ApiException(
+                                405, "method " + method + " not allowed: use " + String.join(" or ", allowed));
+        };
     }
 }

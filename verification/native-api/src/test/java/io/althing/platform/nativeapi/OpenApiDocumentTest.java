@@ -26,7 +26,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-class OpenApiTest {
+class OpenApiDocumentTest {
     private static List<JsonRoute> routes;
     private static String document;
     private static SwaggerParseResult parsed;

@@ -1,0 +1,14 @@
+package io.althing.platform.endpoint;
+
+/// The requests that a route of an [HttpRouter] serves. Each protocol adds its kind of handler.
+public interface RoutePattern {
+    /// Stands for all methods.
+    String ANY_METHOD = "*";
+
+    /// Returns the method, such as `GET`, or [#ANY_METHOD].
+    String method();
+
+    /// Returns the paths, such as `/v1/query/{}/execute`. `{}` stands for one part of a path, and `{*}`
+    /// at the end for the rest of it with its slashes, which may be empty.
+    String pattern();
+}
