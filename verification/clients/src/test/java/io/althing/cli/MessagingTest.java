@@ -84,6 +84,14 @@ class MessagingTest {
     }
 
     @Test
+    void theListShowsRetentionAndQuota() {
+        ran("topic", "create", "bounded", "--retention-hours", "5", "--retention-mib", "30");
+        ran("topic", "quota", "bounded", "--messages", "700", "--mib", "20");
+
+        assertThat(ran("topic", "list").out()).containsPattern("bounded .* 5 h, 30 MiB +700 messages, 20 MiB ");
+    }
+
+    @Test
     void createSaysWhetherItHasCreatedSomething() {
         assertThat(ran("topic", "create", "twice").out()).contains("topic twice is created");
         assertThat(ran("topic", "create", "twice").out()).contains("topic twice exists already");

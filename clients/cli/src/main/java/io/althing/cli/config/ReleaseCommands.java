@@ -73,23 +73,7 @@ final class ReleaseCommands {
                 throw CommandFailure.misused("--limit must be at least 1, not " + limit);
             }
             if (commonOptions.isStructured()) {
-                show(
-                        althing,
-                        each -> commonOptions.print(Json.object(
-                                "release",
-                                each.revision(),
-                                "kind",
-                                word(each.kind()),
-                                "time",
-                                each.time().toString(),
-                                "user",
-                                each.user(),
-                                "reason",
-                                each.reason(),
-                                "source",
-                                each.source(),
-                                "text",
-                                each.file().text())));
+                show(althing, each -> commonOptions.print(NamespaceFormat.json(each)));
                 return;
             }
             try (TextTable textTable = commonOptions.table("RELEASE", "KIND", "TIME", "USER", "REASON")) {

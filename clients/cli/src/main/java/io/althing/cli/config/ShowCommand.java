@@ -1,19 +1,16 @@
 package io.althing.cli.config;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.InstantFormat;
-import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.Terminal;
 import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.config.ConfigAdmin.Canary;
 import io.althing.client.config.ConfigAdmin.CanaryRule;
-import io.althing.client.config.ConfigAdmin.ClientState;
 import io.althing.client.config.ConfigAdmin.Description;
 import io.althing.client.config.ConfigAdmin.Release;
+import io.althing.client.config.ConfigDrafts.Draft;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,14 +23,14 @@ final class ShowCommand extends NamespaceCommand {
     @Override
     public void declare(Arguments arguments) {
         super.declare(arguments);
-        arguments.name("show", "Show the current release, the canaries, and which client has which release.");
+        arguments.name("show", "Show the current release, canaries and draft, and which client has which release.");
     }
 
     @Override
     protected void execute(Althing althing) {
         Description description = althing.configAdmin().describe(name()).await();
         if (commonOptions.isStructured()) {
-            commonOptions.print(json(description));
+            commonOptions.print(NamespaceFormat.json(name(), description));
             return;
         }
         for (Release each : description.releases()) {
@@ -49,6 +46,16 @@ final class ShowCommand extends NamespaceCommand {
                     "canary " + each.name() + ": release " + each.release().revision() + " for "
                             + describe(each.rule())
                             + (each.haltReason().isEmpty() ? "" : "; halted: " + EscapedText.cell(each.haltReason())));
+        }
+        Draft draft = description.draft();
+        if (draft != null) {
+            commonOptions.print("draft " + draft.revision() + " of " + InstantFormat.of(draft.time())
+                    + ": " + draft.approvedBy().size() + " of "
+                    + description.settings().approvals() + " approvals"
+                    + (draft.releaseAt() == null ? "" : "; released at " + InstantFormat.of(draft.releaseAt()))
+                    + (draft.problem().isEmpty()
+                            ? ""
+                            : "; not released as scheduled: " + EscapedText.cell(draft.problem())));
         }
         if (!description.clients().isEmpty()) {
             commonOptions.print("");
@@ -73,59 +80,5 @@ final class ShowCommand extends NamespaceCommand {
                     + (rule.zones().isEmpty() ? "" : " of the clients in " + String.join(", ", rule.zones())));
         }
         return EscapedText.cell(String.join(", ", parts));
-    }
-
-    private JsonObject json(Description description) {
-        JsonObject out = Json.object("namespace", name().path());
-        description.releases().forEach(each -> out.add("release", json(each)));
-        JsonArray canaries = new JsonArray();
-        for (Canary each : description.canaries()) {
-            canaries.add(Json.object(
-                    "name",
-                    each.name(),
-                    "release",
-                    json(each.release()),
-                    "ips",
-                    each.rule().ips(),
-                    "labels",
-                    each.rule().labels(),
-                    "zones",
-                    each.rule().zones(),
-                    "percent",
-                    each.rule().percent(),
-                    "haltReason",
-                    each.haltReason()));
-        }
-        out.add("canaries", canaries);
-        JsonArray clients = new JsonArray();
-        for (ClientState each : description.clients()) {
-            clients.add(Json.object(
-                    "client",
-                    each.client(),
-                    "ip",
-                    each.ip(),
-                    "release",
-                    each.release(),
-                    "status",
-                    ReleaseCommands.word(each.status()),
-                    "message",
-                    each.message()));
-        }
-        out.add("clients", clients);
-        return out;
-    }
-
-    private static JsonObject json(Release release) {
-        return Json.object(
-                "release",
-                release.revision(),
-                "time",
-                release.time().toString(),
-                "user",
-                release.user(),
-                "reason",
-                release.reason(),
-                "text",
-                release.file().text());
     }
 }

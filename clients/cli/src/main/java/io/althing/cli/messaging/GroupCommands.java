@@ -43,14 +43,24 @@ public final class GroupCommands {
         JsonArray all = new JsonArray();
         for (SubscriptionState each : subscriptions) {
             all.add(Json.object(
-                    "topic", each.topic(),
-                    "group", each.group(),
-                    "waiting", each.waiting(),
-                    "delivered", each.delivered(),
-                    "retries", each.retries(),
-                    "blocked", each.blocked(),
-                    "consumers", each.consumers(),
-                    "filter", each.filter()));
+                    "topic",
+                    each.topic(),
+                    "group",
+                    each.group(),
+                    "waiting",
+                    each.waiting(),
+                    "delivered",
+                    each.delivered(),
+                    "retries",
+                    each.retries(),
+                    "blocked",
+                    each.blocked(),
+                    "consumers",
+                    each.consumers(),
+                    "filter",
+                    each.filter(),
+                    "offsets",
+                    each.offsets()));
         }
         return all;
     }
@@ -161,13 +171,15 @@ public final class GroupCommands {
         }
 
         private static JsonObject json(GroupState group) {
-            JsonObject out = Json.object(
-                    "name", group.settings().name(),
-                    "fifo", group.settings().isOrdered(),
-                    "maxRetries", group.settings().maxAttempts() - 1,
-                    "deadLetters", group.deadLetters());
-            out.add("topics", GroupCommands.json(group.topics()));
-            return out;
+            GroupSettings settings = group.settings();
+            return Json.object(
+                    "name", settings.name(),
+                    "fifo", settings.isOrdered(),
+                    "maxRetries", settings.maxAttempts() - 1,
+                    "firstDelayMillis", settings.firstDelay().toMillis(),
+                    "maxDelayMillis", settings.maxDelay().toMillis(),
+                    "deadLetters", group.deadLetters(),
+                    "topics", GroupCommands.json(group.topics()));
         }
     }
 

@@ -15,6 +15,7 @@ import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.Terminal;
 import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
+import io.althing.client.messaging.MessagingAdmin.QueueState;
 import io.althing.client.messaging.MessagingAdmin.TopicState;
 import io.althing.client.messaging.ReceivedMessage;
 import io.althing.client.messaging.SubscriptionState;
@@ -25,6 +26,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
+import java.util.StringJoiner;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -132,7 +134,7 @@ public final class TopicCommands {
         @Override
         public void declare(Arguments arguments) {
             super.declare(arguments);
-            arguments.name("list", "Show the topics, and the lag of their consumer groups.");
+            arguments.name("list", "Show the topics with their limits, and the lag of their consumer groups.");
         }
 
         @Override
@@ -147,6 +149,8 @@ public final class TopicCommands {
                     "QUEUES",
                     "MESSAGES",
                     "SIZE",
+                    "RETENTION",
+                    "QUOTA",
                     "GROUP",
                     "WAITING",
                     "DELIVERIES",
@@ -168,10 +172,35 @@ public final class TopicCommands {
                     String.valueOf(topic.settings().queues()),
                     String.valueOf(topic.messages()),
                     ByteSize.of(topic.sizeBytes()),
+                    retention(topic.settings()),
+                    quota(topic.settings()),
                     group == null ? "-" : EscapedText.cell(group.group()),
                     group == null ? "" : String.valueOf(left(group)),
                     group == null ? "" : String.valueOf(group.delivered()),
                     group == null ? "" : String.valueOf(group.consumers()));
+        }
+
+        private static String retention(TopicSettings settings) {
+            long millis = settings.retention().toMillis();
+            long hour = Duration.ofHours(1).toMillis();
+            return (millis % hour == 0 ? millis / hour + " h" : millis + " ms") + ", "
+                    + limit(settings.retentionBytes());
+        }
+
+        private static String quota(TopicSettings settings) {
+            StringJoiner limits = new StringJoiner(", ").setEmptyValue("-");
+            if (settings.quotaMessages() > 0) {
+                limits.add(settings.quotaMessages() + " messages");
+            }
+            if (settings.quotaBytes() > 0) {
+                limits.add(limit(settings.quotaBytes()));
+            }
+            return limits.toString();
+        }
+
+        /// Formats a limit in the unit of the options that set it, where that is exact.
+        private static String limit(long bytes) {
+            return bytes % (1 << 20) == 0 ? (bytes >> 20) + " MiB" : bytes + " B";
         }
 
         private static void show(Althing althing, Consumer<TopicState> each) {
@@ -184,14 +213,28 @@ public final class TopicCommands {
         }
 
         private static JsonObject json(TopicState topic) {
-            JsonObject out = Json.object(
-                    "name", topic.settings().name(),
-                    "type", word(topic.settings().type()),
-                    "queues", topic.settings().queues(),
+            TopicSettings settings = topic.settings();
+            return Json.object(
+                    "name", settings.name(),
+                    "type", word(settings.type()),
+                    "queues", settings.queues(),
+                    "retentionMillis", settings.retention().toMillis(),
+                    "retentionBytes", settings.retentionBytes(),
+                    "quotaMessages", settings.quotaMessages(),
+                    "quotaBytes", settings.quotaBytes(),
+                    "createRevision", topic.createRevision(),
                     "messages", topic.messages(),
-                    "bytes", topic.sizeBytes());
-            out.add("groups", GroupCommands.json(topic.groups()));
-            return out;
+                    "bytes", topic.sizeBytes(),
+                    "offsets", topic.queues().stream().map(ListTopics::json).toList(),
+                    "groups", GroupCommands.json(topic.groups()));
+        }
+
+        private static JsonObject json(QueueState queue) {
+            return Json.object(
+                    "queue", queue.queue(),
+                    "first", queue.firstOffset(),
+                    "next", queue.nextOffset(),
+                    "bytes", queue.sizeBytes());
         }
     }
 
@@ -289,22 +332,30 @@ public final class TopicCommands {
 
         private void print(ReceivedMessage message, boolean showsQueue) {
             if (commonOptions.isStructured()) {
-                JsonObject properties = new JsonObject();
-                message.properties().forEach(properties::addProperty);
                 JsonObject out = Json.object(
-                        "queue", message.queue(),
-                        "offset", message.offset(),
-                        "stored", message.storedAt().toString(),
-                        "id", message.id(),
-                        "orderKey", message.orderKey(),
-                        "tag", message.tag(),
-                        "keys", message.keys());
+                        "queue",
+                        message.queue(),
+                        "offset",
+                        message.offset(),
+                        "sent",
+                        message.sentAt(),
+                        "stored",
+                        message.storedAt(),
+                        "id",
+                        message.id(),
+                        "orderKey",
+                        message.orderKey(),
+                        "tag",
+                        message.tag(),
+                        "keys",
+                        message.keys(),
+                        "properties",
+                        message.properties());
                 if (Arrays.equals(message.body(), message.text().getBytes(StandardCharsets.UTF_8))) {
                     out.addProperty("body", message.text());
                 } else {
                     out.addProperty("bodyBase64", Base64.getEncoder().encodeToString(message.body()));
                 }
-                out.add("properties", properties);
                 commonOptions.print(out);
                 return;
             }

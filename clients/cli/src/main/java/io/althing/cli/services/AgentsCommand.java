@@ -57,7 +57,7 @@ public final class AgentsCommand extends ClusterCommand {
                     "instances",
                     each.instances(),
                     "labels",
-                    InstanceFormat.json(each.labels()),
+                    each.labels(),
                     "failing",
                     InstanceFormat.json(each.failing()))));
             return;

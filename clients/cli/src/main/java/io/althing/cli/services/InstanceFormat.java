@@ -8,8 +8,6 @@ import io.althing.client.discovery.ServiceAdmin.FailingCheck;
 import io.althing.client.discovery.ServiceInstance;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 
 /// Formats instances of services.
 final class InstanceFormat {
@@ -67,13 +65,7 @@ final class InstanceFormat {
                 "tags",
                 instance.tags(),
                 "labels",
-                json(instance.labels()));
-    }
-
-    static JsonObject json(Map<String, String> labels) {
-        JsonObject all = new JsonObject();
-        new TreeMap<>(labels).forEach(all::addProperty);
-        return all;
+                instance.labels());
     }
 
     static JsonArray json(List<FailingCheck> failing) {

@@ -6,8 +6,12 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.althing.client.kv.Bytes;
 import io.althing.client.kv.KeyValue;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Output for programs: one object per line. Bytes are text if they are valid UTF-8; otherwise they
 /// are in base64, under a name with the suffix `Base64`.
@@ -31,8 +35,8 @@ public final class Json {
     }
 
     /// Returns an object from alternating names and values. Values are texts, numbers, booleans,
-    /// lists of texts, or JSON.
-    public static JsonObject object(Object... namesAndValues) {
+    /// times, JSON, or lists and maps of them. Null stands for an empty text.
+    public static JsonObject object(@Nullable Object... namesAndValues) {
         JsonObject out = new JsonObject();
         for (int i = 0; i < namesAndValues.length; i += 2) {
             out.add(String.valueOf(namesAndValues[i]), element(namesAndValues[i + 1]));
@@ -40,16 +44,23 @@ public final class Json {
         return out;
     }
 
-    private static JsonElement element(Object value) {
+    private static JsonElement element(@Nullable Object value) {
         return switch (value) {
+            case null -> new JsonPrimitive("");
+            case Instant time -> new JsonPrimitive(time.toString());
             case JsonElement json -> json;
             case String text -> new JsonPrimitive(text);
             case Number number -> new JsonPrimitive(number);
             case Boolean truth -> new JsonPrimitive(truth);
             case Collection<?> all -> {
                 JsonArray array = new JsonArray();
-                all.forEach(each -> array.add(String.valueOf(each)));
+                all.forEach(each -> array.add(element(each)));
                 yield array;
+            }
+            case Map<?, ?> all -> {
+                JsonObject object = new JsonObject();
+                new TreeMap<>(all).forEach((name, each) -> object.add(String.valueOf(name), element(each)));
+                yield object;
             }
             default -> throw new IllegalArgumentException("no JSON representation: " + value.getClass());
         };

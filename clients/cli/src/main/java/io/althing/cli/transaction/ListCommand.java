@@ -10,10 +10,11 @@ import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.Terminal;
 import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
+import io.althing.client.transaction.RetryPolicy;
+import io.althing.client.transaction.Target;
 import io.althing.client.transaction.TransactionAdmin.Page;
 import io.althing.client.transaction.TransactionSummary;
 import io.althing.client.transaction.TransactionSummary.State;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -98,33 +99,34 @@ final class ListCommand extends ClusterCommand {
     }
 
     static JsonObject json(TransactionSummary summary) {
-        return Json.object(
-                "id",
-                summary.id(),
-                "kind",
-                TransactionCommands.word(summary.kind()),
-                "state",
-                TransactionCommands.word(summary.state()),
-                "application",
-                summary.application(),
-                "user",
-                summary.user(),
-                "began",
-                summary.began().toString(),
-                "deadline",
-                text(summary.deadline()),
-                "ended",
-                text(summary.ended()),
-                "branchCount",
-                summary.branches(),
-                "stuck",
-                summary.stuck(),
-                "reason",
-                summary.reason());
+        RetryPolicy retry = summary.retryPolicy();
+        JsonObject out = Json.object(
+                "id", summary.id(),
+                "kind", TransactionCommands.word(summary.kind()),
+                "state", TransactionCommands.word(summary.state()),
+                "application", summary.application(),
+                "user", summary.user(),
+                "began", summary.began(),
+                "deadline", summary.deadline(),
+                "ended", summary.ended(),
+                "branchCount", summary.branches(),
+                "stuck", summary.stuck(),
+                "reason", summary.reason(),
+                "firstDelayMillis", retry.firstDelay().toMillis(),
+                "maxDelayMillis", retry.maxDelay().toMillis(),
+                "stuckAfter", retry.stuckAfter(),
+                "stepAttempts", retry.stepAttempts(),
+                "checks", summary.checks());
+        add(out, "check", summary.check());
+        return out;
     }
 
-    /// Empty for null.
-    static String text(@Nullable Instant time) {
-        return time == null ? "" : time.toString();
+    /// Adds the address of a call under `name`, and its other fields under names with this prefix.
+    static void add(JsonObject out, String name, @Nullable Target target) {
+        out.addProperty(name, target == null ? "" : target.address());
+        if (target != null) {
+            out.addProperty(name + "Action", target.action());
+            out.addProperty(name + "TimeoutMillis", target.timeout().toMillis());
+        }
     }
 }

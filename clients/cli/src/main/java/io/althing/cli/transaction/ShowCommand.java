@@ -10,6 +10,7 @@ import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.Terminal;
 import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
+import io.althing.client.transaction.Branch;
 import io.althing.client.transaction.BranchDescription;
 import io.althing.client.transaction.Target;
 import io.althing.client.transaction.TransactionDescription;
@@ -92,28 +93,29 @@ final class ShowCommand extends ClusterCommand {
     private static JsonObject json(TransactionDescription description) {
         JsonObject out = ListCommand.json(description.summary());
         JsonArray branches = new JsonArray();
-        for (BranchDescription each : description.branches()) {
-            branches.add(Json.object(
-                    "name",
-                    each.branch().name(),
-                    "state",
-                    TransactionCommands.word(each.state()),
-                    "forward",
-                    address(each.branch().forward()),
-                    "backward",
-                    address(each.branch().backward()),
-                    "failures",
-                    each.failures(),
-                    "due",
-                    ListCommand.text(each.due()),
-                    "stuck",
-                    each.isStuck(),
-                    "answer",
-                    each.answer(),
-                    "locks",
-                    each.locks()));
-        }
+        description.branches().forEach(each -> branches.add(json(each)));
         out.add("branches", branches);
+        return out;
+    }
+
+    private static JsonObject json(BranchDescription description) {
+        Branch branch = description.branch();
+        JsonObject out = Json.object(
+                "name", branch.name(),
+                "after", description.after(),
+                "orderKey", branch.orderKey(),
+                "state", TransactionCommands.word(description.state()),
+                "tried", TransactionCommands.word(description.tried()),
+                "failures", description.failures(),
+                "due", description.due(),
+                "stuck", description.isStuck(),
+                "answer", description.answer(),
+                "locks", description.locks(),
+                "shortened", description.isShortened());
+        ListCommand.add(out, "forward", branch.forward());
+        ListCommand.add(out, "backward", branch.backward());
+        Json.add(out, "input", branch.input());
+        Json.add(out, "result", description.result());
         return out;
     }
 }

@@ -50,6 +50,8 @@ final class ZnodeFormat {
                 node.path(),
                 "kind",
                 word(node.kind()),
+                "ttlMillis",
+                node.ttl().toMillis(),
                 "czxid",
                 hexadecimal(stat.czxid()),
                 "ctime",

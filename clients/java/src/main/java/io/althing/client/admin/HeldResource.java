@@ -33,6 +33,7 @@ public record HeldResource(
     /// @param owner within the session, such as a thread
     /// @param token its fencing token
     /// @param isAlone whether it holds the resource exclusively
+    /// @param permits number of permits that it has, or how often it holds a lock shared
     /// @param value published by the leader of an election
     /// @param since approximate time of the grant; empty if the member that was asked does not know
     ///     it
@@ -42,6 +43,7 @@ public record HeldResource(
             String owner,
             long token,
             boolean isAlone,
+            int permits,
             Bytes value,
             Optional<Instant> since,
             String label) {}
@@ -74,6 +76,7 @@ public record HeldResource(
                 wire.getClaimant().getOwner(),
                 wire.getToken(),
                 wire.getAlone() > 0,
+                wire.getShared(),
                 Bytes.of(wire.getValue()),
                 moment(wire.getSinceMillis()),
                 wire.getLabel());

@@ -12,7 +12,7 @@ import java.util.Optional;
 /// A node of the tree that ZooKeeper's clients see.
 ///
 /// @param data empty for none, which differs from data without bytes
-/// @param ttl of a new or imported node of the kind [Kind#TTL]; otherwise zero
+/// @param ttl of a node of the kind [Kind#TTL]; otherwise zero
 public record Znode(String path, Optional<Bytes> data, List<Acl> acl, Kind kind, Duration ttl, Stat stat) {
     public Znode {
         acl = List.copyOf(acl);

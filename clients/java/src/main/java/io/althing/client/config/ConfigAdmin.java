@@ -2,14 +2,18 @@ package io.althing.client.config;
 
 import com.google.protobuf.Message;
 import io.althing.api.v1.ChangeCanaryRequest;
+import io.althing.api.v1.ConfigCanary;
 import io.althing.api.v1.ConfigChangeResponse;
 import io.althing.api.v1.ConfigHistoryRequest;
+import io.althing.api.v1.ConfigReport;
 import io.althing.api.v1.ConfigsGrpc;
 import io.althing.api.v1.DescribeNamespaceRequest;
 import io.althing.api.v1.EndCanaryRequest;
 import io.althing.api.v1.ListNamespacesRequest;
+import io.althing.api.v1.NamespaceDescription;
 import io.althing.api.v1.PublishConfigRequest;
 import io.althing.api.v1.PublishedConfig;
+import io.althing.api.v1.PutNamespaceSettingsRequest;
 import io.althing.api.v1.RemoveConfigRequest;
 import io.althing.api.v1.RollbackConfigRequest;
 import io.althing.api.v1.RolledBackConfig;
@@ -22,6 +26,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Releases configuration, and shows its history and its clients, for operators and their tools.
 /// Programs use [Configs].
@@ -79,15 +84,24 @@ public final class ConfigAdmin {
     /// @param revision identifies it within the namespace
     /// @param kind `PUBLISHED`, `ROLLBACK`, `CANARY`, `PROMOTION` or `REMOVAL`
     /// @param source the release whose file this one has; 0 for a file of its own
+    /// @param authors who wrote the file
     /// @param user who released it; empty if authentication was off
     public record Release(
-            long revision, String kind, long source, ConfigFile file, String user, Instant time, String reason) {
+            long revision,
+            String kind,
+            long source,
+            ConfigFile file,
+            List<String> authors,
+            String user,
+            Instant time,
+            String reason) {
         static Release of(io.althing.api.v1.ConfigRelease wire) {
             return new Release(
                     wire.getRelease(),
                     wire.getKind().name(),
                     wire.getSource(),
                     ConfigFile.of(wire.getFile()),
+                    wire.getAuthorsList(),
                     wire.getNote().getUser(),
                     Instant.ofEpochMilli(wire.getNote().getMillis()),
                     wire.getNote().getReason());
@@ -96,25 +110,86 @@ public final class ConfigAdmin {
 
     /// A canary.
     ///
+    /// @param haltAfterFailures it is halted once so many clients have failed with it; 0 for never
+    /// @param promoteAt when it is released for all clients; null for never
     /// @param haltReason empty while it runs
-    public record Canary(String name, Release release, CanaryRule rule, String haltReason) {}
+    public record Canary(
+            String name,
+            Release release,
+            CanaryRule rule,
+            int haltAfterFailures,
+            @Nullable Instant promoteAt,
+            String haltReason) {
+        static Canary of(ConfigCanary wire) {
+            return new Canary(
+                    wire.getName(),
+                    Release.of(wire.getRelease()),
+                    CanaryRule.of(wire.getRule()),
+                    wire.getHaltAfterFailures(),
+                    instant(wire.getPromoteAtMillis()),
+                    wire.getHaltReason());
+        }
+    }
 
     /// What became of a release at a client.
     ///
     /// @param client the name that the client gave itself
     /// @param status `SENT`, `APPLIED`, `REFUSED` or `UNHEALTHY`
     /// @param message why it failed
-    public record ClientState(String client, String ip, long release, String status, String message, Instant time) {}
+    public record ClientState(
+            String client,
+            String ip,
+            String zone,
+            List<String> labels,
+            long release,
+            String status,
+            String message,
+            Instant time) {
+        static ClientState of(ConfigReport wire) {
+            return new ClientState(
+                    wire.getClient().getId(),
+                    wire.getClient().getIp(),
+                    wire.getClient().getZone(),
+                    wire.getClient().getLabelsList(),
+                    wire.getRelease(),
+                    wire.getStatus().name(),
+                    wire.getMessage(),
+                    Instant.ofEpochMilli(wire.getMillis()));
+        }
+    }
 
     /// A namespace with everything that this client may read of it.
     ///
     /// @param releases the current release; empty if there is none
-    public record Description(List<Release> releases, List<Canary> canaries, List<ClientState> clients) {
+    /// @param draft null if there is none
+    /// @param settingsRevision of the last change of the settings; 0 if there are none
+    public record Description(
+            List<Release> releases,
+            List<Canary> canaries,
+            List<ClientState> clients,
+            ConfigDrafts.@Nullable Draft draft,
+            ConfigSettings settings,
+            long settingsRevision) {
         public Description {
             releases = List.copyOf(releases);
             canaries = List.copyOf(canaries);
             clients = List.copyOf(clients);
         }
+
+        static Description of(NamespaceDescription wire) {
+            return new Description(
+                    wire.hasRelease() ? List.of(Release.of(wire.getRelease())) : List.of(),
+                    wire.getCanariesList().stream().map(Canary::of).toList(),
+                    wire.getReportsList().stream().map(ClientState::of).toList(),
+                    wire.hasDraft() ? ConfigDrafts.Draft.of(wire.getDraft()) : null,
+                    ConfigSettings.of(wire.getSettings()),
+                    wire.getSettingsRevision());
+        }
+    }
+
+    /// Returns null for 0.
+    static @Nullable Instant instant(long millis) {
+        return millis == 0 ? null : Instant.ofEpochMilli(millis);
     }
 
     /// A namespace in a list.
@@ -260,33 +335,27 @@ public final class ConfigAdmin {
                         answer.getNextPage()));
     }
 
-    /// Returns the current release, the canaries, and which client has which release.
+    /// Returns the current release, canaries, draft and settings, and which client has which release.
     public Answer<Description> describe(ConfigName name) {
         DescribeNamespaceRequest request = DescribeNamespaceRequest.newBuilder()
                 .setNamespace(name.toWire())
                 .build();
-        return rpc.ask(
-                ConfigsGrpc.getDescribeMethod(),
-                request,
-                RetryMode.READ,
-                answer -> new Description(
-                        answer.hasRelease() ? List.of(Release.of(answer.getRelease())) : List.of(),
-                        answer.getCanariesList().stream()
-                                .map(each -> new Canary(
-                                        each.getName(),
-                                        Release.of(each.getRelease()),
-                                        CanaryRule.of(each.getRule()),
-                                        each.getHaltReason()))
-                                .toList(),
-                        answer.getReportsList().stream()
-                                .map(each -> new ClientState(
-                                        each.getClient().getId(),
-                                        each.getClient().getIp(),
-                                        each.getRelease(),
-                                        each.getStatus().name(),
-                                        each.getMessage(),
-                                        Instant.ofEpochMilli(each.getMillis())))
-                                .toList()));
+        return rpc.ask(ConfigsGrpc.getDescribeMethod(), request, RetryMode.READ, Description::of);
+    }
+
+    /// Replaces all settings of a namespace, and returns the revision of the change.
+    ///
+    /// @param ifRevision only if the settings have this revision; 0 if there must be none, [#ANY]
+    ///     for any
+    public Answer<Long> saveSettings(ConfigName name, ConfigSettings settings, long ifRevision, String reason) {
+        PutNamespaceSettingsRequest.Builder request = PutNamespaceSettingsRequest.newBuilder()
+                .setNamespace(name.toWire())
+                .setSettings(settings.toWire())
+                .setReason(reason)
+                .setRequest(newNumber());
+        return change(
+                ConfigsGrpc.getPutSettingsMethod(),
+                (ifRevision == ANY ? request : request.setIfRevision(ifRevision)).build());
     }
 
     /// Returns releases, the newest first, canaries included.

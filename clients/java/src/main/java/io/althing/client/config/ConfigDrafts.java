@@ -1,9 +1,9 @@
 package io.althing.client.config;
 
 import io.althing.api.v1.ConfigDraft;
+import io.althing.api.v1.ConfigReview;
 import io.althing.api.v1.ConfigsGrpc;
 import io.althing.api.v1.DeleteDraftRequest;
-import io.althing.api.v1.DescribeNamespaceRequest;
 import io.althing.api.v1.ReleaseDraftRequest;
 import io.althing.api.v1.ReviewDraftRequest;
 import io.althing.api.v1.SaveDraftRequest;
@@ -13,6 +13,7 @@ import io.althing.client.rpc.Rpc;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// The next release of a namespace while people edit and review it. Each namespace has at most one
 /// draft.
@@ -26,38 +27,64 @@ public final class ConfigDrafts {
     /// A draft.
     ///
     /// @param revision of its last change; reviews and releases name it
+    /// @param base the release that it was made from; 0 for none
     /// @param authors none of them can approve it
-    /// @param approvedBy the users who have approved this revision
-    /// @param rejectedBy the users who have rejected it
+    /// @param user who changed it last, at `time` and for `reason`
+    /// @param reviews of this revision
+    /// @param releaseAt when it is released; null if that is not scheduled
     /// @param problem why it was not released as scheduled; empty for none
     public record Draft(
             long revision,
             ConfigFile file,
+            long base,
             List<String> authors,
-            List<String> approvedBy,
-            List<String> rejectedBy,
+            String user,
+            Instant time,
+            String reason,
+            List<Review> reviews,
+            @Nullable Instant releaseAt,
             String problem) {
         public Draft {
             authors = List.copyOf(authors);
-            approvedBy = List.copyOf(approvedBy);
-            rejectedBy = List.copyOf(rejectedBy);
+            reviews = List.copyOf(reviews);
+        }
+
+        /// Returns the users who have approved this revision.
+        public List<String> approvedBy() {
+            return reviews.stream().filter(Review::isApproval).map(Review::user).toList();
+        }
+
+        /// Returns the users who have rejected this revision.
+        public List<String> rejectedBy() {
+            return reviews.stream()
+                    .filter(each -> !each.isApproval())
+                    .map(Review::user)
+                    .toList();
         }
 
         static Draft of(ConfigDraft wire) {
             return new Draft(
                     wire.getDraft(),
                     ConfigFile.of(wire.getFile()),
+                    wire.getBase(),
                     wire.getAuthorsList(),
-                    reviewers(wire, true),
-                    reviewers(wire, false),
+                    wire.getNote().getUser(),
+                    Instant.ofEpochMilli(wire.getNote().getMillis()),
+                    wire.getNote().getReason(),
+                    wire.getReviewsList().stream().map(Review::of).toList(),
+                    ConfigAdmin.instant(wire.getReleaseAtMillis()),
                     wire.getProblem());
         }
+    }
 
-        private static List<String> reviewers(ConfigDraft wire, boolean isApproval) {
-            return wire.getReviewsList().stream()
-                    .filter(each -> each.getApproved() == isApproval)
-                    .map(each -> each.getNote().getUser())
-                    .toList();
+    /// An approval or rejection of a draft.
+    public record Review(boolean isApproval, String user, Instant time, String comment) {
+        static Review of(ConfigReview wire) {
+            return new Review(
+                    wire.getApproved(),
+                    wire.getNote().getUser(),
+                    Instant.ofEpochMilli(wire.getNote().getMillis()),
+                    wire.getNote().getReason());
         }
     }
 
@@ -71,14 +98,7 @@ public final class ConfigDrafts {
 
     /// Returns the draft; empty if there is none, or if this client may not read it.
     public Answer<Optional<Draft>> find(ConfigName name) {
-        DescribeNamespaceRequest request = DescribeNamespaceRequest.newBuilder()
-                .setNamespace(name.toWire())
-                .build();
-        return rpc.ask(
-                ConfigsGrpc.getDescribeMethod(),
-                request,
-                RetryMode.READ,
-                answer -> answer.hasDraft() ? Optional.of(Draft.of(answer.getDraft())) : Optional.empty());
+        return new ConfigAdmin(rpc).describe(name).map(found -> Optional.ofNullable(found.draft()));
     }
 
     /// Saves a file as the draft, unless another change came first.

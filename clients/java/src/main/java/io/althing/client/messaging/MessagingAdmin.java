@@ -31,26 +31,41 @@ public final class MessagingAdmin {
         this.rpc = rpc;
     }
 
-    /// @param messages that are kept
+    /// A topic with what it keeps.
+    ///
     /// @param groups that have read the topic
     /// @param createRevision changes if the topic is deleted and created again: its offsets begin at 0 then
     public record TopicState(
-            TopicSettings settings,
-            long messages,
-            long sizeBytes,
-            List<SubscriptionState> groups,
-            long createRevision) {
+            TopicSettings settings, List<QueueState> queues, List<SubscriptionState> groups, long createRevision) {
+        /// Returns the number of messages that the topic keeps.
+        public long messages() {
+            return queues.stream()
+                    .mapToLong(each -> each.nextOffset() - each.firstOffset())
+                    .sum();
+        }
+
+        /// Returns the size of the messages that the topic keeps.
+        public long sizeBytes() {
+            return queues.stream().mapToLong(QueueState::sizeBytes).sum();
+        }
+
         static TopicState of(TopicDescription wire) {
             return new TopicState(
                     TopicSettings.of(wire.getTopic()),
-                    wire.getQueuesList().stream()
-                            .mapToLong(queue -> queue.getNextOffset() - queue.getFirstOffset())
-                            .sum(),
-                    wire.getQueuesList().stream()
-                            .mapToLong(QueueDescription::getSizeBytes)
-                            .sum(),
+                    wire.getQueuesList().stream().map(QueueState::of).toList(),
                     wire.getGroupsList().stream().map(SubscriptionState::of).toList(),
                     wire.getCreateRevision());
+        }
+    }
+
+    /// A queue of a topic.
+    ///
+    /// @param queue its number, from 0
+    /// @param firstOffset of the oldest message that is kept
+    /// @param nextOffset of the next message that is sent
+    public record QueueState(int queue, long firstOffset, long nextOffset, long sizeBytes) {
+        static QueueState of(QueueDescription wire) {
+            return new QueueState(wire.getQueue(), wire.getFirstOffset(), wire.getNextOffset(), wire.getSizeBytes());
         }
     }
 

@@ -7,24 +7,32 @@ import org.jspecify.annotations.Nullable;
 
 /// A branch with what has happened to it.
 ///
+/// @param after names of the steps of a saga that must be done before this one
+/// @param tried what the application has reported of the try of a TCC or XA branch
 /// @param result of its forward call; empty if it has none
 /// @param failures failed calls in a row
 /// @param due when it is called next; null if there is no call to make
 /// @param answer what the participant said last, for people
 /// @param isStuck whether its calls keep failing
 /// @param locks rows that no other transaction may change; only for clients of Seata, at most 100
+/// @param isShortened whether input, result and locks are left out, because those of all branches
+///     together have more than 2 MiB
 public record BranchDescription(
         Branch branch,
+        List<String> after,
         State state,
+        Call.Tried tried,
         Bytes result,
         int failures,
         @Nullable Instant due,
         String answer,
         boolean isStuck,
-        List<String> locks) {
+        List<String> locks,
+        boolean isShortened) {
     private static final String PREFIX = "BRANCH_";
 
     public BranchDescription {
+        after = List.copyOf(after);
         locks = List.copyOf(locks);
     }
 
@@ -47,12 +55,15 @@ public record BranchDescription(
     static BranchDescription of(io.althing.api.v1.BranchDescription wire) {
         return new BranchDescription(
                 Branch.of(wire.getSpec()),
+                wire.getSpec().getAfterList(),
                 State.valueOf(wire.getState().name().substring(PREFIX.length())),
+                Call.tried(wire.getTried()),
                 Bytes.of(wire.getResult()),
                 wire.getFailures(),
                 TransactionSummary.instant(wire.getDueMillis()),
                 wire.getAnswer(),
                 wire.getStuck(),
-                wire.getLocksList());
+                wire.getLocksList(),
+                wire.getShortened());
     }
 }

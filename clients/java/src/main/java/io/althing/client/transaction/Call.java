@@ -1,6 +1,7 @@
 package io.althing.client.transaction;
 
 import io.althing.api.v1.ParticipantCall;
+import io.althing.api.v1.TryState;
 import io.althing.client.kv.Bytes;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -97,12 +98,16 @@ public record Call(
                 },
                 wire.getAction(),
                 wire.getAttempt(),
-                switch (wire.getTried()) {
-                    case TRY_DONE -> Tried.DONE;
-                    case TRY_FAILED -> Tried.FAILED;
-                    case TRY_UNKNOWN, UNRECOGNIZED -> Tried.UNKNOWN;
-                },
+                tried(wire.getTried()),
                 Bytes.of(wire.getInput()),
                 results);
+    }
+
+    static Tried tried(TryState wire) {
+        return switch (wire) {
+            case TRY_DONE -> Tried.DONE;
+            case TRY_FAILED -> Tried.FAILED;
+            case TRY_UNKNOWN, UNRECOGNIZED -> Tried.UNKNOWN;
+        };
     }
 }

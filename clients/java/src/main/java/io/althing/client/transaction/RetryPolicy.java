@@ -26,6 +26,14 @@ public record RetryPolicy(Duration firstDelay, Duration maxDelay, int stuckAfter
         return new RetryPolicy(firstDelay, maxDelay, stuckAfter, other);
     }
 
+    static RetryPolicy of(io.althing.api.v1.RetryPolicy wire) {
+        return new RetryPolicy(
+                Duration.ofMillis(wire.getFirstDelayMillis()),
+                Duration.ofMillis(wire.getMaxDelayMillis()),
+                wire.getStuckAfter(),
+                wire.getForwardAttempts());
+    }
+
     io.althing.api.v1.RetryPolicy toWire() {
         return io.althing.api.v1.RetryPolicy.newBuilder()
                 .setFirstDelayMillis((int) firstDelay.toMillis())

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// @param reason why it was rolled back, or finished by hand; empty if there is none
 /// @param branches number of branches
 /// @param stuck number of branches whose calls keep failing
+/// @param check who is asked whether the sender of a prepared message has committed; null for none
+/// @param checks how often the sender was asked
 public record TransactionSummary(
         String id,
         TransactionKind kind,
@@ -22,7 +24,10 @@ public record TransactionSummary(
         @Nullable Instant ended,
         String reason,
         int branches,
-        int stuck) {
+        int stuck,
+        RetryPolicy retryPolicy,
+        @Nullable Target check,
+        int checks) {
     /// Where a transaction is.
     public enum State {
         /// There is no decision yet.
@@ -51,7 +56,10 @@ public record TransactionSummary(
                 instant(wire.getEndedMillis()),
                 wire.getReason(),
                 wire.getBranches(),
-                wire.getStuck());
+                wire.getStuck(),
+                RetryPolicy.of(wire.getRetry()),
+                wire.hasCheck() ? Target.of(wire.getCheck()) : null,
+                wire.getChecks());
     }
 
     /// @param millis 0 for none

@@ -24,8 +24,11 @@ final class ZnodeMessages {
     private ZnodeMessages() {}
 
     static Znode node(String path, io.althing.feature.zookeeper.state.Znode node, boolean isStatOnly) {
-        var message =
-                Znode.newBuilder().setPath(path).setKind(kind(node.kind())).setStat(stat(node.stat()));
+        var message = Znode.newBuilder()
+                .setPath(path)
+                .setKind(kind(node.kind()))
+                .setTtlMillis(node.ttlMillis())
+                .setStat(stat(node.stat()));
         if (isStatOnly) {
             return message.build();
         }

@@ -7,4 +7,5 @@ import org.jspecify.annotations.Nullable;
 /// A node as clients read it.
 ///
 /// @param data null is not the same as empty
-public record Znode(@Nullable Bytes data, List<AclEntry> acl, NodeKind kind, NodeStat stat) {}
+/// @param ttlMillis of [NodeKind#TTL], else 0
+public record Znode(@Nullable Bytes data, List<AclEntry> acl, NodeKind kind, long ttlMillis, NodeStat stat) {}

@@ -27,7 +27,7 @@ public final class ZnodeTree {
         var node = node(path);
         return node == null
                 ? null
-                : new Znode(node.data(), node.acl(), node.kind(), node.stat(childCounts(path, node)));
+                : new Znode(node.data(), node.acl(), node.kind(), node.ttlMillis(), node.stat(childCounts(path, node)));
     }
 
     @Nullable

@@ -102,6 +102,7 @@ final class TreeModel {
                     data,
                     acl,
                     kind,
+                    kind == NodeKind.TTL ? ttlMillis : 0,
                     new NodeStat(
                             czxid,
                             mzxid,

@@ -175,7 +175,9 @@ class TreeModelTest {
         var tree = zookeeper.tree();
         model.nodes.forEach((path, node) -> {
             var znode = zookeeper.find(path);
-            assertThat(znode).as(path).isEqualTo(new Znode(node.data, node.acl, node.kind, model.stat(path)));
+            assertThat(znode)
+                    .as(path)
+                    .isEqualTo(new Znode(node.data, node.acl, node.kind, node.ttlMillis, model.stat(path)));
             var names = new ArrayList<>(tree.children(path));
             names.remove("zookeeper");
             assertThat(names).containsExactlyElementsOf(model.children(path));
