@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.cli.CliRunner.Ran;
 import io.althing.client.Althing;
+import io.althing.client.Waiting;
 import io.althing.client.transaction.Branch;
 import io.althing.client.transaction.RetryPolicy;
 import io.althing.client.transaction.Saga;
@@ -54,7 +55,9 @@ class TransactionsTest {
                 .doesNotContain("order-1");
         assertThat(ran("tx", "show", "order-1").out())
                 .contains("saga of shop: committing")
-                .contains("pay", "pending, stuck", "worker:bank", "no program with the name bank");
+                .contains("pay", "pending, stuck", "worker:bank");
+        // On a busy machine, an attempt can end with its timeout before the missing program is noticed.
+        Waiting.until(() -> ran("tx", "show", "order-1").out().contains("no program with the name bank"));
         assertThat(ran("tx", "show", "order-1", "-o", "json").out()).contains("\"stuck\":true");
         ran("tx", "retry", "order-1");
         assertThat(cliRunner.run("tx", "resolve", "order-1", "pay").err()).contains("--reason");

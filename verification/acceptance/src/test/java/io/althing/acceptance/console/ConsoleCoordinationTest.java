@@ -31,6 +31,7 @@ import io.althing.api.v1.CounterChange;
 import io.althing.api.v1.CountersGrpc;
 import io.althing.api.v1.CreateZnode;
 import io.althing.api.v1.DescribeNamespaceRequest;
+import io.althing.api.v1.GetTransactionRequest;
 import io.althing.api.v1.Instance;
 import io.althing.api.v1.InstanceHealth;
 import io.althing.api.v1.InstanceId;
@@ -545,10 +546,10 @@ class ConsoleCoordinationTest {
 
     @Test
     void aTransactionThatIsStuckIsFinishedByHand() throws IOException {
-        // No such program is connected, so that the call fails.
+        // No such program is connected, so that the call fails after half of its timeout.
         var call = BranchCall.newBuilder()
                 .setTarget("worker:bank")
-                .setTimeoutMillis(100)
+                .setTimeoutMillis(2_000)
                 .build();
         var begin = BeginTransactionRequest.newBuilder()
                 .setId("order-7")
@@ -564,6 +565,14 @@ class ConsoleCoordinationTest {
                 return false;
             }
         });
+        var get = GetTransactionRequest.newBuilder().setId("order-7").build();
+        ProcessCluster.await(
+                "the call has failed",
+                () -> TransactionsGrpc.newBlockingStub(channel)
+                        .get(get)
+                        .getBranches(0)
+                        .getAnswer()
+                        .contains("no program"));
         try (Page page = open(1, "transactions")) {
             page.getByRole(AriaRole.RADIO, new Page.GetByRoleOptions().setName("stuck"))
                     .click();

@@ -48,6 +48,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import javax.sql.XADataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -611,10 +612,12 @@ class TransactionsTest {
                 .await();
         Waiting.until(() -> admin.list(null, true, "", 1_000).await().transactions().stream()
                 .anyMatch(each -> each.id().equals("stuck")));
-        BranchDescription branch =
-                transactions.describe("stuck").await().branches().getFirst();
+        Supplier<BranchDescription> described =
+                () -> transactions.describe("stuck").await().branches().getFirst();
+        // On a busy machine, an attempt can end with its timeout before the missing program is noticed.
+        Waiting.until(() -> described.get().answer().contains("missing"));
+        BranchDescription branch = described.get();
         assertThat(branch.isStuck()).isTrue();
-        assertThat(branch.answer()).contains("missing");
         admin.retry("stuck", branch.branch().name()).await();
         admin.resolve("stuck", branch.branch().name(), "delivered by hand").await();
         TransactionDescription end = transactions.whenOver("stuck").await();
