@@ -1,5 +1,6 @@
 package io.althing.platform.endpoint;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
@@ -23,12 +24,21 @@ public interface HttpExchange {
 
     /// Sends plain text, as [#respond(FullHttpResponse)] does.
     default void respond(int status, String text) {
-        var response = new DefaultFullHttpResponse(
-                HttpVersion.HTTP_1_1,
-                HttpResponseStatus.valueOf(status),
-                Unpooled.copiedBuffer(text, StandardCharsets.UTF_8));
-        response.headers().set(HttpHeaderNames.CONTENT_TYPE, "text/plain; charset=utf-8");
-        respond(response);
+        respond(response(status, "text/plain; charset=utf-8", Unpooled.copiedBuffer(text, StandardCharsets.UTF_8)));
+    }
+
+    /// Sends JSON, as [#respond(FullHttpResponse)] does.
+    default void respondJson(int status, String json) {
+        respond(response(status, "application/json", Unpooled.copiedBuffer(json, StandardCharsets.UTF_8)));
+    }
+
+    /// @param contentType empty for none
+    static FullHttpResponse response(int status, String contentType, ByteBuf body) {
+        var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status), body);
+        if (!contentType.isEmpty()) {
+            response.headers().set(HttpHeaderNames.CONTENT_TYPE, contentType);
+        }
+        return response;
     }
 
     /// Runs a task on the event loop if the client disconnects before the response. To be called

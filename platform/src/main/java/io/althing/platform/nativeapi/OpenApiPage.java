@@ -3,11 +3,6 @@ package io.althing.platform.nativeapi;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.althing.platform.endpoint.HttpExchange;
 import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.FullHttpResponse;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpVersion;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.SortedMap;
@@ -34,12 +29,9 @@ final class OpenApiPage {
         document().whenComplete((json, failure) -> {
             if (failure != null) {
                 exchange.respond(500, "the OpenAPI document cannot be made: " + failure.getMessage() + "\n");
-                return;
+            } else {
+                exchange.respond(HttpExchange.response(200, "application/json", Unpooled.wrappedBuffer(json)));
             }
-            FullHttpResponse response = new DefaultFullHttpResponse(
-                    HttpVersion.HTTP_1_1, HttpResponseStatus.OK, Unpooled.wrappedBuffer(json));
-            response.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/json");
-            exchange.respond(response);
         });
     }
 

@@ -11,11 +11,8 @@ import io.althing.store.data.Bytes;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.List;
 import java.util.Set;
@@ -89,7 +86,7 @@ public final class ApolloApi {
 
     private void respond(HttpExchange exchange, String api, ApiResponse response) {
         ApiResponse sent = response;
-        DefaultFullHttpResponse http;
+        FullHttpResponse http;
         try {
             http = http(response);
         } catch (MemoryBudget.Refused e) {
@@ -100,13 +97,8 @@ public final class ApolloApi {
         exchange.respond(http);
     }
 
-    private DefaultFullHttpResponse http(ApiResponse response) {
-        var http = new DefaultFullHttpResponse(
-                HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(response.status()), bodies.of(response.body()));
-        if (!response.contentType().isEmpty()) {
-            http.headers().set(HttpHeaderNames.CONTENT_TYPE, response.contentType());
-        }
-        return http;
+    private FullHttpResponse http(ApiResponse response) {
+        return HttpExchange.response(response.status(), response.contentType(), bodies.of(response.body()));
     }
 
     private static ApiResponse errorOf(HttpExchange exchange, Throwable error) {

@@ -3,13 +3,10 @@ package io.althing.protocol.consul.http;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
+import io.althing.platform.endpoint.HttpExchange;
 import io.althing.store.data.Bytes;
 import io.netty.buffer.ByteBuf;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpVersion;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -48,8 +45,7 @@ public record ApiResponse(int status, String contentType, Bytes body, Map<String
     }
 
     FullHttpResponse toHttp(ByteBuf content) {
-        var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status), content);
-        response.headers().set(HttpHeaderNames.CONTENT_TYPE, contentType);
+        var response = HttpExchange.response(status, contentType, content);
         headers.forEach((name, value) -> response.headers().set(name, value));
         return response;
     }

@@ -22,6 +22,14 @@ class BlockingQueryTest {
     }
 
     @Test
+    void theEndpointListsItsRoutes() {
+        assertThat(CONSUL.protocol.httpEndpoints().getFirst().routes())
+                .extracting(route -> route.method() + " " + route.pattern())
+                .contains("GET /v1/status/leader", "DELETE /v1/kv/{*}")
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
     void wrongRequestsGetAnErrorThatSaysWhatIsWrong() throws Exception {
         HttpResponse<String> unknown = CONSUL.get("/v1/status/unknown");
         assertThat(unknown.statusCode()).isEqualTo(404);

@@ -5,12 +5,7 @@ import io.althing.platform.endpoint.HttpExchange;
 import io.althing.protocol.zookeeper.connection.ConnectionEnvironment;
 import io.althing.protocol.zookeeper.connection.ConnectionState;
 import io.althing.raft.RaftRole;
-import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpVersion;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,9 +113,6 @@ public record AdminCommands(ConnectionEnvironment environment, TextCommands text
     private static void respond(HttpExchange http, HttpResponseStatus status, Map<String, ?> values) {
         String json =
                 new GsonBuilder().serializeNulls().setPrettyPrinting().create().toJson(values);
-        var response = new DefaultFullHttpResponse(
-                HttpVersion.HTTP_1_1, status, Unpooled.copiedBuffer(json + "\n", StandardCharsets.UTF_8));
-        response.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/json");
-        http.respond(response);
+        http.respondJson(status.code(), json + "\n");
     }
 }

@@ -17,12 +17,8 @@ import io.althing.platform.grpc.HttpStatus;
 import io.althing.store.auth.Caller;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -123,7 +119,7 @@ public final class SpringCloudConfig {
                 .thenApply(sources -> json(query, sources).toString())
                 .whenComplete((body, failure) -> {
                     if (failure == null) {
-                        respond(exchange, body);
+                        exchange.respondJson(200, body);
                     } else {
                         fail(exchange, GrpcErrors.of(failure));
                     }
@@ -193,13 +189,6 @@ public final class SpringCloudConfig {
         }
         environment.add("propertySources", sources);
         return environment;
-    }
-
-    private static void respond(HttpExchange exchange, String body) {
-        var response = new DefaultFullHttpResponse(
-                HttpVersion.HTTP_1_1, HttpResponseStatus.OK, Unpooled.copiedBuffer(body, StandardCharsets.UTF_8));
-        response.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/json");
-        exchange.respond(response);
     }
 
     private static void fail(HttpExchange exchange, StatusRuntimeException error) {
