@@ -23,6 +23,10 @@ public final class ValueCodec<T> {
         this.type = type;
     }
 
+    public Class<T> type() {
+        return type;
+    }
+
     Shape shape() {
         Shape known = shape;
         if (known == null) {

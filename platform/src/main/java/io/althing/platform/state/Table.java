@@ -62,6 +62,11 @@ public final class Table<K, V> {
         return of(number, name, key, Empty.class);
     }
 
+    /// Returns a table that has a [Subspace] for each key. Its state machine checks their invariants.
+    public static <K> Table<K, Subspace.Rows> ofSubspaces(int number, String name, Class<K> key) {
+        return of(number, name, key, Subspace.Rows.class);
+    }
+
     /// Returns this table as one that a later feature level has added.
     public Table<K, V> since(int level) {
         return new Table<>(number, name, level, keyCodec, valueCodec, indexes);
@@ -198,6 +203,9 @@ public final class Table<K, V> {
 
     /// @throws IllegalStateException if a row is not stored as this build would store it, or an index differs
     void check(KeyspaceView keys) {
+        if (valueCodec.type() == Subspace.Rows.class) {
+            return;
+        }
         List<Row<K, V>> rows = all().rows(keys, Integer.MAX_VALUE);
         for (Row<K, V> row : rows) {
             if (!bytesOf(row.key()).equals(row.pair().key())

@@ -1,0 +1,170 @@
+package io.althing.platform.state;
+
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import io.althing.store.data.KeyValue;
+import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.Workspace;
+import io.althing.store.watch.KeyEvent;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A part of a keyspace that works like a keyspace of its own, so that the tables of another state
+/// machine can be stored once for each key of [Table#ofSubspaces]. It has no leases. Immutable.
+public final class Subspace {
+    private final Bytes prefix;
+
+    /// Stands for the rows of all subspaces of a table, which only their own tables can decode.
+    public record Rows() {}
+
+    public <K> Subspace(Table<K, Rows> table, K key) {
+        this.prefix = table.bytesOf(key);
+    }
+
+    /// Returns the state of this subspace.
+    public KeyspaceView in(KeyspaceView keys) {
+        return new View(keys);
+    }
+
+    /// Returns what changes this subspace.
+    public Workspace in(Workspace keys) {
+        return new Changes(keys);
+    }
+
+    /// Returns the range to watch in the whole keyspace for a range of this subspace.
+    public KeyRange outer(KeyRange range) {
+        Bytes to = range.to();
+        return new KeyRange(
+                outer(range.from()), to == null ? KeyRange.prefix(prefix).to() : outer(to));
+    }
+
+    /// Returns an event of such a watch as the tables in this subspace read it.
+    public KeyEvent inner(KeyEvent event) {
+        KeyValue previous = event.previous();
+        return new KeyEvent(event.isDelete(), inner(event.pair()), previous == null ? null : inner(previous));
+    }
+
+    private Bytes outer(Bytes key) {
+        byte[] whole = Arrays.copyOf(prefix.array(), prefix.length() + key.length());
+        System.arraycopy(key.array(), 0, whole, prefix.length(), key.length());
+        return Bytes.wrap(whole);
+    }
+
+    private KeyValue inner(KeyValue pair) {
+        Bytes key = Bytes.wrap(Arrays.copyOfRange(
+                pair.key().array(), prefix.length(), pair.key().length()));
+        return new KeyValue(key, pair.createRevision(), pair.modRevision(), pair.version(), pair.value(), 0);
+    }
+
+    private class View implements KeyspaceView {
+        private final KeyspaceView keys;
+
+        View(KeyspaceView keys) {
+            this.keys = keys;
+        }
+
+        @Override
+        public long revision() {
+            return keys.revision();
+        }
+
+        @Override
+        public @Nullable KeyValue get(Bytes key) {
+            KeyValue pair = keys.get(outer(key));
+            return pair == null ? null : inner(pair);
+        }
+
+        @Override
+        public List<KeyValue> range(KeyRange range, int limit) {
+            return keys.range(outer(range), limit).stream()
+                    .map(Subspace.this::inner)
+                    .toList();
+        }
+
+        @Override
+        public List<KeyValue> rangeWithoutValues(KeyRange range, int limit) {
+            return keys.rangeWithoutValues(outer(range), limit).stream()
+                    .map(Subspace.this::inner)
+                    .toList();
+        }
+
+        @Override
+        public int count(KeyRange range) {
+            return keys.count(outer(range));
+        }
+
+        @Override
+        public boolean hasLease(long id) {
+            return false;
+        }
+
+        @Override
+        public boolean hasClientLease(long id) {
+            return false;
+        }
+
+        @Override
+        public List<Bytes> leaseKeys(long id) {
+            return List.of();
+        }
+    }
+
+    private final class Changes extends View implements Workspace {
+        private static final String NO_LEASES = "a subspace has no leases";
+
+        private final Workspace workspace;
+
+        Changes(Workspace workspace) {
+            super(workspace);
+            this.workspace = workspace;
+        }
+
+        @Override
+        public long nextRevision() {
+            return workspace.nextRevision();
+        }
+
+        @Override
+        public long timeMillis() {
+            return workspace.timeMillis();
+        }
+
+        @Override
+        public int featureLevel() {
+            return workspace.featureLevel();
+        }
+
+        @Override
+        public void put(Bytes key, Bytes value, long lease) {
+            if (lease != 0) {
+                throw new IllegalStateException(NO_LEASES);
+            }
+            workspace.put(outer(key), value);
+        }
+
+        @Override
+        public void delete(Bytes key) {
+            workspace.delete(outer(key));
+        }
+
+        @Override
+        public long grantLease(Duration ttl) {
+            throw new IllegalStateException(NO_LEASES);
+        }
+
+        @Override
+        public void grantLease(long id, Duration ttl) {
+            throw new IllegalStateException(NO_LEASES);
+        }
+
+        @Override
+        public void endLease(long id) {}
+
+        @Override
+        public Runnable savepoint() {
+            return workspace.savepoint();
+        }
+    }
+}
