@@ -38,7 +38,7 @@ public final class RegistryFeature implements Feature {
 
     @Override
     public List<StateMachineModule> stateMachines() {
-        return List.of(new RegistryModule(), new DatacentersModule());
+        return List.of(RegistryModule.MACHINE, DatacentersModule.MACHINE);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.datacenter.CopyComparison;
 import io.althing.feature.registry.state.datacenter.Datacenter;
 import io.althing.feature.registry.state.datacenter.DatacenterRequest;
+import io.althing.feature.registry.state.datacenter.DatacentersModule;
 import io.althing.feature.registry.state.datacenter.DatacentersView;
 import io.althing.feature.registry.state.datacenter.RegistryExport;
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
@@ -30,15 +31,15 @@ class DatacenterCopyTest {
         long revision = known == null ? 0 : known.changeRevision();
         var copy = RegistryLocation.copyOf("dc2").view(store);
         if (known != null && copy.nodes().isEmpty() && random.nextInt(4) == 0) {
-            return new DatacenterRequest.Forget("dc2", revision).command();
+            return DatacentersModule.MACHINE.command(new DatacenterRequest.Forget("dc2", revision));
         }
         var page = RegistryExport.list(RegistryLocation.LOCAL.view(store), _ -> true, null);
         var comparison = new CopyComparison();
         List<RegistryOperation> changes = new ArrayList<>(comparison.changes(copy, page.operations()));
         changes.addAll(comparison.deletions(copy));
         var part = changes.subList(0, Math.min(changes.size(), OPERATIONS_MAX));
-        return new DatacenterRequest.Update(new Datacenter("dc2", 1, store.revision(), 0, 0, ""), revision, part)
-                .command();
+        return DatacentersModule.MACHINE.command(
+                new DatacenterRequest.Update(new Datacenter("dc2", 1, store.revision(), 0, 0, ""), revision, part));
     }
 
     @Test

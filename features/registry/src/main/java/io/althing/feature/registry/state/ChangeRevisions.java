@@ -1,10 +1,16 @@
 package io.althing.feature.registry.state;
 
-import io.althing.feature.registry.state.RegistryKeys.SpellingIndex;
-import io.althing.store.data.Bytes;
+import static io.althing.feature.registry.state.RegistryTables.CHANGES;
+import static io.althing.feature.registry.state.RegistryTables.NODE_CHANGES;
+import static io.althing.feature.registry.state.RegistryTables.SERVICES;
+
+import io.althing.feature.registry.state.RegistryTables.Subject;
+import io.althing.platform.state.Empty;
+import io.althing.platform.state.Row;
+import io.althing.platform.state.Table;
 import io.althing.store.module.Workspace;
 
-/// Keys without a value, whose revision is that of the last change of something.
+/// Writes the rows without a value, whose revision is that of the last change of something.
 final class ChangeRevisions {
     private final Workspace keys;
 
@@ -13,42 +19,28 @@ final class ChangeRevisions {
     }
 
     void service(String service) {
-        changed(RegistryKeys.key(RegistryKeys.SERVICE, service));
+        changed(SERVICES, service);
     }
 
     /// A service has got its first instance or lost its last. Readers that ignore the case of names
     /// follow the spellings that they know, so one of these must change, too.
     void serviceCameOrWent(String service) {
-        services();
-        SpellingIndex.find(keys, RegistryKeys.SERVICE, service).stream()
-                .limit(2)
-                .forEach(this::service);
+        changed(Subject.SET_OF_SERVICES);
+        new RegistryView(keys).spellingsOfService(service).stream().limit(2).forEach(this::service);
     }
 
     void node(String node) {
-        changed(RegistryKeys.key(RegistryKeys.NODE_CHANGE, node));
+        changed(NODE_CHANGES, node);
     }
 
-    void nodes() {
-        changed(RegistryKeys.NODES_CHANGE);
+    void changed(Subject subject) {
+        changed(CHANGES, subject);
     }
 
-    void services() {
-        changed(RegistryKeys.SERVICES_CHANGE);
-    }
-
-    void checks() {
-        changed(RegistryKeys.CHECKS_CHANGE);
-    }
-
-    void activeChecks() {
-        changed(RegistryKeys.ACTIVE_CHECKS_CHANGE);
-    }
-
-    private void changed(Bytes key) {
-        var pair = keys.get(key);
-        if (pair == null || pair.modRevision() < keys.nextRevision()) {
-            keys.put(key, Bytes.EMPTY);
+    private <K> void changed(Table<K, Empty> table, K key) {
+        Row<K, Empty> row = table.row(keys, key);
+        if (row == null || row.modRevision() < keys.nextRevision()) {
+            table.add(keys, key);
         }
     }
 }

@@ -1,117 +1,105 @@
 package io.althing.feature.registry.state;
 
-import io.althing.feature.registry.state.RegistryKeys.SpellingIndex;
+import static io.althing.feature.registry.state.RegistryTables.CHECKS;
+
+import io.althing.feature.registry.state.RegistryTables.CheckKey;
+import io.althing.feature.registry.state.RegistryTables.Subject;
 import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.CheckDefinition;
+import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.CheckKind;
 import io.althing.feature.registry.state.model.Health;
-import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyValue;
+import io.althing.platform.state.Row;
 import io.althing.store.module.Workspace;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the records of checks, with their timers.
+/// Writes the rows of checks, with their timers.
 final class CheckWriter {
     private final Workspace keys;
     private final ChangeRevisions revisions;
     private final FlapDamping damping;
+    private final boolean hasTimers;
 
-    CheckWriter(Workspace keys, ChangeRevisions revisions) {
+    /// @param hasTimers false for the copy of another registry
+    CheckWriter(Workspace keys, ChangeRevisions revisions, boolean hasTimers) {
         this.keys = keys;
         this.revisions = revisions;
         this.damping = new FlapDamping(keys);
+        this.hasTimers = hasTimers;
     }
 
     /// Registers a check that does not exist, or replaces one of the same instance.
     ///
     /// @return whether anything changed
     boolean put(Check check) {
-        var old = CheckRecord.find(check.id(), keys);
-        if (old == null) {
-            keys.put(RegistryKeys.instanceOf(check.id()), Bytes.utf8(check.instance()));
-            SpellingIndex.add(RegistryKeys.instanceOf(check.id()), keys);
-        }
-        return write(old, check, false);
+        return write(CHECKS.row(keys, CheckKey.of(check)), check, false);
     }
 
     /// @return whether anything changed but the timer
-    boolean report(KeyValue old, Health health, String output) {
-        var check = CheckRecord.withResult(CheckRecord.decode(old).check(), health, output);
+    boolean report(Row<CheckKey, CheckRecord> old, Health health, String output) {
+        var check = CheckRecord.withResult(old.value().check(), health, output);
         return write(old, check, health != Health.CRITICAL);
     }
 
     /// @param check with the reported health
-    private boolean write(@Nullable KeyValue old, Check check, boolean isRestart) {
-        var before = old == null ? null : CheckRecord.decode(old);
-        if (before != null && before.reported() != Health.CRITICAL && check.health() == Health.CRITICAL) {
+    private boolean write(@Nullable Row<CheckKey, CheckRecord> old, Check check, boolean isRestart) {
+        Duration time = hasTimers ? timer(check) : Duration.ZERO;
+        if (old == null) {
+            write(null, check, startTimer(time));
+            return true;
+        }
+        Check before = old.value().asReported();
+        if (hasTimers && before.health() != Health.CRITICAL && check.health() == Health.CRITICAL) {
             damping.failed(check.id());
         }
-        var time = timer(check);
-        boolean keepsTimer = old != null
-                && before != null
-                && !(isRestart && !time.isZero())
-                && (before.reported() == Health.CRITICAL) == (check.health() == Health.CRITICAL)
-                && timer(before.asReported()).equals(time)
+        boolean keepsTimer = !(isRestart && !time.isZero())
+                && (before.health() == Health.CRITICAL) == (check.health() == Health.CRITICAL)
+                && (!hasTimers || timer(before).equals(time))
                 // The timer of a check that is overdue has ended.
                 && time.isZero() == (old.lease() == 0);
-        long lease = old != null && keepsTimer ? old.lease() : time.isZero() ? 0 : keys.grantLease(time);
-        boolean isEqual = before != null && before.asReported().equals(check);
-        if (old == null || !isEqual) {
-            write(check, lease);
-            if (before == null || !before.check().definition().equals(check.definition())) {
-                indexActive(check);
-            }
+        long lease = keepsTimer ? old.lease() : startTimer(time);
+        boolean isEqual = before.equals(check);
+        if (!isEqual) {
+            write(old.value(), check, lease);
         } else if (!keepsTimer) {
-            keys.put(old.key(), old.value(), lease);
+            CHECKS.put(keys, old.key(), old.value(), lease);
         }
-        if (old != null && !keepsTimer) {
+        if (!keepsTimer) {
             keys.endLease(old.lease());
         }
         return !isEqual;
     }
 
-    /// Follows a change of the definition.
-    private void indexActive(Check check) {
-        var key = RegistryKeys.key(
-                RegistryKeys.ACTIVE_CHECK, check.id().node(), check.id().name());
-        if (isRunByMembers(check.definition())) {
-            keys.put(key, Bytes.EMPTY);
-            revisions.activeChecks();
-        } else {
-            deleteActive(key);
-        }
+    private long startTimer(Duration time) {
+        return time.isZero() ? 0 : keys.grantLease(time);
     }
 
-    private void deleteActive(Bytes key) {
-        if (keys.get(key) != null) {
-            keys.delete(key);
-            revisions.activeChecks();
-        }
-    }
-
-    static boolean isRunByMembers(CheckDefinition definition) {
-        return definition.agent().isEmpty()
-                && switch (definition.kind()) {
-                    case HTTP, TCP, UDP, GRPC, H2PING, ALIAS -> true;
-                    case REPORTED, TTL, SCRIPT -> false;
-                };
-    }
-
-    private void write(Check check, long lease) {
-        var health = damping.health(check.id(), check.health());
-        var record = new CheckRecord(
+    private void write(@Nullable CheckRecord before, Check check, long lease) {
+        var health = FlapDamping.isFlapping(check.id(), keys) ? Health.CRITICAL : check.health();
+        var after = new CheckRecord(
                 CheckRecord.withResult(check, health, check.output()), check.health(), keys.nextRevision());
-        keys.put(RegistryKeys.check(check.id(), check.instance()), record.encode(), lease);
-        revisions.checks();
-        revisions.node(check.id().node());
+        CHECKS.put(keys, CheckKey.of(check), after, lease);
+        changed(check.id(), before, after);
     }
 
-    /// The time until a check of the kind [CheckKind#TTL] becomes critical, or until the instance of a
-    /// critical one is removed.
+    private void changed(CheckId id, @Nullable CheckRecord before, @Nullable CheckRecord after) {
+        revisions.changed(Subject.ANY_CHECK);
+        revisions.node(id.node());
+        if (!Objects.equals(definitionToRun(before), definitionToRun(after))) {
+            revisions.changed(Subject.DEFINITIONS_TO_RUN);
+        }
+    }
+
+    private static @Nullable CheckDefinition definitionToRun(@Nullable CheckRecord stored) {
+        return stored != null && stored.isRunByMembers() ? stored.check().definition() : null;
+    }
+
+    /// Returns the time until a check of the kind [CheckKind#TTL] becomes critical, or until the
+    /// instance of a critical one is removed; zero for none.
     ///
     /// @param check with the reported health
-    /// @return zero for none
     static Duration timer(Check check) {
         var definition = check.definition();
         if (check.health() == Health.CRITICAL) {
@@ -120,31 +108,22 @@ final class CheckWriter {
         return definition.kind() == CheckKind.TTL ? definition.interval() : Duration.ZERO;
     }
 
-    /// Keeps the health of a check whose timer ended.
-    void keep(KeyValue pair) {
-        keys.put(pair.key(), pair.value());
-    }
-
     /// Gives a check that stopped flapping the health that was reported last.
     ///
     /// @return whether it changed
-    boolean restore(KeyValue pair) {
-        var record = CheckRecord.decode(pair);
-        if (record.reported() == record.check().health()) {
+    boolean restore(Row<CheckKey, CheckRecord> row) {
+        CheckRecord stored = row.value();
+        if (stored.reported() == stored.check().health()) {
             return false;
         }
-        write(record.asReported(), pair.lease());
+        write(stored, stored.asReported(), row.lease());
         return true;
     }
 
-    void delete(KeyValue pair) {
-        var id = CheckRecord.decode(pair).check().id();
-        keys.delete(pair.key());
-        SpellingIndex.delete(RegistryKeys.instanceOf(id), keys);
-        keys.endLease(pair.lease());
-        deleteActive(RegistryKeys.key(RegistryKeys.ACTIVE_CHECK, id.node(), id.name()));
-        damping.forget(id);
-        revisions.checks();
-        revisions.node(id.node());
+    void delete(Row<CheckKey, CheckRecord> row) {
+        CHECKS.delete(keys, row.key());
+        keys.endLease(row.lease());
+        damping.forget(row.key().id());
+        changed(row.key().id(), row.value(), null);
     }
 }

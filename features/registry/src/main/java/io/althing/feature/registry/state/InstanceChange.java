@@ -1,5 +1,7 @@
 package io.althing.feature.registry.state;
 
+import static io.althing.feature.registry.state.RegistryTables.INSTANCES;
+
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.store.data.KeyRange;
@@ -12,23 +14,20 @@ import org.jspecify.annotations.Nullable;
 /// @param instance null if it was removed
 public record InstanceChange(
         String service, InstanceId id, @Nullable ServiceInstance instance, long revision) {
-    /// The instances of one service.
+    /// Returns the range of the instances of one service.
     public static KeyRange range(String service) {
-        return RegistryKeys.range(RegistryKeys.INSTANCE, service);
+        return INSTANCES.where(service).range();
     }
 
-    /// The instances of all services.
+    /// Returns the range of the instances of all services.
     public static KeyRange range() {
-        return RegistryKeys.range(RegistryKeys.INSTANCE);
+        return INSTANCES.all().range();
     }
 
     /// @param event of a watch of one of the ranges
     public static InstanceChange of(KeyEvent event) {
-        var pair = event.pair();
+        var row = INSTANCES.rowOf(event.pair());
         return new InstanceChange(
-                InstanceRecord.service(pair.key()),
-                InstanceRecord.id(pair.key()),
-                event.isDelete() ? null : InstanceRecord.decode(pair),
-                pair.modRevision());
+                row.key().service(), row.key().id(), event.isDelete() ? null : row.value(), row.modRevision());
     }
 }

@@ -1,11 +1,23 @@
 package io.althing.feature.registry.state;
 
+import static io.althing.feature.registry.state.RegistryTables.CHECKS;
+import static io.althing.feature.registry.state.RegistryTables.FAILURES;
+import static io.althing.feature.registry.state.RegistryTables.INSTANCES;
+import static io.althing.feature.registry.state.RegistryTables.LOSSES;
+import static io.althing.feature.registry.state.RegistryTables.OVERDUE;
+
+import io.althing.feature.registry.state.RegistryTables.CheckKey;
+import io.althing.feature.registry.state.RegistryTables.InstanceKey;
+import io.althing.feature.registry.state.RegistryTables.Overdue;
 import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.InstanceId;
+import io.althing.feature.registry.state.model.ServiceInstance;
+import io.althing.platform.state.Row;
+import io.althing.platform.state.Table;
 import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyValue;
 import io.althing.store.module.Workspace;
+import java.util.function.Consumer;
 
 /// What follows from the end of a lease. It is that of an owner of instances, or a timer.
 final class LeaseEnds {
@@ -31,89 +43,72 @@ final class LeaseEnds {
     }
 
     void ownerLost(long lease) {
-        for (Bytes key : keys.leaseKeys(lease)) {
-            if (RegistryKeys.kind(key) == RegistryKeys.INSTANCE) {
-                changes.loseInstance(InstanceRecord.id(key));
-            }
-        }
+        INSTANCES.attachedTo(keys, lease).forEach(key -> changes.loseInstance(key.id()));
         keys.endLease(lease);
     }
 
-    /// Called before the store deletes the keys that are still attached to the lease.
+    /// Runs before the store deletes the rows that are still attached to the lease. Links and
+    /// overrides need nothing else.
     void ended(long lease, boolean isExpiry) {
         for (Bytes key : keys.leaseKeys(lease)) {
-            var pair = keys.get(key);
-            if (pair == null) {
-                continue;
-            }
-            switch (RegistryKeys.kind(key)) {
-                case RegistryKeys.INSTANCE -> ownerEnded(pair, isExpiry);
-                case RegistryKeys.CHECK -> timerEnded(pair, isExpiry);
-                case RegistryKeys.FAILURES -> {
-                    keys.delete(key);
-                    changes.restoreCheck(RegistryKeys.checkId(key));
-                }
-                case RegistryKeys.LOSSES -> changes.brake.windowEnded(pair).forEach(this::lose);
-                default -> {
-                    // A link or an override has no effect any more.
-                }
-            }
+            ifRowOf(INSTANCES, key, row -> ownerEnded(row, isExpiry));
+            ifRowOf(CHECKS, key, row -> timerEnded(row, isExpiry));
+            ifRowOf(LOSSES, key, row -> changes.brake.windowEnded(row).forEach(this::lose));
+            ifRowOf(FAILURES, key, row -> {
+                FAILURES.delete(keys, row.key());
+                changes.restoreCheck(row.key());
+            });
         }
     }
 
-    private void ownerEnded(KeyValue pair, boolean isExpiry) {
-        var id = InstanceRecord.id(pair.key());
-        String service = InstanceRecord.service(pair.key());
+    private <K, V> void ifRowOf(Table<K, V> table, Bytes key, Consumer<Row<K, V>> action) {
+        Row<K, V> row = table.has(key) ? table.row(keys, table.keyOf(key)) : null;
+        if (row != null) {
+            action.accept(row);
+        }
+    }
+
+    private void ownerEnded(Row<InstanceKey, ServiceInstance> instance, boolean isExpiry) {
         if (!isExpiry) {
-            changes.deleteInstance(id);
-        } else if (changes.brake.loses(service)) {
-            changes.loseInstance(id);
+            changes.deleteInstance(instance.key().id());
+        } else if (changes.brake.loses(instance.key().service())) {
+            changes.loseInstance(instance.key().id());
         } else {
-            keep(pair, service, id, ExpiryBrake.OWNER);
+            OVERDUE.add(keys, new Overdue(instance.key(), ExpiryBrake.OWNER));
+            changes.instances.update(instance.value(), instance.value().state(), 0);
         }
     }
 
-    private void timerEnded(KeyValue pair, boolean isExpiry) {
-        var id = new InstanceId(CheckRecord.id(pair.key()).node(), CheckRecord.instance(pair.key()));
-        if (CheckRecord.decode(pair).reported() == Health.CRITICAL) {
+    private void timerEnded(Row<CheckKey, CheckRecord> check, boolean isExpiry) {
+        InstanceId id = check.key().instanceId();
+        if (check.value().reported() == Health.CRITICAL) {
             changes.loseInstance(id);
             return;
         }
-        var instance = InstanceRecord.find(id, keys);
+        var instance = RegistryTables.findInstance(id, keys);
         if (isExpiry
                 && instance != null
-                && InstanceRecord.decode(instance).health() != Health.CRITICAL
-                && !changes.brake.loses(InstanceRecord.service(instance.key()))) {
-            keep(
-                    pair,
-                    InstanceRecord.service(instance.key()),
-                    id,
-                    CheckRecord.id(pair.key()).name());
+                && instance.value().health() != Health.CRITICAL
+                && !changes.brake.loses(instance.key().service())) {
+            // The check keeps its health, and has no timer until it is reported again.
+            CHECKS.put(keys, check.key(), check.value());
+            OVERDUE.add(keys, new Overdue(instance.key(), check.key().name()));
+            changes.updateInstance(id);
         } else {
-            changes.report(pair, Health.CRITICAL, NOTHING_REPORTED);
+            changes.report(check, Health.CRITICAL, NOTHING_REPORTED);
         }
-    }
-
-    /// Keeps an instance that is overdue.
-    ///
-    /// @param pair the record that was attached to the lease
-    private void keep(KeyValue pair, String service, InstanceId id, String check) {
-        keys.put(pair.key(), pair.value());
-        changes.brake.keep(service, id, check);
-        changes.updateInstance(id);
     }
 
     /// Removes an instance that is overdue, or makes its check critical.
-    private void lose(KeyValue overdue) {
-        var id = InstanceRecord.id(overdue.key());
-        String check = ExpiryBrake.check(overdue.key());
-        if (check.equals(ExpiryBrake.OWNER)) {
+    private void lose(Overdue overdue) {
+        InstanceId id = overdue.instance().id();
+        if (overdue.check().equals(ExpiryBrake.OWNER)) {
             changes.loseInstance(id);
             return;
         }
-        var pair = CheckRecord.find(new CheckId(id.node(), check), keys);
-        if (pair != null) {
-            changes.report(pair, Health.CRITICAL, NOTHING_REPORTED);
+        var check = RegistryTables.findCheck(new CheckId(id.node(), overdue.check()), keys);
+        if (check != null) {
+            changes.report(check, Health.CRITICAL, NOTHING_REPORTED);
         }
     }
 }

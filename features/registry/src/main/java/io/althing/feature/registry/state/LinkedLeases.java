@@ -1,8 +1,9 @@
 package io.althing.feature.registry.state;
 
-import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyRange;
-import io.althing.store.data.KeyValue;
+import static io.althing.feature.registry.state.RegistryTables.LINKS;
+
+import io.althing.feature.registry.state.RegistryTables.Link;
+import io.althing.platform.state.Empty;
 import io.althing.store.module.Workspace;
 import java.util.List;
 import java.util.TreeSet;
@@ -22,26 +23,16 @@ final class LinkedLeases {
     }
 
     void link(long lease, String node, List<String> checks) {
-        put(lease, node, NO_CHECK);
-        checks.forEach(check -> put(lease, node, check));
-    }
-
-    private void put(long lease, String node, String check) {
-        keys.put(RegistryKeys.key(RegistryKeys.LINK, lease, node, check), Bytes.EMPTY, lease);
+        LINKS.put(keys, new Link(node, NO_CHECK, lease), Empty.VALUE, lease);
+        checks.forEach(check -> LINKS.put(keys, new Link(node, check, lease), Empty.VALUE, lease));
     }
 
     void checkEnded(String node, String check) {
-        end(RegistryKeys.range(RegistryKeys.LINK, node, check));
+        LINKS.where(node, check).keys(keys, RegistryTables.ALL).forEach(link -> ending.add(link.lease()));
     }
 
     void nodeEnded(String node) {
-        end(RegistryKeys.range(RegistryKeys.LINK, node, NO_CHECK));
-    }
-
-    private void end(KeyRange links) {
-        for (KeyValue link : keys.range(links, Integer.MAX_VALUE)) {
-            ending.add(link.lease());
-        }
+        checkEnded(node, NO_CHECK);
     }
 
     boolean hasNext() {

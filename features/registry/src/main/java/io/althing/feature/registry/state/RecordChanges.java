@@ -1,163 +1,178 @@
 package io.althing.feature.registry.state;
 
-import io.althing.feature.registry.state.RegistryKeys.SpellingIndex;
+import static io.althing.feature.registry.state.RegistryTables.ALL;
+import static io.althing.feature.registry.state.RegistryTables.CHECKS;
+import static io.althing.feature.registry.state.RegistryTables.INSTANCE_NAMES;
+import static io.althing.feature.registry.state.RegistryTables.NODES;
+import static io.althing.feature.registry.state.RegistryTables.NODE_CHANGES;
+import static io.althing.feature.registry.state.RegistryTables.OVERDUE;
+import static io.althing.feature.registry.state.RegistryTables.findCheck;
+import static io.althing.feature.registry.state.RegistryTables.findInstance;
+
+import io.althing.feature.registry.state.RegistryTables.CheckKey;
+import io.althing.feature.registry.state.RegistryTables.InstanceKey;
+import io.althing.feature.registry.state.RegistryTables.Overdue;
+import io.althing.feature.registry.state.RegistryTables.Subject;
 import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.Health;
+import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.InstanceId;
+import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.MemberCheck;
-import io.althing.store.data.KeyValue;
+import io.althing.feature.registry.state.model.Node;
+import io.althing.platform.state.Row;
 import io.althing.store.module.Workspace;
+import java.util.Objects;
 
 /// Changes of records with all that follows from them: an instance leaves with its checks, shows their
 /// health, and ends the leases that are linked to them.
 final class RecordChanges {
-    private static final int ALL = Integer.MAX_VALUE;
-
     private final Workspace keys;
-    final ChangeRevisions revisions;
     final InstanceWriter instances;
     final ExpiryBrake brake;
     final LinkedLeases linkedLeases;
+    private final ChangeRevisions revisions;
     private final CheckWriter checks;
 
-    RecordChanges(Workspace keys) {
+    /// @param hasTimers false for the copy of another registry
+    RecordChanges(Workspace keys, boolean hasTimers) {
         this.keys = keys;
         this.revisions = new ChangeRevisions(keys);
         this.instances = new InstanceWriter(keys, revisions);
-        this.checks = new CheckWriter(keys, revisions);
+        this.checks = new CheckWriter(keys, revisions, hasTimers);
         this.brake = new ExpiryBrake(keys);
         this.linkedLeases = new LinkedLeases(keys);
     }
 
+    void putNode(Node node) {
+        if (!node.equals(NODES.get(keys, node.name()))) {
+            NODES.put(keys, node.name(), node);
+            revisions.changed(Subject.ANY_NODE);
+            revisions.node(node.name());
+            instances.nodeChanged(node);
+        }
+    }
+
     void deleteNode(String name) {
-        instances.on(name).forEach(this::deleteInstance);
-        keys.range(RegistryKeys.range(RegistryKeys.CHECK, name), ALL).forEach(this::deleteCheck);
+        RegistryTables.instancesOn(name, keys).forEach(key -> deleteInstance(key.id()));
+        CHECKS.where(name).rows(keys, ALL).forEach(this::deleteCheck);
         linkedLeases.nodeEnded(name);
-        SpellingIndex.delete(RegistryKeys.key(RegistryKeys.NODE, name), keys);
-        keys.delete(RegistryKeys.key(RegistryKeys.NODE_CHANGE, name));
-        revisions.nodes();
+        NODES.delete(keys, name);
+        NODE_CHANGES.delete(keys, name);
+        revisions.changed(Subject.ANY_NODE);
+    }
+
+    /// Registers an instance on a node that exists, or replaces its description.
+    void putInstance(Instance instance, InstanceState ownerState, long lease, Node node) {
+        var old = findInstance(instance.id(), keys);
+        if (old != null && !old.key().service().equals(instance.service())) {
+            restartOverdueChecks(old.key());
+        }
+        OVERDUE.delete(keys, new Overdue(InstanceKey.of(instance), ExpiryBrake.OWNER));
+        instances.put(old == null ? null : old.value(), instance, ownerState, lease, node);
+    }
+
+    /// The service that an instance leaves forgets what is overdue, so these checks need timers again:
+    /// without, they would never become critical.
+    private void restartOverdueChecks(InstanceKey instance) {
+        for (Overdue overdue : OVERDUE.where(instance).keys(keys, ALL)) {
+            var check = findCheck(new CheckId(instance.id().node(), overdue.check()), keys);
+            if (check != null) {
+                report(check, check.value().reported(), check.value().check().output());
+            }
+        }
     }
 
     /// Does nothing if it does not exist any more.
     void deleteInstance(InstanceId id) {
-        var pair = InstanceRecord.find(id, keys);
-        if (pair != null) {
-            keys.range(RegistryKeys.range(RegistryKeys.CHECK, id.node(), id.name()), ALL)
-                    .forEach(this::deleteCheck);
-            instances.delete(InstanceRecord.decode(pair));
+        var instance = findInstance(id, keys);
+        if (instance != null) {
+            CHECKS.where(id.node(), id.name()).rows(keys, ALL).forEach(this::deleteCheck);
+            instances.delete(instance.value());
         }
     }
 
     /// Removes an instance whose owner did not ask for that, and may register it again.
     void loseInstance(InstanceId id) {
-        var pair = InstanceRecord.find(id, keys);
-        if (pair != null) {
-            instances.retainOverride(InstanceRecord.service(pair.key()), id);
+        var instance = findInstance(id, keys);
+        if (instance != null) {
+            instances.retainOverride(instance.key());
             deleteInstance(id);
-        }
-    }
-
-    /// Call it before an instance is registered. If it was in another service, that one forgets what is
-    /// overdue, so these checks need timers again: without, they would never become critical.
-    void restartOverdueChecks(InstanceId id, String newService) {
-        var index = keys.get(RegistryKeys.serviceOf(id));
-        String service = index == null ? newService : index.value().toString();
-        if (service.equals(newService)) {
-            return;
-        }
-        for (KeyValue overdue : keys.range(ExpiryBrake.overdue(service, id), ALL)) {
-            String name = ExpiryBrake.check(overdue.key());
-            var pair = name.equals(ExpiryBrake.OWNER) ? null : CheckRecord.find(new CheckId(id.node(), name), keys);
-            if (pair != null) {
-                var record = CheckRecord.decode(pair);
-                report(pair, record.reported(), record.check().output());
-            }
         }
     }
 
     /// Follows a change of the checks of an instance, or of what is overdue.
     void updateInstance(InstanceId id) {
-        var pair = InstanceRecord.find(id, keys);
-        if (pair != null) {
-            instances.update(pair);
+        var instance = findInstance(id, keys);
+        if (instance != null) {
+            instances.update(instance.value(), instance.value().state(), instance.lease());
         }
     }
 
     /// Registers a check of an instance that exists, or replaces it.
     void putCheck(Check check) {
-        var old = CheckRecord.find(check.id(), keys);
-        if (old != null && !CheckRecord.instance(old.key()).equals(check.instance())) {
+        var key = CheckKey.of(check);
+        var old = findCheck(check.id(), keys);
+        if (old != null && !old.key().equals(key)) {
             removeCheck(old);
         }
-        boolean wasOverdue = returned(check);
-        var healthBefore = healthOfNode(check.id());
+        boolean wasOverdue = returned(key);
+        var healthBefore = InstanceWriter.healthOfNode(key.node(), keys);
         if (checks.put(check) || wasOverdue) {
-            checkChanged(check.id(), check.instance(), healthBefore);
+            checkChanged(key, healthBefore);
         }
     }
 
-    void report(KeyValue pair, Health health, String output) {
-        var check = CheckRecord.decode(pair).check();
-        boolean wasOverdue = returned(check);
-        var healthBefore = healthOfNode(check.id());
-        if (checks.report(pair, health, output) || wasOverdue) {
-            checkChanged(check.id(), check.instance(), healthBefore);
+    void report(Row<CheckKey, CheckRecord> check, Health health, String output) {
+        boolean wasOverdue = returned(check.key());
+        var healthBefore = InstanceWriter.healthOfNode(check.key().node(), keys);
+        if (checks.report(check, health, output) || wasOverdue) {
+            checkChanged(check.key(), healthBefore);
         }
     }
 
-    /// @return whether the check was overdue
-    private boolean returned(Check check) {
-        var id = new InstanceId(check.id().node(), check.instance());
-        var service = keys.get(RegistryKeys.serviceOf(id));
+    /// Notes that a check is not overdue, and returns whether it was.
+    private boolean returned(CheckKey check) {
+        String service = RegistryTables.ownerOf(INSTANCE_NAMES, check.node(), check.instance(), keys);
         return service != null
-                && brake.returned(service.value().toString(), id, check.id().name());
+                && OVERDUE.where(service, check.instanceId(), check.name()).delete(keys, 1) > 0;
     }
 
     /// Gives a check that stopped flapping the health that was reported last.
     void restoreCheck(CheckId id) {
-        var pair = CheckRecord.find(id, keys);
-        var healthBefore = healthOfNode(id);
-        if (pair != null && checks.restore(pair)) {
-            checkChanged(id, CheckRecord.instance(pair.key()), healthBefore);
+        var check = findCheck(id, keys);
+        var healthBefore = InstanceWriter.healthOfNode(id.node(), keys);
+        if (check != null && checks.restore(check)) {
+            checkChanged(check.key(), healthBefore);
         }
     }
 
-    void removeCheck(KeyValue pair) {
-        var check = CheckRecord.decode(pair).check();
-        returned(check);
-        var healthBefore = healthOfNode(check.id());
-        deleteCheck(pair);
-        checkChanged(check.id(), check.instance(), healthBefore);
+    void removeCheck(Row<CheckKey, CheckRecord> check) {
+        returned(check.key());
+        var healthBefore = InstanceWriter.healthOfNode(check.key().node(), keys);
+        deleteCheck(check);
+        checkChanged(check.key(), healthBefore);
     }
 
-    private Health healthOfNode(CheckId check) {
-        return InstanceWriter.health(check.node(), "", keys);
-    }
-
-    private void deleteCheck(KeyValue pair) {
-        checks.delete(pair);
-        var id = CheckRecord.id(pair.key());
-        linkedLeases.checkEnded(id.node(), id.name());
+    private void deleteCheck(Row<CheckKey, CheckRecord> check) {
+        checks.delete(check);
+        linkedLeases.checkEnded(check.key().node(), check.key().name());
     }
 
     /// @param healthBefore of the node
-    private void checkChanged(CheckId id, String instance, Health healthBefore) {
-        var pair = CheckRecord.find(id, keys);
-        if (pair != null && CheckRecord.health(pair) == Health.CRITICAL) {
-            linkedLeases.checkEnded(id.node(), id.name());
+    private void checkChanged(CheckKey key, Health healthBefore) {
+        CheckRecord stored = CHECKS.get(keys, key);
+        if (stored != null && stored.check().health() == Health.CRITICAL) {
+            linkedLeases.checkEnded(key.node(), key.name());
         }
-        if (!instance.isEmpty()) {
-            updateInstance(new InstanceId(id.node(), instance));
-            return;
-        }
-        if (!id.name().equals(MemberCheck.NAME) && healthOfNode(id) == healthBefore) {
-            instances.nodeChecksChanged(id.node());
-            return;
-        }
-        var node = NodeRecord.find(id.node(), keys);
-        if (node != null) {
-            instances.nodeChanged(NodeRecord.registered(node).value());
+        if (!key.instance().isEmpty()) {
+            updateInstance(key.instanceId());
+        } else if (!key.name().equals(MemberCheck.NAME)
+                && InstanceWriter.healthOfNode(key.node(), keys) == healthBefore) {
+            instances.nodeChecksChanged(key.node());
+        } else {
+            instances.nodeChanged(Objects.requireNonNull(NODES.get(keys, key.node())));
         }
     }
 }

@@ -1,28 +1,30 @@
 package io.althing.feature.registry.state;
 
-import io.althing.feature.registry.state.RegistryKeys.SpellingIndex;
-import io.althing.feature.registry.state.RequestLimits.RefusedException;
+import io.althing.platform.state.Refusal;
+import io.althing.platform.state.RefusalException;
+import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
-import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceOptions;
 import io.althing.store.module.KeyspaceView;
-import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.Workspace;
+import java.util.ArrayList;
 import java.util.List;
 
 /// The state machine of the service registry.
-public final class RegistryModule implements StateMachineModule {
+public final class RegistryModule extends TypedStateMachine<RegistryRequest> {
     public static final int NUMBER = 3;
+    public static final RegistryModule MACHINE = new RegistryModule(true);
 
-    @Override
-    public int number() {
-        return NUMBER;
-    }
+    /// Keeps the copy of another cluster's registry in a [io.althing.platform.state.Subspace]. A copy has no
+    /// timers: its source decides what is overdue and which check is flapping.
+    public static final RegistryModule COPY = new RegistryModule(false);
 
-    @Override
-    public String name() {
-        return "registry";
+    private final boolean hasTimers;
+
+    private RegistryModule(boolean hasTimers) {
+        super(NUMBER, "registry", RegistryRequest.class, RegistryTables.TABLES);
+        this.hasTimers = hasTimers;
     }
 
     /// Every call of a client can look instances up.
@@ -31,55 +33,55 @@ public final class RegistryModule implements StateMachineModule {
         return KeyspaceOptions.RESIDENT;
     }
 
+    /// The caller takes the changes back after a refusal.
     @Override
-    public RegistryResponse apply(Command.ModuleRequest moduleRequest, Workspace keys) {
-        var operations = RegistryCodec.decode(moduleRequest).operations();
+    public RegistryResponse execute(RegistryRequest request, Workspace keys) {
+        List<RegistryOperation> operations = request.operations();
         if (operations.size() > RegistryRequest.OPERATIONS_MAX) {
             return new RegistryResponse.Refused(RegistryResponse.Reason.TOO_LARGE, RegistryRequest.OPERATIONS_MAX, "");
         }
-        // An operation makes all its checks before it changes anything, so a single one needs none.
-        var savepoint = operations.size() > 1 ? keys.savepoint() : null;
-        var writer = new RegistryWriter(keys);
+        var writer = new RegistryWriter(keys, hasTimers);
         for (int i = 0; i < operations.size(); i++) {
             try {
                 writer.execute(operations.get(i));
-            } catch (RefusedException e) {
-                if (savepoint != null) {
-                    savepoint.run();
-                }
-                return e.response(i);
+            } catch (RefusalException e) {
+                Refusal refusal = e.refusal();
+                return new RegistryResponse.Refused((RegistryResponse.Reason) refusal.reason(), i, refusal.message());
             }
         }
-        SpellingIndex.complete(keys);
         return new RegistryResponse.Done(keys.revision());
     }
 
     @Override
     public void leaseEnded(long lease, boolean isExpiry, Workspace keys) {
-        new RegistryWriter(keys).leaseEnded(lease, isExpiry);
+        new RegistryWriter(keys, hasTimers).leaseEnded(lease, isExpiry);
     }
 
     @Override
-    public List<RangePermission> permissions(Command.ModuleRequest moduleRequest, KeyspaceView keys) {
+    protected boolean takesSpace(RegistryRequest request) {
+        return request.takesSpace();
+    }
+
+    @Override
+    protected List<RangePermission> permissionsOf(RegistryRequest request, KeyspaceView keys) {
         var names = new RegistryNames(keys);
-        RegistryCodec.decode(moduleRequest).operations().forEach(names::add);
-        return names.permissions();
+        request.operations().forEach(names::add);
+        var permissions = new ArrayList<>(RangePermission.writing(names.all()));
+        if (names.isForMembers()) {
+            permissions.addAll(ONLY_CONTROLLERS);
+        }
+        return permissions;
     }
 
     @Override
     public List<Bytes> namesOf(long lease, KeyspaceView keys) {
         var names = new RegistryNames(keys);
-        keys.leaseKeys(lease).forEach(names::addOfKey);
+        names.addAttached(lease);
         return names.all();
     }
 
     @Override
-    public void checkInvariants(KeyspaceView keys) {
-        new RegistryInvariants(keys, true).check();
-    }
-
-    /// As [#checkInvariants], for the copy of another cluster's registry, which has no timers.
-    public static void checkInvariantsOfCopy(KeyspaceView keys) {
-        new RegistryInvariants(keys, false).check();
+    protected void check(KeyspaceView keys) {
+        new RegistryInvariants(keys, hasTimers).check();
     }
 }

@@ -1,15 +1,21 @@
 package io.althing.feature.registry.state;
 
-import io.althing.feature.registry.state.RegistryKeys.SpellingIndex;
+import static io.althing.feature.registry.state.RegistryTables.CHECKS;
+import static io.althing.feature.registry.state.RegistryTables.CHECK_NAMES;
+import static io.althing.feature.registry.state.RegistryTables.FAILURES;
+import static io.althing.feature.registry.state.RegistryTables.INSTANCES;
+import static io.althing.feature.registry.state.RegistryTables.INSTANCE_NAMES;
+import static io.althing.feature.registry.state.RegistryTables.LOSSES;
+import static io.althing.feature.registry.state.RegistryTables.OVERRIDES;
+
 import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.InstanceId;
-import io.althing.store.auth.RangePermission;
 import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyRange;
+import io.althing.store.module.AsciiCase;
 import io.althing.store.module.KeyspaceView;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -20,14 +26,13 @@ import org.jspecify.annotations.Nullable;
 /// name must also be allowed to write it in lower case. To ask for the spellings that exist instead
 /// would let the first caller decide.
 final class RegistryNames {
-    private static final RangePermission ALL_KEYS =
-            new RangePermission(RangePermission.Access.WRITE, new KeyRange(Bytes.EMPTY, null));
 
     private final KeyspaceView keys;
     private final TreeSet<Bytes> names = new TreeSet<>();
 
-    /// What the request has registered so far: values of the indexes of instances and checks.
-    private final TreeMap<Bytes, String> added = new TreeMap<>();
+    // What the request has registered so far. These maps are never iterated.
+    private final Map<InstanceId, String> services = new LinkedHashMap<>();
+    private final Map<CheckId, String> instances = new LinkedHashMap<>();
 
     private boolean isForMembers;
 
@@ -41,30 +46,28 @@ final class RegistryNames {
         switch (operation) {
             case RegistryOperation.PutNode(var node, var _) -> {
                 addNode(node.name());
-                addNode(SpellingIndex.folded(RegistryKeys.NODE, node.name()));
+                addNode(AsciiCase.lower(node.name()));
             }
             case RegistryOperation.DeleteNode delete -> addNode(delete.node());
             case RegistryOperation.PutInstance put -> {
-                var key = RegistryKeys.serviceOf(put.instance().id());
-                if (find(key) != null) {
+                if (serviceOf(put.instance().id()) != null) {
                     addInstance(put.instance().id());
                 }
                 names.add(RegistryView.serviceName(put.instance().service()));
-                names.add(RegistryView.serviceName(SpellingIndex.folded(
-                        RegistryKeys.SERVICE, put.instance().service())));
-                added.put(key, put.instance().service());
+                names.add(RegistryView.serviceName(
+                        RegistryTables.foldService(put.instance().service())));
+                services.put(put.instance().id(), put.instance().service());
             }
             case RegistryOperation.DeleteInstance delete -> addInstance(delete.instance());
             case RegistryOperation.DeleteOwnInstance delete -> addInstance(delete.instance());
             case RegistryOperation.SetState set -> addInstance(set.instance());
             case RegistryOperation.OverrideState set -> addInstance(set.instance());
             case RegistryOperation.PutCheck(var check, var _) -> {
-                var key = RegistryKeys.instanceOf(check.id());
-                if (find(key) != null) {
+                if (instanceOf(check.id()) != null) {
                     addCheck(check.id());
                 }
                 addOwner(check.id().node(), check.instance());
-                added.put(key, check.instance());
+                instances.put(check.id(), check.instance());
             }
             case RegistryOperation.DeleteCheck delete -> addCheck(delete.check());
             case RegistryOperation.ReportHealth report -> addCheck(report.check());
@@ -76,24 +79,23 @@ final class RegistryNames {
         }
     }
 
-    private @Nullable String find(Bytes index) {
-        var pair = keys.get(index);
-        return added.containsKey(index)
-                ? added.get(index)
-                : pair == null ? null : pair.value().toString();
+    private @Nullable String serviceOf(InstanceId id) {
+        String added = services.get(id);
+        return added != null ? added : RegistryTables.ownerOf(INSTANCE_NAMES, id.node(), id.name(), keys);
     }
 
-    /// Adds the name of what changes when the lease ends that a key is attached to.
-    void addOfKey(Bytes key) {
-        switch (RegistryKeys.kind(key)) {
-            case RegistryKeys.INSTANCE, RegistryKeys.LOSSES, RegistryKeys.OVERRIDE ->
-                names.add(RegistryView.serviceName(InstanceRecord.service(key)));
-            case RegistryKeys.CHECK -> addOwner(CheckRecord.id(key).node(), CheckRecord.instance(key));
-            case RegistryKeys.FAILURES -> addCheck(RegistryKeys.checkId(key));
-            default -> {
-                // Nothing that is registered.
-            }
-        }
+    private @Nullable String instanceOf(CheckId id) {
+        String added = instances.get(id);
+        return added != null ? added : RegistryTables.ownerOf(CHECK_NAMES, id.node(), id.name(), keys);
+    }
+
+    /// Adds the names of what changes when a lease ends.
+    void addAttached(long lease) {
+        INSTANCES.attachedTo(keys, lease).forEach(key -> names.add(RegistryView.serviceName(key.service())));
+        OVERRIDES.attachedTo(keys, lease).forEach(key -> names.add(RegistryView.serviceName(key.service())));
+        LOSSES.attachedTo(keys, lease).forEach(service -> names.add(RegistryView.serviceName(service)));
+        CHECKS.attachedTo(keys, lease).forEach(key -> addOwner(key.node(), key.instance()));
+        FAILURES.attachedTo(keys, lease).forEach(this::addCheck);
     }
 
     private void addNode(String node) {
@@ -101,12 +103,12 @@ final class RegistryNames {
     }
 
     private void addInstance(InstanceId id) {
-        String service = find(RegistryKeys.serviceOf(id));
+        String service = serviceOf(id);
         names.add(service == null ? RegistryView.nodeName(id.node()) : RegistryView.serviceName(service));
     }
 
     private void addCheck(CheckId id) {
-        String instance = find(RegistryKeys.instanceOf(id));
+        String instance = instanceOf(id);
         addOwner(id.node(), instance == null ? "" : instance);
     }
 
@@ -123,12 +125,8 @@ final class RegistryNames {
         return List.copyOf(names);
     }
 
-    /// Members send their own requests as root.
-    List<RangePermission> permissions() {
-        var permissions = new ArrayList<>(RangePermission.writing(all()));
-        if (isForMembers) {
-            permissions.add(ALL_KEYS);
-        }
-        return permissions;
+    /// Returns whether the request has an operation that only members may send.
+    boolean isForMembers() {
+        return isForMembers;
     }
 }

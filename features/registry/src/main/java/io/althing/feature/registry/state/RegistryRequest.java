@@ -1,11 +1,14 @@
 package io.althing.feature.registry.state;
 
 import io.althing.store.command.Command;
-import io.althing.store.data.Bytes;
 import java.util.List;
 
 /// A request to [RegistryModule]: all of its operations take effect, in this order, or none. The
 /// result is a [RegistryResponse].
+///
+/// While authentication is on, the caller must be allowed to write the key `service/NAME` for an
+/// instance and its checks, and `node/NAME` for a node and its own checks. To register an instance or a
+/// node, it needs that key in lower case, too.
 public record RegistryRequest(List<RegistryOperation> operations) {
     /// A request with more is refused: all members stand still while they apply it.
     public static final int OPERATIONS_MAX = 1_000;
@@ -21,17 +24,16 @@ public record RegistryRequest(List<RegistryOperation> operations) {
         return new RegistryRequest(List.of(operations));
     }
 
-    /// The command that carries this request. While authentication is on, the caller must be allowed
-    /// to write the key `service/NAME` for an instance and its checks, and `node/NAME` for a node and
-    /// its own checks. To register an instance or a node, it needs that key in lower case, too.
+    /// Returns the command that carries this request.
     public Command.ModuleRequest command() {
-        return RegistryCodec.command(this);
+        return RegistryModule.MACHINE.command(this);
     }
 
-    /// Reads the request of a [#command].
-    ///
-    /// @throws IllegalArgumentException if this version does not know one of the operations
-    public static RegistryRequest decode(Bytes request) {
-        return RegistryCodec.decode(new Command.ModuleRequest(RegistryModule.NUMBER, List.of(), false, request));
+    /// Returns whether this is refused while the store is full.
+    public boolean takesSpace() {
+        return operations.stream()
+                .anyMatch(each -> each instanceof RegistryOperation.PutNode
+                        || each instanceof RegistryOperation.PutInstance
+                        || each instanceof RegistryOperation.PutCheck);
     }
 }

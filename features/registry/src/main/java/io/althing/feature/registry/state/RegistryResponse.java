@@ -1,5 +1,8 @@
 package io.althing.feature.registry.state;
 
+import io.althing.platform.state.Refusal;
+import io.althing.platform.state.Refusal.Kind;
+import io.althing.platform.state.RefusalException;
 import io.althing.store.command.ModuleResponse;
 
 /// The result of a [RegistryRequest].
@@ -9,7 +12,8 @@ public sealed interface RegistryResponse extends ModuleResponse {
     /// @param revision of the change; that of the last one if nothing changed
     record Done(long revision) implements RegistryResponse {}
 
-    /// Nothing took effect.
+    /// Nothing took effect. Unlike a [Refusal] this has the position and the name, with which protocols
+    /// leave an operation out or spell their own errors.
     ///
     /// @param operation the position of the operation that failed
     /// @param name of the node, service, instance or check that is the reason
@@ -18,23 +22,49 @@ public sealed interface RegistryResponse extends ModuleResponse {
         public boolean isRefusal() {
             return true;
         }
+
+        /// Returns the error for clients of the native API.
+        public RefusalException exception() {
+            return reason.because(reason.text.replace("NAME", name));
+        }
     }
 
-    enum Reason {
-        NO_SUCH_NODE,
-        NO_SUCH_INSTANCE,
-        NO_SUCH_CHECK,
-        NO_SUCH_LEASE,
+    enum Reason implements Refusal.Reason {
+        NO_SUCH_NODE(Kind.NOT_FOUND, "there is no node NAME"),
+        NO_SUCH_INSTANCE(Kind.NOT_FOUND, "there is no instance NAME"),
+        NO_SUCH_CHECK(Kind.NOT_FOUND, "there is no health check NAME"),
+        NO_SUCH_LEASE(Kind.NOT_FOUND, "the lease has ended: grant another one"),
         /// It has another change revision than the condition.
-        CHANGED,
-        CHECK_IS_CRITICAL,
+        CHANGED(Kind.FAILED_PRECONDITION, "NAME was changed by another client"),
+        CHECK_IS_CRITICAL(Kind.FAILED_PRECONDITION, "the health check NAME is critical"),
         /// A name is empty, longer than 512 bytes, or has control characters; or a number is out of its
         /// range.
-        INVALID,
+        INVALID(Kind.INVALID_ARGUMENT, "'NAME' has an invalid name or an invalid number"),
         /// The record would take more than 64 KiB, or the request has more than
         /// [RegistryRequest#OPERATIONS_MAX] operations.
-        TOO_LARGE,
-        /// [RegistryRequest#SPELLINGS_MAX] services have this name in other cases.
-        TOO_MANY_SPELLINGS
+        TOO_LARGE(Kind.INVALID_ARGUMENT, "NAME is larger than 64 KiB"),
+        TOO_MANY_SPELLINGS(
+                Kind.FAILED_PRECONDITION,
+                RegistryRequest.SPELLINGS_MAX
+                        + " services have the name NAME in other cases: use one of their spellings");
+
+        private final Kind kind;
+        private final String text;
+
+        Reason(Kind kind, String text) {
+            this.kind = kind;
+            this.text = text;
+        }
+
+        @Override
+        public Kind kind() {
+            return kind;
+        }
+
+        /// Returns what ends an operation. Its message is the name, from which [RegistryModule] makes a
+        /// [Refused].
+        RefusalException about(String name) {
+            return because(name);
+        }
     }
 }

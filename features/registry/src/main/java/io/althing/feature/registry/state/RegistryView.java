@@ -1,6 +1,28 @@
 package io.althing.feature.registry.state;
 
-import io.althing.feature.registry.state.RegistryKeys.SpellingIndex;
+import static io.althing.feature.registry.state.RegistryTables.ALL;
+import static io.althing.feature.registry.state.RegistryTables.CHANGES;
+import static io.althing.feature.registry.state.RegistryTables.CHECKS;
+import static io.althing.feature.registry.state.RegistryTables.CHECKS_TO_RUN;
+import static io.althing.feature.registry.state.RegistryTables.CHECK_NAMES;
+import static io.althing.feature.registry.state.RegistryTables.DRAINS;
+import static io.althing.feature.registry.state.RegistryTables.INSTANCES;
+import static io.althing.feature.registry.state.RegistryTables.INSTANCE_NAMES;
+import static io.althing.feature.registry.state.RegistryTables.NODES;
+import static io.althing.feature.registry.state.RegistryTables.NODE_CHANGES;
+import static io.althing.feature.registry.state.RegistryTables.NODE_SPELLINGS;
+import static io.althing.feature.registry.state.RegistryTables.RUNNERS;
+import static io.althing.feature.registry.state.RegistryTables.SERVICES;
+import static io.althing.feature.registry.state.RegistryTables.SERVICE_SPELLINGS;
+import static io.althing.feature.registry.state.RegistryTables.TAGS;
+
+import io.althing.feature.registry.state.RegistryTables.CheckKey;
+import io.althing.feature.registry.state.RegistryTables.Drain;
+import io.althing.feature.registry.state.RegistryTables.InstanceKey;
+import io.althing.feature.registry.state.RegistryTables.NameOnNode;
+import io.althing.feature.registry.state.RegistryTables.Spelling;
+import io.althing.feature.registry.state.RegistryTables.Subject;
+import io.althing.feature.registry.state.RegistryTables.Tag;
 import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.CheckKind;
@@ -10,9 +32,13 @@ import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.registry.state.model.ServiceInstance;
+import io.althing.platform.state.Empty;
+import io.althing.platform.state.Row;
+import io.althing.platform.state.Slice;
+import io.althing.platform.state.Table;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
-import io.althing.store.data.KeyValue;
+import io.althing.store.module.AsciiCase;
 import io.althing.store.module.KeyspaceView;
 import java.util.Comparator;
 import java.util.List;
@@ -29,7 +55,6 @@ import org.jspecify.annotations.Nullable;
 /// To wait for a change, read `revision of ...` and the data from one view, and watch the range
 /// `changes of ...` from the next revision on.
 public final class RegistryView {
-    private static final int ALL = Integer.MAX_VALUE;
 
     private final KeyspaceView keys;
 
@@ -48,105 +73,107 @@ public final class RegistryView {
     }
 
     public List<Registered<Node>> nodes() {
-        return keys.range(RegistryKeys.range(RegistryKeys.NODE), ALL).stream()
-                .map(NodeRecord::registered)
-                .toList();
+        return NODES.all().rows(keys, ALL).stream().map(Registered::of).toList();
     }
 
     public @Nullable Registered<Node> node(String name) {
-        var pair = NodeRecord.find(name, keys);
-        return pair == null ? null : NodeRecord.registered(pair);
+        var row = NODES.row(keys, name);
+        return row == null ? null : Registered.of(row);
     }
 
     /// All services with the tags of their instances.
     public SortedMap<String, SortedSet<String>> services() {
         var services = new TreeMap<String, SortedSet<String>>();
-        for (KeyValue pair : keys.range(RegistryKeys.range(RegistryKeys.SERVICE), ALL)) {
-            services.put(RegistryKeys.names(pair.key()).getFirst(), new TreeSet<>());
-        }
-        for (KeyValue pair : keys.range(RegistryKeys.range(RegistryKeys.TAG), ALL)) {
-            var names = RegistryKeys.names(pair.key());
-            var tags = services.get(names.get(0));
-            if (tags != null) {
-                tags.add(names.get(1));
-            }
+        SERVICES.all().keys(keys, ALL).forEach(name -> services.put(name, new TreeSet<>()));
+        for (Tag each : TAGS.all().keys(keys, ALL)) {
+            Objects.requireNonNull(services.get(each.service())).add(each.tag());
         }
         return services;
     }
 
     /// The instances of a service, whatever their state and health.
     public List<Registered<ServiceInstance>> instances(String service) {
-        return keys.range(InstanceChange.range(service), ALL).stream()
-                .map(InstanceRecord::registered)
+        return INSTANCES.where(service).rows(keys, ALL).stream()
+                .map(Registered::of)
                 .toList();
     }
 
     /// The names of the services that equal a name if the case of ASCII letters is ignored, as Consul
     /// and DNS ignore it. The latest [#revisionOfService] of these grows when one comes or goes.
     public List<String> spellingsOfService(String name) {
-        return SpellingIndex.find(keys, RegistryKeys.SERVICE, name);
+        return SERVICE_SPELLINGS
+                .where(RegistryTables.foldService(name))
+                .keys(keys, RegistryRequest.SPELLINGS_MAX)
+                .stream()
+                .map(Spelling::name)
+                .toList();
     }
 
     /// The name itself if there is such a node or none in any case; else that of a node in another case.
     public String spellingOfNode(String name) {
-        return spelling(RegistryKeys.NODE, name);
+        var other = NODES.contains(keys, name)
+                ? null
+                : NODE_SPELLINGS.where(AsciiCase.lower(name)).first(keys);
+        return other == null ? name : other.key().name();
     }
 
     /// As [#spellingOfNode], for the node and the name of an instance.
     public InstanceId spelling(InstanceId id) {
         String node = spellingOfNode(id.node());
-        return new InstanceId(node, spelling(RegistryKeys.SERVICE_OF_INSTANCE, node, id.name()));
+        return new InstanceId(node, spelling(INSTANCE_NAMES, node, id.name()));
     }
 
     /// As [#spellingOfNode], for the node and the name of a check.
     public CheckId spelling(CheckId id) {
         String node = spellingOfNode(id.node());
-        return new CheckId(node, spelling(RegistryKeys.INSTANCE_OF_CHECK, node, id.name()));
+        return new CheckId(node, spelling(CHECK_NAMES, node, id.name()));
     }
 
-    private String spelling(char kind, String... names) {
-        List<String> others =
-                keys.get(RegistryKeys.key(kind, names)) == null ? SpellingIndex.find(keys, kind, names) : List.of();
-        return others.isEmpty() ? names[names.length - 1] : others.getFirst();
+    private String spelling(Table<NameOnNode, Empty> names, String node, String name) {
+        var other = RegistryTables.ownerOf(names, node, name, keys) != null
+                ? null
+                : names.where(node, AsciiCase.lower(name)).first(keys);
+        return other == null ? name : other.key().spelling().name();
     }
 
     public List<Registered<ServiceInstance>> instancesOn(String node) {
-        return keys.range(RegistryKeys.range(RegistryKeys.SERVICE_OF_INSTANCE, node), ALL).stream()
-                .map(index -> InstanceRecord.registered(InstanceRecord.find(index, keys)))
+        return RegistryTables.instancesOn(node, keys).stream()
+                .sorted(Comparator.comparing(key -> key.id().name()))
+                .map(key -> Registered.of(Objects.requireNonNull(INSTANCES.row(keys, key))))
                 .toList();
     }
 
     /// The number of [#instancesOn], without reading them.
     public int instanceCountOn(String node) {
-        return keys.count(RegistryKeys.range(RegistryKeys.SERVICE_OF_INSTANCE, node));
+        return INSTANCE_NAMES.where(node).count(keys);
     }
 
     public @Nullable Registered<ServiceInstance> instance(InstanceId id) {
-        var pair = InstanceRecord.find(id, keys);
-        return pair == null ? null : InstanceRecord.registered(pair);
+        var row = RegistryTables.findInstance(id, keys);
+        return row == null ? null : Registered.of(row);
     }
 
     /// All checks on a node: its own and those of its instances.
     public List<Registered<Check>> checks(String node) {
-        return checks(RegistryKeys.range(RegistryKeys.CHECK, node));
+        return checks(CHECKS.where(node));
     }
 
     public List<Registered<Check>> checks() {
-        return checks(RegistryKeys.range(RegistryKeys.CHECK));
+        return checks(CHECKS.all());
     }
 
     /// The checks of a node itself, without those of its instances.
     public List<Registered<Check>> checksOfNode(String node) {
-        return checks(RegistryKeys.range(RegistryKeys.CHECK, node, ""));
+        return checks(CHECKS.where(node, ""));
     }
 
     /// The checks of one instance, without those of its node.
     public List<Registered<Check>> checks(InstanceId id) {
-        return checks(RegistryKeys.range(RegistryKeys.CHECK, id.node(), id.name()));
+        return checks(CHECKS.where(id.node(), id.name()));
     }
 
-    private List<Registered<Check>> checks(KeyRange range) {
-        return keys.range(range, ALL).stream()
+    private List<Registered<Check>> checks(Slice<CheckKey, CheckRecord> slice) {
+        return slice.rows(keys, ALL).stream()
                 .map(CheckRecord::registered)
                 .sorted(Comparator.comparing(
                                 (Registered<Check> each) -> each.value().id().node())
@@ -155,40 +182,36 @@ public final class RegistryView {
     }
 
     public @Nullable Registered<Check> check(CheckId id) {
-        var pair = CheckRecord.find(id, keys);
-        return pair == null ? null : CheckRecord.registered(pair);
+        var row = RegistryTables.findCheck(id, keys);
+        return row == null ? null : CheckRecord.registered(row);
     }
 
     /// The checks that members run, rather than agents or the owner of the instance.
     public List<Check> checksToRun() {
-        return keys.range(RegistryKeys.range(RegistryKeys.ACTIVE_CHECK), ALL).stream()
-                .map(index -> check(RegistryKeys.checkId(index.key())))
-                .filter(Objects::nonNull)
-                .map(Registered::value)
+        return CHECKS_TO_RUN.all().keys(keys, ALL).stream()
+                .sorted(Comparator.comparing(CheckKey::node).thenComparing(CheckKey::name))
+                .map(key -> Objects.requireNonNull(CHECKS.get(keys, key)).check())
                 .toList();
     }
 
     /// The members that run checks, by id.
     public List<Long> checkRunners() {
-        return keys.range(changesOfCheckRunners(), ALL).stream()
-                .map(pair -> RegistryKeys.number(pair.key()))
-                .toList();
+        return RUNNERS.all().keys(keys, ALL);
     }
 
     public static KeyRange changesOfCheckRunners() {
-        return RegistryKeys.range(RegistryKeys.RUNNER);
+        return RUNNERS.all().range();
     }
 
     /// The lease whose renewal keeps a check of the kind [CheckKind#TTL] from becoming critical; 0 if
     /// there is none, as for one that was reported critical or is overdue: then report the health.
     public long ttlLease(CheckId id) {
-        var pair = CheckRecord.find(id, keys);
-        if (pair == null) {
-            return 0;
-        }
-        var record = CheckRecord.decode(pair);
-        boolean isTtl = record.check().definition().kind() == CheckKind.TTL;
-        return isTtl && record.reported() != Health.CRITICAL ? pair.lease() : 0;
+        var row = RegistryTables.findCheck(id, keys);
+        return row != null
+                        && row.value().check().definition().kind() == CheckKind.TTL
+                        && row.value().reported() != Health.CRITICAL
+                ? row.lease()
+                : 0;
     }
 
     /// Whether a check stays critical, whatever is reported, as it became critical 5 times in a minute.
@@ -200,77 +223,75 @@ public final class RegistryView {
     /// The state that an instance has if its owner registers it as UP: another one if an operator has
     /// taken it out of use.
     public InstanceState stateWhenUp(Instance instance) {
-        return InstanceWriter.effectiveState(instance.service(), instance.id(), InstanceState.UP, keys);
+        return InstanceWriter.effectiveState(InstanceKey.of(instance), InstanceState.UP, keys);
     }
 
     /// The members whose subscribers all know that the instance is draining.
     public List<Long> drainConfirmations(InstanceId id) {
-        return keys.range(changesOfDrain(id), ALL).stream()
-                .map(pair -> RegistryKeys.number(pair.key()))
-                .toList();
+        return DRAINS.where(id).keys(keys, ALL).stream().map(Drain::member).toList();
     }
 
     /// Changes with [#drainConfirmations].
     public static KeyRange changesOfDrain(InstanceId id) {
-        return RegistryKeys.range(RegistryKeys.DRAIN, id.node(), id.name());
+        return DRAINS.where(id).range();
     }
 
     /// The last change of an instance of the service, of its nodes or of their checks. It keeps
     /// growing when the last instance is removed.
     public long revisionOfService(String service) {
         // A service without instances has no key, and its last change was one of the set of services.
-        long revision = revision(RegistryKeys.key(RegistryKeys.SERVICE, service));
+        long revision = revision(SERVICES, service);
         return revision == 0 ? revisionOfServices() : revision;
     }
 
     public static KeyRange changesOfService(String service) {
-        return RegistryKeys.range(RegistryKeys.SERVICE, service);
+        return SERVICES.where(service).range();
     }
 
     /// The last change of a node, its instances or their checks.
     public long revisionOfNode(String node) {
-        long revision = revision(RegistryKeys.key(RegistryKeys.NODE_CHANGE, node));
+        long revision = revision(NODE_CHANGES, node);
         return revision == 0 ? revisionOfNodes() : revision;
     }
 
     public static KeyRange changesOfNode(String node) {
-        return RegistryKeys.range(RegistryKeys.NODE_CHANGE, node);
+        return NODE_CHANGES.where(node).range();
     }
 
     /// The last change of the set of services or their tags.
     public long revisionOfServices() {
-        return revision(RegistryKeys.SERVICES_CHANGE);
+        return revision(CHANGES, Subject.SET_OF_SERVICES);
     }
 
     public static KeyRange changesOfServices() {
-        return KeyRange.single(RegistryKeys.SERVICES_CHANGE);
+        return CHANGES.where(Subject.SET_OF_SERVICES).range();
     }
 
     /// The last change of the description of any node.
     public long revisionOfNodes() {
-        return revision(RegistryKeys.NODES_CHANGE);
+        return revision(CHANGES, Subject.ANY_NODE);
     }
 
     public static KeyRange changesOfNodes() {
-        return KeyRange.single(RegistryKeys.NODES_CHANGE);
+        return CHANGES.where(Subject.ANY_NODE).range();
     }
 
     /// The last change of any check.
     public long revisionOfChecks() {
-        return revision(RegistryKeys.CHECKS_CHANGE);
+        return revision(CHANGES, Subject.ANY_CHECK);
     }
 
     public static KeyRange changesOfChecks() {
-        return KeyRange.single(RegistryKeys.CHECKS_CHANGE);
+        return CHANGES.where(Subject.ANY_CHECK).range();
     }
 
     /// The last change of the definitions of [#checksToRun]. Health and output do not count.
     public long revisionOfChecksToRun() {
-        return revision(RegistryKeys.ACTIVE_CHECKS_CHANGE);
+        return revision(CHANGES, Subject.DEFINITIONS_TO_RUN);
     }
 
     public static KeyRange changesOfChecksToRun() {
-        return KeyRange.single(RegistryKeys.ACTIVE_CHECKS_CHANGE);
+        return CHANGES.where(Subject.DEFINITIONS_TO_RUN).range();
     }
 
     /// What a change of a key concerns.
@@ -282,20 +303,14 @@ public final class RegistryView {
     /// Finds out what a change of the registry concerns: a node or its own checks, or an instance or its
     /// checks. Returns null for keys that only follow from these.
     public static @Nullable Changed changed(Bytes key) {
-        return switch (RegistryKeys.kind(key)) {
-            case RegistryKeys.NODE ->
-                new Changed("", new InstanceId(RegistryKeys.names(key).getFirst(), ""));
-            case RegistryKeys.INSTANCE -> new Changed(InstanceRecord.service(key), InstanceRecord.id(key));
-            case RegistryKeys.CHECK ->
-                new Changed("", new InstanceId(CheckRecord.id(key).node(), CheckRecord.instance(key)));
-            default -> null;
-        };
-    }
-
-    /// Whether a key counts what happened in a period, for the decisions of a registry with timers.
-    public static boolean isCounter(Bytes key) {
-        char kind = RegistryKeys.kind(key);
-        return kind == RegistryKeys.FAILURES || kind == RegistryKeys.LOSSES;
+        if (INSTANCES.has(key)) {
+            InstanceKey instance = INSTANCES.keyOf(key);
+            return new Changed(instance.service(), instance.id());
+        }
+        if (CHECKS.has(key)) {
+            return new Changed("", CHECKS.keyOf(key).instanceId());
+        }
+        return NODES.has(key) ? new Changed("", new InstanceId(NODES.keyOf(key), "")) : null;
     }
 
     /// How many entries the registry has.
@@ -304,14 +319,14 @@ public final class RegistryView {
     /// Takes the same time for a registry of any size.
     public Totals totals() {
         return new Totals(
-                keys.count(RegistryKeys.range(RegistryKeys.SERVICE)),
-                keys.count(RegistryKeys.range(RegistryKeys.INSTANCE)),
-                keys.count(RegistryKeys.range(RegistryKeys.NODE)),
-                keys.count(RegistryKeys.range(RegistryKeys.CHECK)));
+                SERVICES.all().count(keys),
+                INSTANCES.all().count(keys),
+                NODES.all().count(keys),
+                CHECKS.all().count(keys));
     }
 
-    private long revision(Bytes key) {
-        var pair = keys.get(key);
-        return pair == null ? 0 : pair.modRevision();
+    private <K> long revision(Table<K, Empty> changes, K key) {
+        Row<K, Empty> row = changes.row(keys, key);
+        return row == null ? 0 : row.modRevision();
     }
 }

@@ -7,7 +7,9 @@ import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.CheckKind;
 import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.InstanceId;
+import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.registry.state.model.TaggedAddress;
+import io.althing.platform.encoding.ValueCodec;
 
 /// Refuses operations with names and sizes that could not be stored. All members must refuse the same:
 /// change a limit only together with a new feature level.
@@ -17,32 +19,18 @@ final class RequestLimits {
     private static final int PORT_MAX = 0xFFFF;
     private static final int WEIGHT_MAX = 0xFFFF;
 
+    // They measure the size of records.
+    private static final ValueCodec<Node> NODE = new ValueCodec<>(Node.class);
+    private static final ValueCodec<Instance> INSTANCE = new ValueCodec<>(Instance.class);
+    private static final ValueCodec<Check> CHECK = new ValueCodec<>(Check.class);
+
     private RequestLimits() {}
 
-    /// Refuses an operation before it has changed anything.
-    static final class RefusedException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        private final Reason reason;
-        private final String name;
-
-        RefusedException(Reason reason, String name) {
-            super(name, null, false, false);
-            this.reason = reason;
-            this.name = name;
-        }
-
-        /// @param operation the position of the operation
-        RegistryResponse.Refused response(int operation) {
-            return new RegistryResponse.Refused(reason, operation, name);
-        }
-    }
-
-    static void check(RegistryOperation operation) throws RefusedException {
+    static void check(RegistryOperation operation) {
         switch (operation) {
             case RegistryOperation.PutNode(var node, var _) -> {
                 checkName(node.name());
-                checkSize(NodeRecord.encode(node).length(), node.name());
+                checkSize(NODE.encode(node).bytes().length(), node.name());
             }
             case RegistryOperation.DeleteNode(var node, var _) -> checkName(node);
             case RegistryOperation.PutInstance put -> checkInstance(put.instance());
@@ -69,7 +57,7 @@ final class RequestLimits {
         }
     }
 
-    private static void checkInstance(Instance instance) throws RefusedException {
+    private static void checkInstance(Instance instance) {
         var id = instance.id();
         checkId(id);
         checkName(instance.service());
@@ -80,13 +68,13 @@ final class RequestLimits {
             checkRange(address.port(), PORT_MAX, id.name());
         }
         for (String tag : instance.tags()) {
-            // Tags are parts of keys. They may be empty and have line breaks.
+            // Tags may be empty and have line breaks.
             require(tag.indexOf(0) < 0, tag);
         }
-        checkSize(InstanceRecord.bytes(instance), id.name());
+        checkSize(INSTANCE.encode(instance).bytes().length(), id.name());
     }
 
-    private static void checkCheck(Check check) throws RefusedException {
+    private static void checkCheck(Check check) {
         var id = check.id();
         checkId(id);
         if (!check.instance().isEmpty()) {
@@ -94,20 +82,20 @@ final class RequestLimits {
         }
         CheckDefinition definition = check.definition();
         require(definition.kind() != CheckKind.TTL || !definition.interval().isZero(), id.name());
-        checkSize(new CheckRecord(check, check.health(), 0).encode().length(), id.name());
+        checkSize(CHECK.encode(check).bytes().length(), id.name());
     }
 
-    private static void checkId(InstanceId id) throws RefusedException {
+    private static void checkId(InstanceId id) {
         checkName(id.node());
         checkName(id.name());
     }
 
-    private static void checkId(CheckId id) throws RefusedException {
+    private static void checkId(CheckId id) {
         checkName(id.node());
         checkName(id.name());
     }
 
-    private static void checkName(String name) throws RefusedException {
+    private static void checkName(String name) {
         require(
                 !name.isEmpty()
                         && name.length() <= NAME_LENGTH_MAX
@@ -115,19 +103,19 @@ final class RequestLimits {
                 name);
     }
 
-    private static void checkRange(int number, int max, String name) throws RefusedException {
+    private static void checkRange(int number, int max, String name) {
         require(number >= 0 && number <= max, name);
     }
 
-    private static void require(boolean isValid, String name) throws RefusedException {
+    private static void require(boolean isValid, String name) {
         if (!isValid) {
-            throw new RefusedException(Reason.INVALID, name);
+            throw Reason.INVALID.about(name);
         }
     }
 
-    private static void checkSize(int bytes, String name) throws RefusedException {
+    private static void checkSize(int bytes, String name) {
         if (bytes > RECORD_BYTES_MAX) {
-            throw new RefusedException(Reason.TOO_LARGE, name);
+            throw Reason.TOO_LARGE.about(name);
         }
     }
 }

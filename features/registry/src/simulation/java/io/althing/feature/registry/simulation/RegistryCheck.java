@@ -39,7 +39,7 @@ public final class RegistryCheck {
     private final HistoryRecorder history;
     private final double clockDrift;
     private final RegistryObservations observations;
-    private final RegistryModule module = new RegistryModule();
+    private final RegistryModule module = RegistryModule.MACHINE;
     private final KeyspaceReplay keys = new KeyspaceReplay();
     private final RegistryView view = new RegistryView(keys);
 

@@ -109,7 +109,7 @@ class ChecksTest {
 
     /// The lease that the check is attached to.
     private long timer() {
-        var pair = CheckRecord.find(CHECK, registry.store.keys(RegistryModule.NUMBER));
+        var pair = RegistryTables.findCheck(CHECK, registry.store.keys(RegistryModule.NUMBER));
         assertThat(pair).isNotNull();
         return pair.lease();
     }
@@ -138,10 +138,9 @@ class ChecksTest {
     }
 
     private long failuresTimer() {
-        var range = RegistryKeys.range(RegistryKeys.FAILURES);
-        return registry.store
-                .keys(RegistryModule.NUMBER)
-                .range(range, 1)
+        return RegistryTables.FAILURES
+                .all()
+                .rows(registry.store.keys(RegistryModule.NUMBER), 1)
                 .getFirst()
                 .lease();
     }

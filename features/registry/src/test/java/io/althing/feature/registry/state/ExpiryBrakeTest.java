@@ -50,8 +50,7 @@ class ExpiryBrakeTest {
     }
 
     private void endWindow() {
-        var key = RegistryKeys.key(RegistryKeys.LOSSES, "web");
-        var pair = registry.store.keys(RegistryModule.NUMBER).get(key);
+        var pair = RegistryTables.LOSSES.row(registry.store.keys(RegistryModule.NUMBER), "web");
         assertThat(pair).isNotNull();
         registry.expire(pair.lease());
     }

@@ -29,7 +29,7 @@ class NodeChecksTest {
 
     /// The registry, with the number of values that it reads.
     private static final class CountingModule implements StateMachineModule {
-        private final RegistryModule module = new RegistryModule();
+        private final RegistryModule module = RegistryModule.MACHINE;
         int reads;
 
         @Override

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class RegistryFixture {
     static final KeyRange ALL_KEYS = new KeyRange(Bytes.EMPTY, null);
 
-    final RegistryModule module = new RegistryModule();
+    final RegistryModule module = RegistryModule.MACHINE;
     final Store store = Store.open(new MemoryDirectory().open(), StateMachineModules.of(module));
     private long index;
 

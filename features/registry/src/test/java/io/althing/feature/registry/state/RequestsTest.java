@@ -90,7 +90,7 @@ class RequestsTest {
                 new RegistryOperation.RunChecks(-1, 5),
                 new RegistryOperation.ConfirmDrain(WEB, -1)));
 
-        assertThat(RegistryCodec.decode(all.command())).isEqualTo(all);
+        assertThat(RegistryModule.MACHINE.operationOf(all.command())).isEqualTo(all);
     }
 
     @Test

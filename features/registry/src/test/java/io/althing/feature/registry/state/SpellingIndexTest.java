@@ -7,16 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.InstanceId;
-import io.althing.store.Store;
-import io.althing.store.command.Command;
-import io.althing.store.command.ModuleResponse;
-import io.althing.store.engine.MemoryDirectory;
 import io.althing.store.module.KeyspaceView;
-import io.althing.store.module.StateMachineModule;
-import io.althing.store.module.StateMachineModules;
-import io.althing.store.module.Workspace;
 import java.lang.reflect.Proxy;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -75,47 +67,14 @@ class SpellingIndexTest {
         assertThat(registry.view().spellingsOfService("t@@g@@web")).containsExactly("t@@g@@web");
     }
 
-    /// Leaves no index behind its first request.
-    private static final class Upgraded implements StateMachineModule {
-        @Override
-        public int number() {
-            return RegistryModule.NUMBER;
-        }
-
-        @Override
-        public String name() {
-            return "registry";
-        }
-
-        @Override
-        public ModuleResponse apply(Command.ModuleRequest request, Workspace keys) {
-            boolean isFirst = keys.count(RegistryFixture.ALL_KEYS) == 0;
-            var response = new RegistryModule().apply(request, keys);
-            if (isFirst) {
-                keys.range(RegistryKeys.range(RegistryKeys.SPELLING), 100).forEach(pair -> keys.delete(pair.key()));
-                keys.delete(RegistryKeys.SPELLINGS_COMPLETE);
-            }
-            return response;
-        }
-    }
-
     @Test
-    void theFirstWriteIndexesTheNamesOfAnEarlierBuild() {
-        var store = Store.open(new MemoryDirectory().open(), StateMachineModules.of(new Upgraded()));
+    void namesAreFoundInAnyCase() {
         var instance = new InstanceId("Host", "Web-1");
         var check = new CheckId("Host", "Disk");
-        var earlier = RegistryRequest.of(putNode("Host"), put("Web", instance, 0), put(check, "", Health.PASSING));
-        store.apply(1, 1, List.of(earlier.command()));
-        store.publish();
-        assertThat(new RegistryView(store.keys(RegistryModule.NUMBER)).spellingsOfService("Web"))
-                .containsExactly("Web");
+        registry.done(putNode("Host"), put("Web", instance, 0), put(check, "", Health.PASSING));
 
-        store.apply(1, 2, List.of(RegistryRequest.of(putNode("other")).command()));
-        store.publish();
-
-        var view = new RegistryView(store.keys(RegistryModule.NUMBER));
-        assertThat(view.spellingsOfService("web")).containsExactly("Web");
-        assertThat(view.spelling(new InstanceId("HOST", "web-1"))).isEqualTo(instance);
-        assertThat(view.spelling(new CheckId("host", "DISK"))).isEqualTo(check);
+        assertThat(registry.view().spellingsOfService("web")).containsExactly("Web");
+        assertThat(registry.view().spelling(new InstanceId("HOST", "web-1"))).isEqualTo(instance);
+        assertThat(registry.view().spelling(new CheckId("host", "DISK"))).isEqualTo(check);
     }
 }

@@ -41,7 +41,7 @@ class StateOverrideTest {
 
     private long timer() {
         var keys = registry.store.keys(RegistryModule.NUMBER);
-        return Objects.requireNonNull(keys.get(RegistryKeys.override("web", WEB)))
+        return Objects.requireNonNull(RegistryTables.OVERRIDES.row(keys, new RegistryTables.InstanceKey("web", WEB)))
                 .lease();
     }
 

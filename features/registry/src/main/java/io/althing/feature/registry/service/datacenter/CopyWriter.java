@@ -7,6 +7,7 @@ import io.althing.feature.registry.state.RegistryResponse;
 import io.althing.feature.registry.state.RegistryResponse.Reason;
 import io.althing.feature.registry.state.datacenter.Datacenter;
 import io.althing.feature.registry.state.datacenter.DatacenterRequest;
+import io.althing.feature.registry.state.datacenter.DatacentersModule;
 import io.althing.feature.registry.state.datacenter.DatacentersView;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
@@ -100,7 +101,7 @@ final class CopyWriter {
     /// Returns null if the cluster cannot write now.
     private @Nullable RegistryResponse send(DatacenterRequest request) throws InterruptedException {
         var outcome = new CompletableFuture<Outcome<CommandResult>>();
-        member.write(request.command().onBehalfOf(Caller.of(User.ROOT)), outcome::complete);
+        member.write(DatacentersModule.MACHINE.command(Caller.of(User.ROOT), request), outcome::complete);
         try {
             return outcome.get() instanceof Outcome.Answered<CommandResult>(CommandResult.ModuleResult result)
                             && result.response() instanceof RegistryResponse response

@@ -6,10 +6,10 @@ import io.althing.api.v1.ReadRegistryResponse;
 import io.althing.client.error.AlthingException;
 import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.RegistryOperation;
-import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.datacenter.CopyComparison;
 import io.althing.feature.registry.state.datacenter.Datacenter;
 import io.althing.feature.registry.state.datacenter.DatacentersView;
+import io.althing.feature.registry.state.datacenter.RegistryExport;
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.node.Member;
 import io.althing.store.data.Bytes;
@@ -93,8 +93,7 @@ final class DatacenterFollower {
         try {
             response = source.read(request(before));
             check(response);
-            entries = RegistryRequest.decode(Bytes.wrap(response.getOperations().toByteArray()))
-                    .operations();
+            entries = RegistryExport.decode(Bytes.wrap(response.getOperations().toByteArray()));
         } catch (AlthingException | IllegalArgumentException e) {
             if (Thread.interrupted()) {
                 throw new InterruptedException("this member stops");

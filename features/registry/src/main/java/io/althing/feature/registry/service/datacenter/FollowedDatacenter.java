@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param name of its data centre, in lower case
 /// @param endpoints of its members: `http` or `https` with host and port
-/// @param login the user there; null for none
+/// @param login the user in that cluster; null for none
 /// @param authorities those that its certificates must be from, PEM; null for those of the JDK
 /// @param certificate shown to it, PEM; null for none
 /// @param key of the certificate, PEM

@@ -9,7 +9,6 @@ import io.althing.api.v1.ReadRegistryResponse;
 import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
-import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.RegistryView.Changed;
 import io.althing.feature.registry.state.datacenter.Datacenter;
@@ -183,7 +182,7 @@ public final class DatacentersService extends DatacentersGrpc.DatacentersImplBas
         }
 
         ReadRegistryResponse.Builder response(long revision, List<RegistryOperation> operations) {
-            Bytes encoded = new RegistryRequest(operations).command().request();
+            Bytes encoded = RegistryExport.encode(operations);
             return ReadRegistryResponse.newBuilder()
                     .setCluster(cluster)
                     .setDatacenter(datacenter)

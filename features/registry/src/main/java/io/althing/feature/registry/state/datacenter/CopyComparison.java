@@ -96,7 +96,7 @@ public final class CopyComparison {
                 case RegistryOperation.DeleteInstance(var id, var _) -> deletedInstances.add(id);
                 case RegistryOperation.DeleteNode(var node, var _) -> deletedNodes.add(node);
                 default -> {
-                    // A source sends nothing else.
+                    // RegistryExport.decode refuses all others.
                 }
             }
         }

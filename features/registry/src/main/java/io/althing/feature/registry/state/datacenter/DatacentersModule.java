@@ -4,43 +4,35 @@ import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryResponse;
 import io.althing.feature.registry.state.RegistryResponse.Reason;
+import io.althing.feature.registry.state.RegistryView;
+import io.althing.platform.state.Subspace;
+import io.althing.platform.state.Table;
+import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
-import io.althing.store.command.Command;
-import io.althing.store.data.ByteWriter;
-import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyRange;
-import io.althing.store.data.KeyValue;
 import io.althing.store.module.KeyspaceOptions;
 import io.althing.store.module.KeyspaceView;
-import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.Workspace;
 import java.util.List;
 
-/// The state machine of the copies: each is a registry with the rules of [RegistryModule], in a part
-/// of this module's keyspace. The leader brings the changes of its source.
-public final class DatacentersModule implements StateMachineModule {
+/// The state machine of the copies: each is a registry with the tables and rules of [RegistryModule],
+/// in a subspace. The leader brings the changes of its source.
+public final class DatacentersModule extends TypedStateMachine<DatacenterRequest> {
     public static final int NUMBER = 6;
 
     /// Each takes a connection and memory of all members.
     public static final int DATACENTERS_MAX = 64;
 
-    private static final int NAME_LENGTH_MAX = 63;
+    static final Table<String, Datacenter> DATACENTERS = Table.of(1, "datacenters", String.class, Datacenter.class);
+    private static final Table<String, Subspace.Rows> COPIES = Table.ofSubspaces(2, "registries", String.class);
 
-    /// A registry without nodes still has the keys of its last changes.
-    private static final int REVISIONS_MAX = 16;
+    public static final DatacentersModule MACHINE = new DatacentersModule();
 
-    private static final KeyRange ALL_KEYS = new KeyRange(Bytes.EMPTY, null);
-
-    private final RegistryModule registry = new RegistryModule();
-
-    @Override
-    public int number() {
-        return NUMBER;
+    private DatacentersModule() {
+        super(NUMBER, "datacenters", DatacenterRequest.class, List.of(DATACENTERS, COPIES));
     }
 
-    @Override
-    public String name() {
-        return "datacenters";
+    static Subspace copyOf(String datacenter) {
+        return new Subspace(COPIES, datacenter);
     }
 
     /// Every call of a client can look instances up.
@@ -50,54 +42,42 @@ public final class DatacentersModule implements StateMachineModule {
     }
 
     @Override
-    public RegistryResponse apply(Command.ModuleRequest moduleRequest, Workspace keys) {
-        return switch (DatacenterRequest.decode(moduleRequest)) {
+    protected RegistryResponse execute(DatacenterRequest request, Workspace keys) {
+        return switch (request) {
             case DatacenterRequest.Update update -> update(update, keys);
-            case DatacenterRequest.Forget(var name, var ifRevision) -> {
-                var pair = keys.get(DatacenterKeys.datacenter(name));
-                if (pair == null || pair.modRevision() != ifRevision) {
-                    yield refused(Reason.CHANGED, name);
-                }
-                if (new CopyKeys(DatacenterKeys.copy(name), keys).count(ALL_KEYS) > REVISIONS_MAX) {
-                    yield refused(Reason.TOO_LARGE, name);
-                }
-                deleteAll(keys, DatacenterKeys.copy(name));
-                keys.delete(pair.key());
-                yield new RegistryResponse.Done(keys.revision());
-            }
+            case DatacenterRequest.Forget(var name, var ifRevision) -> forget(name, ifRevision, keys);
         };
     }
 
-    private static void deleteAll(Workspace keys, KeyPrefix prefix) {
-        for (KeyValue pair : keys.range(KeyRange.prefix(prefix.bytes()), Integer.MAX_VALUE)) {
-            keys.delete(pair.key());
-        }
-    }
-
-    private RegistryResponse update(DatacenterRequest.Update update, Workspace keys) {
-        var datacenter = update.datacenter();
-        String name = datacenter.name();
-        if (!name.matches("[a-z0-9_-]{1," + NAME_LENGTH_MAX + "}")) {
+    private static RegistryResponse update(DatacenterRequest.Update update, Workspace keys) {
+        String name = update.datacenter().name();
+        if (!name.matches("[a-z0-9_-]{1,63}")) {
             return refused(Reason.INVALID, name);
         }
-        var key = DatacenterKeys.datacenter(name);
-        var pair = keys.get(key);
-        if ((pair == null ? 0 : pair.modRevision()) != update.ifRevision()) {
+        var known = DATACENTERS.row(keys, name);
+        if ((known == null ? 0 : known.modRevision()) != update.ifRevision()) {
             return refused(Reason.CHANGED, name);
         }
-        if (pair == null && keys.count(DatacenterKeys.DATACENTERS) >= DATACENTERS_MAX) {
+        if (known == null && DATACENTERS.all().count(keys) >= DATACENTERS_MAX) {
             return refused(Reason.TOO_LARGE, name);
         }
-        if (!update.operations().isEmpty()) {
-            var changes = new RegistryRequest(update.operations()).command();
-            var response = registry.apply(changes, new CopyWorkspace(DatacenterKeys.copy(name), keys));
-            if (response.isRefusal()) {
-                return response;
-            }
+        DATACENTERS.put(keys, name, update.datacenter());
+        return RegistryModule.COPY.execute(
+                new RegistryRequest(update.operations()), copyOf(name).in(keys));
+    }
+
+    private static RegistryResponse forget(String name, long ifRevision, Workspace keys) {
+        var known = DATACENTERS.row(keys, name);
+        if (known == null || known.modRevision() != ifRevision) {
+            return refused(Reason.CHANGED, name);
         }
-        var out = new ByteWriter(64);
-        DatacenterKeys.write(out, datacenter);
-        keys.put(key, Bytes.wrap(out.toByteArray()));
+        Workspace copy = copyOf(name).in(keys);
+        if (new RegistryView(copy).totals().nodes() > 0) {
+            return refused(Reason.TOO_LARGE, name);
+        }
+        // A registry without nodes still has the rows of its last changes.
+        RegistryModule.COPY.tables().forEach(table -> table.all().delete(copy, Integer.MAX_VALUE));
+        DATACENTERS.delete(keys, name);
         return new RegistryResponse.Done(keys.revision());
     }
 
@@ -105,17 +85,24 @@ public final class DatacentersModule implements StateMachineModule {
         return new RegistryResponse.Refused(reason, 0, name);
     }
 
-    /// Members send their requests as root.
     @Override
-    public List<RangePermission> permissions(Command.ModuleRequest moduleRequest) {
-        return List.of(new RangePermission(RangePermission.Access.WRITE, ALL_KEYS));
+    protected boolean takesSpace(DatacenterRequest request) {
+        return request instanceof DatacenterRequest.Update update
+                && new RegistryRequest(update.operations()).takesSpace();
     }
 
     @Override
-    public void checkInvariants(KeyspaceView keys) {
-        new DatacentersView(keys)
-                .all()
-                .forEach(each -> RegistryModule.checkInvariantsOfCopy(
-                        new CopyKeys(DatacenterKeys.copy(each.value().name()), keys)));
+    protected List<RangePermission> permissionsOf(DatacenterRequest request, KeyspaceView keys) {
+        return ONLY_CONTROLLERS;
+    }
+
+    @Override
+    protected void check(KeyspaceView keys) {
+        List<String> names = DATACENTERS.all().keys(keys, DATACENTERS_MAX);
+        names.forEach(name -> RegistryModule.COPY.checkInvariants(copyOf(name).in(keys)));
+        if (names.stream().mapToInt(name -> COPIES.where(name).count(keys)).sum()
+                != COPIES.all().count(keys)) {
+            throw new IllegalStateException("does not hold: each copy is of a known data centre");
+        }
     }
 }

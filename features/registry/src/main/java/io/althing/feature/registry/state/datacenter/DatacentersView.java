@@ -2,8 +2,6 @@ package io.althing.feature.registry.state.datacenter;
 
 import io.althing.feature.registry.state.Registered;
 import io.althing.store.StoreView;
-import io.althing.store.data.ByteReader;
-import io.althing.store.data.KeyValue;
 import io.althing.store.module.KeyspaceView;
 import java.util.Comparator;
 import java.util.List;
@@ -23,8 +21,8 @@ public final class DatacentersView {
 
     /// Sorted by name; also those that have not responded yet.
     public List<Registered<Datacenter>> all() {
-        return keys.range(DatacenterKeys.DATACENTERS, Integer.MAX_VALUE).stream()
-                .map(DatacentersView::registered)
+        return DatacentersModule.DATACENTERS.all().rows(keys, Integer.MAX_VALUE).stream()
+                .map(Registered::of)
                 .toList();
     }
 
@@ -38,13 +36,7 @@ public final class DatacentersView {
     }
 
     public @Nullable Registered<Datacenter> find(String name) {
-        var pair = keys.get(DatacenterKeys.datacenter(name));
-        return pair == null ? null : registered(pair);
-    }
-
-    private static Registered<Datacenter> registered(KeyValue pair) {
-        var datacenter = DatacenterKeys.read(
-                DatacenterKeys.name(pair.key()), new ByteReader(pair.value().array()));
-        return new Registered<>(datacenter, pair.createRevision(), pair.modRevision());
+        var row = DatacentersModule.DATACENTERS.row(keys, name);
+        return row == null ? null : Registered.of(row);
     }
 }

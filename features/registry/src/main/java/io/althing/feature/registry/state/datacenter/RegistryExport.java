@@ -9,6 +9,7 @@ import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.registry.state.model.ServiceInstance;
+import io.althing.platform.encoding.ValueCodec;
 import io.althing.store.data.Bytes;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 public final class RegistryExport {
     /// A longer list has several pages.
     private static final int PAGE_BYTES = 2 << 20;
+
+    private static final ValueCodec<RegistryRequest> FORMAT = new ValueCodec<>(RegistryRequest.class);
 
     private final RegistryView registry;
     private final int bytesMax;
@@ -42,6 +45,40 @@ public final class RegistryExport {
     ///     the last page
     public record Page(
             List<RegistryOperation> operations, @Nullable InstanceId next) {}
+
+    /// Returns the bytes that the other cluster gets.
+    public static Bytes encode(List<RegistryOperation> operations) {
+        return FORMAT.encodeRequest(new RegistryRequest(operations));
+    }
+
+    /// Reads what another cluster has sent, which may run another build.
+    ///
+    /// @throws IllegalArgumentException if this build does not understand all of it
+    public static List<RegistryOperation> decode(Bytes bytes) {
+        try {
+            List<RegistryOperation> operations = FORMAT.decodeRequest(bytes).operations();
+            operations.forEach(RegistryExport::requireExported);
+            return operations;
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "the cluster there sends what this version does not understand: upgrade the older of the two clusters ("
+                            + e.getMessage() + ")",
+                    e);
+        }
+    }
+
+    private static void requireExported(RegistryOperation operation) {
+        switch (operation) {
+            case RegistryOperation.PutNode _,
+                    RegistryOperation.PutInstance _,
+                    RegistryOperation.PutCheck _,
+                    RegistryOperation.DeleteNode _,
+                    RegistryOperation.DeleteInstance _ -> {}
+            default ->
+                throw new IllegalArgumentException(
+                        "a copy does not follow " + operation.getClass().getSimpleName());
+        }
+    }
 
     /// Lists nodes and instances, ordered by node.
     ///
@@ -145,6 +182,6 @@ public final class RegistryExport {
 
     private void add(RegistryOperation operation) {
         operations.add(operation);
-        bytes += RegistryRequest.of(operation).command().request().length();
+        bytes += encode(List.of(operation)).length();
     }
 }

@@ -2,9 +2,9 @@ package io.althing.feature.registry.state.datacenter;
 
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryView;
+import io.althing.platform.state.Subspace;
 import io.althing.store.StoreView;
 import io.althing.store.data.KeyRange;
-import io.althing.store.data.KeyValue;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.watch.KeyEvent;
 import java.util.Locale;
@@ -17,16 +17,16 @@ public final class RegistryLocation {
     public static final RegistryLocation LOCAL = new RegistryLocation("", null);
 
     private final String datacenter;
-    private final @Nullable KeyPrefix prefix;
+    private final @Nullable Subspace copy;
 
-    private RegistryLocation(String datacenter, @Nullable KeyPrefix prefix) {
+    private RegistryLocation(String datacenter, @Nullable Subspace copy) {
         this.datacenter = datacenter;
-        this.prefix = prefix;
+        this.copy = copy;
     }
 
     /// The copy of another cluster's registry.
     public static RegistryLocation copyOf(String datacenter) {
-        return new RegistryLocation(datacenter, DatacenterKeys.copy(datacenter));
+        return new RegistryLocation(datacenter, DatacentersModule.copyOf(datacenter));
     }
 
     /// Returns null if there is no copy of the data centre's registry.
@@ -48,7 +48,7 @@ public final class RegistryLocation {
     }
 
     public boolean isCopy() {
-        return prefix != null;
+        return copy != null;
     }
 
     /// How long ago the copy was last known to equal its source; 0 for the registry of this cluster.
@@ -71,21 +71,16 @@ public final class RegistryLocation {
 
     /// @param keys of [#module]
     public RegistryView view(KeyspaceView keys) {
-        return new RegistryView(prefix == null ? keys : new CopyKeys(prefix, keys));
+        return new RegistryView(copy == null ? keys : copy.in(keys));
     }
 
     /// The range to watch in the keyspace of [#module] for a range of the registry.
     public KeyRange range(KeyRange range) {
-        return prefix == null ? range : prefix.add(range);
+        return copy == null ? range : copy.outer(range);
     }
 
     /// Translates an event of such a watch for readers of events of the registry.
     public KeyEvent event(KeyEvent event) {
-        if (prefix == null) {
-            return event;
-        }
-        KeyValue previous = event.previous();
-        return new KeyEvent(
-                event.isDelete(), prefix.remove(event.pair()), previous == null ? null : prefix.remove(previous));
+        return copy == null ? event : copy.inner(event);
     }
 }

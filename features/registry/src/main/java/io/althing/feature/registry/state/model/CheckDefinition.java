@@ -47,6 +47,16 @@ public record CheckDefinition(
 
     public CheckDefinition {
         options = Copies.of(options);
+        interval = inRange(interval);
+        timeout = inRange(timeout);
+        deregisterAfter = inRange(deregisterAfter);
+    }
+
+    /// Returns whole milliseconds from zero to a hundred years, which a timer can have. Stored data passes
+    /// through here, so the range never changes.
+    private static Duration inRange(Duration time) {
+        Duration max = Duration.ofDays(36_500);
+        return time.isNegative() ? Duration.ZERO : Duration.ofMillis((time.compareTo(max) > 0 ? max : time).toMillis());
     }
 
     /// The target for people to read: `***` stands for all between the scheme and the last `@`. A

@@ -9,6 +9,6 @@ final class Copies {
     private Copies() {}
 
     static <V> SortedMap<String, V> of(SortedMap<String, V> map) {
-        return Collections.unmodifiableSortedMap(new TreeMap<>(map));
+        return map.isEmpty() ? Collections.emptySortedMap() : Collections.unmodifiableSortedMap(new TreeMap<>(map));
     }
 }

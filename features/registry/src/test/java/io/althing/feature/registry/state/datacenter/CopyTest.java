@@ -2,6 +2,7 @@ package io.althing.feature.registry.state.datacenter;
 
 import static io.althing.feature.registry.state.RegistryOperation.ANY;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.RegistryModule;
@@ -29,6 +30,7 @@ import io.althing.store.module.StateMachineModules;
 import io.althing.store.watch.StoreWatcher.PollResult;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -42,9 +44,9 @@ class CopyTest {
     private static final Predicate<Bytes> ALL = _ -> true;
     private static final int RUNS = 8 * Integer.getInteger("althing.effort", 1);
 
-    private final DatacentersModule module = new DatacentersModule();
+    private final DatacentersModule module = DatacentersModule.MACHINE;
     private Store store =
-            Store.open(new MemoryDirectory().open(), StateMachineModules.of(new RegistryModule(), module));
+            Store.open(new MemoryDirectory().open(), StateMachineModules.of(RegistryModule.MACHINE, module));
     private long index;
     private Random random = new Random(1);
 
@@ -70,7 +72,7 @@ class CopyTest {
         var known = new DatacentersView(store).find("dc2");
         long revision = known == null ? 0 : known.changeRevision();
         var datacenter = new Datacenter("dc2", 7, store.revision(), 1_000, 50, "");
-        return apply(new DatacenterRequest.Update(datacenter, revision, operations).command());
+        return apply(module.command(new DatacenterRequest.Update(datacenter, revision, operations)));
     }
 
     /// Reads the source in pages of a few entries.
@@ -125,7 +127,7 @@ class CopyTest {
     void aCopyEqualsItsSourceAfterEachUpdate() {
         for (int run = 0; run < RUNS; run++) {
             random = new Random(run);
-            store = Store.open(new MemoryDirectory().open(), StateMachineModules.of(new RegistryModule(), module));
+            store = Store.open(new MemoryDirectory().open(), StateMachineModules.of(RegistryModule.MACHINE, module));
             index = 0;
             copyList(ALL);
             for (int i = 0; i < 60; i++) {
@@ -224,10 +226,40 @@ class CopyTest {
     }
 
     @Test
+    void whatAnotherBuildSendsIsRefusedUnlessAllOfItIsUnderstood() {
+        List<RegistryOperation> known = List.of(new RegistryOperation.PutNode(node("n1"), ANY));
+        byte[] bytes = RegistryExport.encode(known).array();
+        assertThat(RegistryExport.decode(Bytes.wrap(bytes))).isEqualTo(known);
+
+        // The last byte ends the operation; a later build would have written its third field there.
+        byte[] laterField = Arrays.copyOf(bytes, bytes.length + 2);
+        laterField[bytes.length - 1] = 3;
+        byte[] laterOperation = bytes.clone();
+        laterOperation[3]++;
+        Bytes notOfCopies = RegistryExport.encode(List.of(new RegistryOperation.LoseOwner(1)));
+        for (Bytes each : List.of(Bytes.wrap(laterField), Bytes.wrap(laterOperation), notOfCopies, Bytes.EMPTY)) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> RegistryExport.decode(each))
+                    .withMessageContaining("upgrade the older of the two clusters");
+        }
+    }
+
+    @Test
+    void aCopyHasNoLeases() {
+        store.apply(1, ++index, List.of(Command.GrantLease.ofSeconds(5, 10)));
+        var put = (RegistryOperation.PutInstance) put("web", new InstanceId("n1", "web1"));
+        var leased = new RegistryOperation.PutInstance(put.instance(), InstanceState.UP, 5, ANY);
+
+        assertThat(update(List.of(new RegistryOperation.PutNode(node("n1"), ANY), leased)))
+                .isEqualTo(new RegistryResponse.Refused(RegistryResponse.Reason.NO_SUCH_LEASE, 1, "web1"));
+        assertThat(new DatacentersView(store).all()).isEmpty();
+    }
+
+    @Test
     void aMemberThatHasReadAnOldStateCannotWrite() {
         assertDone(update(List.of()));
         var outdated = new DatacenterRequest.Update(Datacenter.unknown("dc2"), 0, List.of());
-        assertThat(apply(outdated.command()))
+        assertThat(apply(module.command(outdated)))
                 .isEqualTo(new RegistryResponse.Refused(RegistryResponse.Reason.CHANGED, 0, "dc2"));
     }
 
@@ -237,7 +269,7 @@ class CopyTest {
         copyList(ALL);
         update(List.of(new RegistryOperation.DeleteNode("n1", ANY)));
         long revision = new DatacentersView(store).find("dc2").changeRevision();
-        assertDone(apply(new DatacenterRequest.Forget("dc2", revision).command()));
+        assertDone(apply(module.command(new DatacenterRequest.Forget("dc2", revision))));
         assertThat(store.keys(DatacentersModule.NUMBER).count(new KeyRange(Bytes.EMPTY, null)))
                 .isZero();
     }
