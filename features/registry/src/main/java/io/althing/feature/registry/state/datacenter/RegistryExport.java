@@ -61,7 +61,8 @@ public final class RegistryExport {
             return operations;
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    "the cluster there sends what this version does not understand: upgrade the older of the two clusters ("
+                    "the cluster there sends what this version does not understand:"
+                            + " upgrade the older of the two clusters ("
                             + e.getMessage() + ")",
                     e);
         }
