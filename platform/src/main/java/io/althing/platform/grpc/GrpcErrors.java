@@ -44,6 +44,11 @@ public final class GrpcErrors {
         return reason == null ? "" : reason;
     }
 
+    /// Returns whether a request that failed in this process was refused for a reason.
+    public static boolean hasReason(Throwable failure, Refusal.Reason reason) {
+        return reason(of(failure)).equals(reason.name());
+    }
+
     /// Returns the error of a request that failed in this process. An [IllegalArgumentException] is about
     /// the request itself.
     public static StatusRuntimeException of(Throwable failure) {

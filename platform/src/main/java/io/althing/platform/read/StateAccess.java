@@ -69,6 +69,24 @@ public final class StateAccess<O> {
         return result;
     }
 
+    /// Reads linearizably if that is possible. Otherwise this reads the member's own state, unless that is
+    /// older than what the client knows: for data that clients need also while the cluster has no leader.
+    ///
+    /// @param knownRevision the greatest revision that the client has seen; 0 for none
+    public <T> CompletableFuture<T> readEvenWithoutLeader(
+            Caller caller, ReadPermission permission, long knownRevision, Function<KeyspaceView, T> read) {
+        var mayBegin = new CompletableFuture<Void>();
+        await(Consistency.LINEARIZABLE, () -> mayBegin.complete(null), error -> {
+            // A member that has just started may not know yet what it has told clients before.
+            if (readers.member.isCaughtUp() && readers.revision() >= knownRevision) {
+                mayBegin.complete(null);
+            } else {
+                mayBegin.completeExceptionally(error);
+            }
+        });
+        return mayBegin.thenCompose(_ -> read(caller, permission, Consistency.SERIALIZABLE, read));
+    }
+
     private void await(Consistency consistency, Runnable next, Consumer<StatusRuntimeException> onFailure) {
         if (consistency == Consistency.SERIALIZABLE) {
             next.run();
