@@ -1,12 +1,19 @@
 package io.althing.feature.config;
 
 import io.althing.feature.config.service.ConfigAccess;
-import io.althing.feature.config.service.ConfigTasks;
+import io.althing.feature.config.service.ConfigPeriods;
+import io.althing.feature.config.service.KeyRotation;
+import io.althing.feature.config.service.SentReleaseReporter;
+import io.althing.feature.config.service.SentReleases;
 import io.althing.feature.config.service.nativeapi.ConfigsService;
 import io.althing.feature.config.service.nativeapi.SpringCloudConfig;
 import io.althing.feature.config.service.secret.Secrets;
 import io.althing.feature.config.state.ConfigModule;
+import io.althing.feature.config.state.ConfigOperation;
+import io.althing.feature.config.state.ConfigReader;
+import io.althing.feature.config.state.ConfigRequest;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
@@ -16,7 +23,6 @@ import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.module.StateMachineModule;
 import io.grpc.BindableService;
 import java.io.IOException;
-import java.time.InstantSource;
 import java.util.List;
 
 /// Configuration with drafts, releases, canaries and secrets.
@@ -31,7 +37,20 @@ public final class ConfigFeature implements Feature {
 
     @Override
     public List<StateMachineModule> stateMachines() {
-        return List.of(new ConfigModule());
+        return List.of(ConfigModule.MACHINE);
+    }
+
+    @Override
+    public List<ControllerSpec> controllers() {
+        return List.of(
+                ControllerSpec.whenDue(
+                        "due-releases",
+                        ConfigModule.MACHINE,
+                        ConfigReader.changesOfDue(),
+                        keys -> new ConfigReader(keys).nextDueMillis(),
+                        ConfigRequest.ofMember(List.of(new ConfigOperation.RunDue()))),
+                ControllerSpec.atLeader("secret-key-rotation", KeyRotation::new),
+                ControllerSpec.atEveryMember("sent-releases", SentReleaseReporter::new));
     }
 
     @Override
@@ -41,13 +60,14 @@ public final class ConfigFeature implements Feature {
 
     @Override
     public RunningFeature start(ProtocolContext context, ProtocolSettings settings) throws IOException {
-        Secrets.provide(context, settings.get(SECRET_KEYS));
-        var tasks = new ConfigTasks(context, context.member().clusterClock());
-        var access = new ConfigAccess(context, InstantSource.system(), "native");
-        return new Running(context, tasks, access, new ConfigsService(context, access, InstantSource.system()));
+        context.provide(Secrets.class, Secrets.open(settings.get(SECRET_KEYS)));
+        context.provide(ConfigPeriods.class, ConfigPeriods.DEFAULT);
+        context.provide(SentReleases.class, new SentReleases());
+        var access = new ConfigAccess(context);
+        return new Running(context, access, new ConfigsService(context, access));
     }
 
-    private record Running(ProtocolContext context, ConfigTasks tasks, ConfigAccess access, ConfigsService configs)
+    private record Running(ProtocolContext context, ConfigAccess access, ConfigsService configs)
             implements RunningFeature {
         /// All methods need the caller's address, because canaries are chosen by it.
         @Override
@@ -64,7 +84,12 @@ public final class ConfigFeature implements Feature {
         public void writeMetrics(PrometheusText out) {
             out.gauge("althing_config_watches", "Clients that watch configuration over the native API at this member.")
                     .sample(configs.watchCount());
-            tasks.writeMetrics(out);
+            var totals = access.totals();
+            out.gauge("althing_config_entries", "Entries of the configuration, by kind.")
+                    .sample(totals.namespaces(), "kind", "namespace")
+                    .sample(totals.drafts(), "kind", "draft")
+                    .sample(totals.scheduled(), "kind", "scheduled")
+                    .sample(totals.reports(), "kind", "report");
         }
 
         @Override
@@ -74,9 +99,7 @@ public final class ConfigFeature implements Feature {
 
         @Override
         public void close() {
-            tasks.close();
             configs.close();
-            access.close();
         }
     }
 }

@@ -25,13 +25,12 @@ import java.util.stream.Stream;
 /// Serves Apollo's clients.
 final class ApolloProtocol implements Protocol {
     private final int requestBytesMax;
-    private final ConfigAccess access;
     private final ApiMetrics metrics = new ApiMetrics();
     private final ApolloApi api;
 
     ApolloProtocol(ProtocolContext context, ProtocolSettings settings) {
         this.requestBytesMax = context.options().requestBytesMax();
-        this.access = new ConfigAccess(context, InstantSource.system(), "apollo");
+        var access = new ConfigAccess(context);
         var namespaces = new Namespaces(
                 settings.get(ApolloProtocolModule.ORGANISATION), settings.get(ApolloProtocolModule.ENVIRONMENT));
         boolean isEncrypted =
@@ -39,7 +38,7 @@ final class ApolloProtocol implements Protocol {
         var accessKeys = new AccessKeys(context.member(), InstantSource.system());
         var notifications = new NotificationRoutes(
                 context, access, accessKeys, namespaces, settings.get(ApolloProtocolModule.NOTIFICATION_TIMEOUT));
-        var sentReleases = new SentReleases(context, access, InstantSource.system());
+        var sentReleases = SentReleases.of(context);
         var callers = new TokenCallers(context.member(), context.authentication());
         List<ApiRoute> routes = Stream.of(
                         new ServiceRoutes(
@@ -63,10 +62,5 @@ final class ApolloProtocol implements Protocol {
     @Override
     public void writeMetrics(PrometheusText out) {
         metrics.write(out);
-    }
-
-    @Override
-    public void close() {
-        access.close();
     }
 }

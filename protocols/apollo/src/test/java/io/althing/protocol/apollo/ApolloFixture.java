@@ -2,15 +2,18 @@ package io.althing.protocol.apollo;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import io.althing.feature.config.ConfigFeature;
+import io.althing.feature.config.service.ConfigPeriods;
+import io.althing.feature.config.service.SentReleases;
+import io.althing.feature.config.service.secret.Secrets;
+import io.althing.feature.config.state.ConfigChanged;
 import io.althing.feature.config.state.ConfigModule;
 import io.althing.feature.config.state.ConfigOperation;
 import io.althing.feature.config.state.ConfigReader;
 import io.althing.feature.config.state.ConfigRequest;
-import io.althing.feature.config.state.ConfigResponse;
 import io.althing.feature.config.state.model.FileFormat;
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
-import io.althing.node.Outcome;
 import io.althing.platform.HttpPort;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
@@ -20,12 +23,13 @@ import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
-import io.althing.store.command.CommandResult;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +46,10 @@ final class ApolloFixture implements AutoCloseable {
     final HttpClient client = HttpClient.newHttpClient();
 
     ApolloFixture(Map<ProtocolSetting<?>, String> settings) {
+        context.provide(Secrets.class, new Secrets(null, new SecureRandom()));
+        context.provide(ConfigPeriods.class, ConfigPeriods.DEFAULT);
+        context.provide(SentReleases.class, new SentReleases());
+        context.controllers().start("config", new ConfigFeature().controllers());
         var module = new ApolloProtocolModule();
         protocol = module.start(context, new ProtocolSettings(module.settings(), settings));
         port = new HttpPort(protocol.httpEndpoints().getFirst());
@@ -60,16 +68,11 @@ final class ApolloFixture implements AutoCloseable {
     }
 
     long write(ConfigOperation... operations) throws Exception {
-        var result = new CompletableFuture<Outcome<CommandResult>>();
-        var caller = Caller.of(User.ROOT);
-        member.write(
-                ConfigRequest.of(caller, 0, "a test", 0, operations).command().onBehalfOf(caller), result::complete);
-        if (result.get(SECONDS_MAX, TimeUnit.SECONDS)
-                instanceof
-                Outcome.Answered<CommandResult>(CommandResult.ModuleResult(var _, ConfigResponse.Done done))) {
-            return done.revision();
-        }
-        throw new AssertionError("refused: " + result.join());
+        var request = new ConfigRequest(User.ROOT, "a test", 0, List.of(operations));
+        return context.access(ConfigModule.MACHINE)
+                .write(Caller.of(User.ROOT), request, ConfigChanged.class)
+                .get(SECONDS_MAX, TimeUnit.SECONDS)
+                .revision();
     }
 
     ConfigReader reader() {

@@ -223,7 +223,7 @@ class OpenApiTest {
         ok("POST", path + "/items", item("a", "1"));
         ok("POST", path.toLowerCase(Locale.ROOT) + "/items", item("b", "2"));
         release(path.toLowerCase(Locale.ROOT) + "/releases");
-        assertThat(apollo.reader().namespaces(List.of(), null, 9))
+        assertThat(apollo.reader().namespaces(List.of()))
                 .containsExactly(new NamespaceId("default", "SampleApp", "default", "East", "TEST1.Redis"));
         for (String read : List.of("SAMPLEAPP/east/test1.redis", "sampleapp/DEFAULT/test1.REDIS?dataCenter=EAST")) {
             assertThat(apollo.get("/configfiles/" + read).body()).isEqualTo("a=1\nb=2\n");

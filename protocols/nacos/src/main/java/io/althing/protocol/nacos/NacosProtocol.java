@@ -8,7 +8,7 @@ import io.althing.platform.endpoint.GrpcEndpoint;
 import io.althing.platform.endpoint.HttpEndpoint;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.protocol.nacos.config.ConfigRequests;
-import io.althing.protocol.nacos.config.Configs;
+import io.althing.protocol.nacos.config.NacosConfigs;
 import io.althing.protocol.nacos.connection.Connections;
 import io.althing.protocol.nacos.connection.GrpcServices;
 import io.althing.protocol.nacos.connection.NacosAuthenticator;
@@ -22,7 +22,6 @@ import java.util.List;
 /// Serves Nacos' clients: configuration and service registry.
 final class NacosProtocol implements Protocol {
     private final int requestBytesMax;
-    private final ConfigAccess access;
     private final ConfigRequests configRequests;
     private final NamingRequests namingRequests;
     private final Connections connections;
@@ -33,8 +32,7 @@ final class NacosProtocol implements Protocol {
     NacosProtocol(ProtocolContext context, String organisation) {
         InstantSource clock = InstantSource.system();
         this.requestBytesMax = context.options().requestBytesMax();
-        this.access = new ConfigAccess(context, clock, "nacos");
-        var configs = new Configs(access, new SentReleases(context, access, clock), organisation);
+        var configs = new NacosConfigs(new ConfigAccess(context), SentReleases.of(context), organisation);
         var authenticator = new NacosAuthenticator(context);
         this.configRequests = new ConfigRequests(configs, context.watchExecutor());
         this.namingRequests = new NamingRequests(context, clock);
@@ -74,6 +72,5 @@ final class NacosProtocol implements Protocol {
     @Override
     public void close() {
         namingRequests.close();
-        access.close();
     }
 }

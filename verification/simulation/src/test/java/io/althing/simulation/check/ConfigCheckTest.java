@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.feature.config.simulation.ConfigCheck;
 import io.althing.feature.config.simulation.ConfigRequests;
 import io.althing.feature.config.state.ConfigModule;
+import io.althing.feature.config.state.ConfigOperation;
+import io.althing.feature.config.state.ConfigRequest;
 import io.althing.platform.feature.Features;
 import io.althing.simulation.workload.RecordedCall;
 import io.althing.store.Store;
@@ -32,6 +34,10 @@ class ConfigCheckTest {
 
     private static final KeyRange EVERYTHING = new KeyRange(Bytes.EMPTY, null);
 
+    /// No controller runs here, and the request of a former leader can arrive at any time.
+    private static final Command RUN_DUE =
+            ConfigModule.MACHINE.command(ConfigRequest.ofMember(List.of(new ConfigOperation.RunDue())));
+
     private final Store store = Store.open(new MemoryDirectory().open(), Features.stateMachines());
     private final SortedMap<Long, List<KeyEvent>> history = new TreeMap<>();
     private long nowNanos;
@@ -47,11 +53,12 @@ class ConfigCheckTest {
         for (int index = 1; index <= REQUESTS; index++) {
             nowNanos += random.nextLong(100_000_000);
             while (sent.size() < LATE_MAX) {
-                sent.add(requests.next(store, random));
+                sent.add(random.nextInt(10) == 0 ? RUN_DUE : requests.next(store, random));
             }
             var lease = store.leases().size() > 2 ? store.leases().getFirst() : null;
             var command = lease == null ? sent.remove(random.nextInt(LATE_MAX)) : new Command.RevokeLease(lease.id());
-            var result = store.apply(1, index, List.of(command)).getFirst();
+            var result = store.apply(1, index, nowNanos / 1_000_000, List.of(command))
+                    .getFirst();
             store.publish();
             var call = new RecordedCall(1, RecordedCall.Kind.WRITE, command, null, List.of(), 0, nowNanos);
             call.end(RecordedCall.Ending.ANSWERED, result, nowNanos);

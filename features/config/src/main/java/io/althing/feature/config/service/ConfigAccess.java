@@ -6,54 +6,46 @@ import io.althing.feature.config.state.ConfigModule;
 import io.althing.feature.config.state.ConfigOperation;
 import io.althing.feature.config.state.ConfigPermission;
 import io.althing.feature.config.state.ConfigReader;
+import io.althing.feature.config.state.ConfigRefusal;
+import io.althing.feature.config.state.ConfigRequest;
+import io.althing.feature.config.state.ConfigTotals;
 import io.althing.feature.config.state.EffectiveConfig;
 import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.Release;
-import io.althing.node.Member;
-import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
-import io.althing.platform.grpc.GrpcErrors;
-import io.althing.store.StoreView;
+import io.althing.platform.read.Consistency;
+import io.althing.platform.read.Observed;
+import io.althing.platform.read.Observer;
+import io.althing.platform.read.ReadPermission;
+import io.althing.platform.read.StateAccess;
+import io.althing.platform.read.Subscription;
 import io.althing.store.auth.Caller;
-import io.althing.store.command.Authorizer;
-import io.althing.store.data.KeyRange;
-import io.althing.store.module.VersionCompactedException;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
-import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /// Reads, changes and follows the configuration on behalf of callers. Any thread; no method blocks.
 ///
 /// A future that fails has a [io.grpc.StatusRuntimeException]. Its code is the kind of the error, its text
-/// says what to do, and [ConfigRefusals#reason] returns the reason for programs. Protocols without
-/// gRPC translate it.
-public final class ConfigAccess implements AutoCloseable {
-    private static final int THREADS = 2;
-
-    private final ProtocolContext context;
-    private final Member member;
+/// says what to do, and its reason for programs is a [ConfigRefusal]. Protocols without gRPC
+/// translate it.
+public final class ConfigAccess {
+    private final StateAccess<ConfigRequest> state;
     private final Secrets secrets;
     private final ConfigWrites writes;
     private final LookupCache lookups = new LookupCache();
 
-    /// Reads from the disk.
-    private final ExecutorService readers;
-
-    /// @param use names the threads, such as the name of the protocol
-    public ConfigAccess(ProtocolContext context, InstantSource clock, String use) {
-        this.context = context;
-        this.member = context.member();
-        this.readers = Executors.newFixedThreadPool(THREADS, context.threads(use + "-config"));
+    public ConfigAccess(ProtocolContext context) {
+        this.state = context.access(ConfigModule.MACHINE);
         this.secrets = Secrets.of(context);
-        this.writes = new ConfigWrites(member, clock, this::readOwnState, secrets);
+        this.writes = new ConfigWrites(state, secrets, context.blockingExecutor());
     }
 
     /// Reads what a client gets. While the cluster has no leader, this member responds with its own
@@ -67,7 +59,7 @@ public final class ConfigAccess implements AutoCloseable {
         return read(caller, _ -> new Target(namespace, client), knownRevision, (_, config) -> config);
     }
 
-    /// The same for a protocol whose names depend on which namespaces exist.
+    /// Does the same for a protocol whose names depend on which namespaces exist.
     ///
     /// @param target finds the namespace and the client, in the state that is then read
     /// @param response makes the result of what the client gets
@@ -76,18 +68,12 @@ public final class ConfigAccess implements AutoCloseable {
             Function<ConfigReader, Target> target,
             long knownRevision,
             BiFunction<Target, EffectiveConfig, T> response) {
-        var result = new CompletableFuture<T>();
-        member.awaitLinearizable(outcome -> onReader(result, () -> {
-            if (outcome instanceof Outcome.Unavailable<StoreView> unavailable) {
-                checkOwnState(unavailable, knownRevision);
-            }
-            result.complete(read(reader -> {
-                var found = target.apply(reader);
-                checkRead(caller, ConfigPermission.RELEASES, found.namespace());
-                return response.apply(found, effective(caller, reader, found.namespace(), found.client()));
-            }));
-        }));
-        return result;
+        return state.readEvenWithoutLeader(caller, ReadPermission.ANY_USER, knownRevision, keys -> {
+            var reader = new ConfigReader(keys);
+            var found = target.apply(reader);
+            state.require(caller, ReadPermission.of(ConfigPermission.RELEASES.key(found.namespace())));
+            return response.apply(found, effective(caller, reader, found.namespace(), found.client()));
+        });
     }
 
     /// Which client reads which namespace.
@@ -97,16 +83,17 @@ public final class ConfigAccess implements AutoCloseable {
     /// so it does not ask the leader; a later change calls back again. Only for clients that have
     /// had a response of [#read] from this member: its state is not older than theirs.
     public CompletableFuture<EffectiveConfig> readChanged(Caller caller, NamespaceId namespace, ConfigClient client) {
-        return readOwnState(reader -> {
-            checkRead(caller, ConfigPermission.RELEASES, namespace);
-            return effective(caller, reader, namespace, client);
-        });
+        return state.read(
+                caller,
+                ReadPermission.of(ConfigPermission.RELEASES.key(namespace)),
+                Consistency.SERIALIZABLE,
+                keys -> effective(caller, new ConfigReader(keys), namespace, client));
     }
 
     private EffectiveConfig effective(Caller caller, ConfigReader reader, NamespaceId namespace, ConfigClient client) {
         var config = reader.read(lookup(reader, namespace, client), client);
         if (config == null) {
-            throw ConfigRefusals.noRelease(namespace);
+            throw ConfigRefusal.NO_SUCH_RELEASE.because("the namespace " + namespace.path() + " has no release");
         }
         return config.map(release -> decrypt(caller, reader, release));
     }
@@ -119,24 +106,13 @@ public final class ConfigAccess implements AutoCloseable {
     private Release decrypt(Caller caller, ConfigReader reader, Release release) {
         var id = release.namespace();
         String text = release.file().text();
-        if (!Secrets.hasEncrypted(text) || !mayReadSecrets(member.store().authorizer(), caller, id)) {
+        if (!Secrets.hasEncrypted(text) || !mayRead(caller, ConfigPermission.SECRETS, id)) {
             return release;
         }
         try {
             return release.withFile(release.file().withText(secrets.decrypt(id, reader.dataKeys(id), text)));
         } catch (IOException e) {
-            throw ConfigRefusals.noMasterKey(id, e);
-        }
-    }
-
-    static boolean mayReadSecrets(Authorizer authorizer, Caller caller, NamespaceId namespace) {
-        return authorizer.checkRead(caller, KeyRange.single(ConfigPermission.SECRETS.key(namespace))) == null;
-    }
-
-    /// A member that has just started may not know yet what it has told clients before.
-    private void checkOwnState(Outcome.Unavailable<StoreView> unavailable, long knownRevision) {
-        if (!member.isCaughtUp() || member.store().revision() < knownRevision) {
-            throw GrpcErrors.of(unavailable.reason());
+            throw Secrets.unavailable(id, e);
         }
     }
 
@@ -146,72 +122,23 @@ public final class ConfigAccess implements AutoCloseable {
     /// @param read may throw a [io.grpc.StatusRuntimeException]
     public <T> CompletableFuture<T> query(
             Caller caller, ConfigPermission permission, NamespaceId namespace, Function<ConfigReader, T> read) {
-        return linearizable(() -> checkRead(caller, permission, namespace), read);
+        return state.read(caller, ReadPermission.of(permission.key(namespace)), read.compose(ConfigReader::new));
     }
 
     /// Reads several namespaces, linearizably, for a caller that has logged in. The result must
     /// leave out what [#mayRead] refuses.
     public <T> CompletableFuture<T> list(Caller caller, Function<ConfigReader, T> read) {
-        return linearizable(
-                () -> GrpcErrors.throwIfFailed(member.store().authorizer().checkAuthenticated(caller)), read);
+        return state.read(caller, ReadPermission.ANY_USER, read.compose(ConfigReader::new));
     }
 
-    /// Whether a caller has the permission to read this part of a namespace now.
+    /// Returns whether a caller has the permission to read this part of a namespace now.
     public boolean mayRead(Caller caller, ConfigPermission permission, NamespaceId namespace) {
-        var range = KeyRange.single(permission.key(namespace));
-        return member.store().authorizer().checkRead(caller, range) == null;
+        return state.mayRead(caller, ReadPermission.of(permission.key(namespace)));
     }
 
-    private <T> CompletableFuture<T> linearizable(Runnable checkPermission, Function<ConfigReader, T> read) {
-        var result = new CompletableFuture<T>();
-        member.awaitLinearizable(outcome -> onReader(result, () -> {
-            if (outcome instanceof Outcome.Unavailable<StoreView> unavailable) {
-                throw GrpcErrors.of(unavailable.reason());
-            }
-            checkPermission.run();
-            result.complete(read(read));
-        }));
-        return result;
-    }
-
-    private void checkRead(Caller caller, ConfigPermission permission, NamespaceId namespace) {
-        var range = KeyRange.single(permission.key(namespace));
-        GrpcErrors.throwIfFailed(member.store().authorizer().checkRead(caller, range));
-    }
-
-    /// Reads the latest state of this member, without a check of permissions.
-    <T> T read(Function<ConfigReader, T> read) {
-        return read(member, read);
-    }
-
-    static <T> T read(Member member, Function<ConfigReader, T> read) {
-        while (true) {
-            try {
-                return read.apply(new ConfigReader(member.store().keys(ConfigModule.NUMBER)));
-            } catch (VersionCompactedException _) {
-                // There is a later state.
-            }
-        }
-    }
-
-    private <T> CompletableFuture<T> readOwnState(Function<ConfigReader, T> read) {
-        var result = new CompletableFuture<T>();
-        onReader(result, () -> result.complete(read(read)));
-        return result;
-    }
-
-    void onReader(CompletableFuture<?> result, Runnable part) {
-        try {
-            readers.execute(() -> {
-                try {
-                    part.run();
-                } catch (RuntimeException | StackOverflowError e) {
-                    result.completeExceptionally(e);
-                }
-            });
-        } catch (RejectedExecutionException _) {
-            result.completeExceptionally(GrpcErrors.serverStopped());
-        }
+    /// Counts the entries in this member's own state. May block.
+    public ConfigTotals totals() {
+        return state.readNow(keys -> new ConfigReader(keys).totals());
     }
 
     /// Changes the configuration: all operations in one revision, or none.
@@ -222,33 +149,54 @@ public final class ConfigAccess implements AutoCloseable {
     ///
     /// @param reason for people
     /// @return the revision of the change and of its releases
+    /// @throws IllegalArgumentException if the reason or a part of an operation is beyond its limits
     public CompletableFuture<Long> write(Caller caller, String reason, ConfigOperation... operations) {
-        return writes.write(caller, reason, 0, operations);
+        return write(caller, reason, 0, List.of(operations));
     }
 
-    /// The same for a request that the client may repeat.
+    /// Does the same for a request that the client may repeat.
     ///
-    /// @param number see [io.althing.feature.config.state.ConfigRequest]
+    /// @param number see [ConfigRequest]
     public CompletableFuture<Long> write(
             Caller caller, String reason, long number, List<? extends ConfigOperation> operations) {
-        return writes.write(caller, reason, number, operations.toArray(ConfigOperation[]::new));
+        String user = Objects.requireNonNullElse(caller.user(), "");
+        return writes.write(caller, new ConfigRequest(user, reason, number, List.copyOf(operations)));
     }
 
-    /// Follows a namespace for a client, until the result is closed. Checks no permissions: read
-    /// before.
+    /// Follows a namespace for a client, until the result is closed.
     ///
     /// @param knownRevision calls back at once if there is a later one; 0 for none
     /// @param changed receives the revision of each change that may concern the client, the last
-    ///     one if there were several. Called on several threads; must not block
-    public ConfigSubscription subscribe(
-            NamespaceId namespace, ConfigClient client, long knownRevision, LongConsumer changed) {
-        var subscription = new ConfigSubscription(this, context, namespace, client, knownRevision, changed);
-        subscription.update();
-        return subscription;
-    }
+    ///     one if there were several. Must not block
+    /// @param onEnd is called if the caller loses its permission or the member stops, possibly during
+    ///     this call
+    public Subscription subscribe(
+            Caller caller,
+            NamespaceId namespace,
+            ConfigClient client,
+            long knownRevision,
+            LongConsumer changed,
+            Consumer<StatusRuntimeException> onEnd) {
+        return state.observe(
+                caller,
+                ReadPermission.of(ConfigPermission.RELEASES.key(namespace)),
+                Consistency.SERIALIZABLE,
+                keys -> {
+                    var lookup = lookup(new ConfigReader(keys), namespace, client);
+                    return new Observed<>(lookup.revision(), lookup.changes());
+                },
+                new Observer<>() {
+                    @Override
+                    public void next(Long revision) {
+                        if (revision > knownRevision) {
+                            changed.accept(revision);
+                        }
+                    }
 
-    @Override
-    public void close() {
-        readers.shutdown();
+                    @Override
+                    public void ended(StatusRuntimeException error) {
+                        onEnd.accept(error);
+                    }
+                });
     }
 }

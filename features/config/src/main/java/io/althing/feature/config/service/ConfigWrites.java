@@ -1,147 +1,114 @@
 package io.althing.feature.config.service;
 
 import io.althing.feature.config.service.secret.Secrets;
+import io.althing.feature.config.state.ConfigChanged;
+import io.althing.feature.config.state.ConfigModule;
 import io.althing.feature.config.state.ConfigOperation;
+import io.althing.feature.config.state.ConfigPermission;
 import io.althing.feature.config.state.ConfigReader;
+import io.althing.feature.config.state.ConfigRefusal;
 import io.althing.feature.config.state.ConfigRequest;
-import io.althing.feature.config.state.ConfigResponse;
-import io.althing.feature.config.state.ConfigResponse.Reason;
-import io.althing.feature.config.state.model.ChangeNote;
 import io.althing.feature.config.state.model.NamespaceId;
-import io.althing.node.Member;
-import io.althing.node.Outcome;
+import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.grpc.GrpcErrors;
-import io.althing.platform.grpc.ModuleRequests;
+import io.althing.platform.read.Consistency;
+import io.althing.platform.read.ReadPermission;
+import io.althing.platform.read.StateAccess;
 import io.althing.store.auth.Caller;
-import io.althing.store.auth.User;
-import io.althing.store.command.Command;
-import io.grpc.StatusRuntimeException;
+import io.althing.store.module.KeyspaceView;
+import io.grpc.Status;
 import java.io.IOException;
-import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.function.Function;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 
 /// Sends changes of the configuration to the cluster. Files with secrets or a JSON Schema are
 /// prepared with this member's state; if that turns out to be old, it waits for the newest one.
 final class ConfigWrites {
     private static final int ATTEMPTS = 4;
+    private static final int PREPARATIONS_MAX = 2;
 
-    private final Member member;
-    private final InstantSource clock;
-    private final Readers readers;
+    private final StateAccess<ConfigRequest> state;
     private final Secrets secrets;
     private final OperationPreparer preparer;
 
-    /// Reads this member's state on a thread that may wait for a disk.
-    interface Readers {
-        <T> CompletableFuture<T> read(Function<ConfigReader, T> read);
-    }
+    /// Schemas and master keys can take long, so they stay off the threads that read for all features.
+    private final Executor blocking;
 
-    ConfigWrites(Member member, InstantSource clock, Readers readers, Secrets secrets) {
-        this.member = member;
-        this.clock = clock;
-        this.readers = readers;
+    private final Semaphore preparations = new Semaphore(PREPARATIONS_MAX, true);
+
+    ConfigWrites(StateAccess<ConfigRequest> state, Secrets secrets, Executor blocking) {
+        this.blocking = blocking;
+        this.state = state;
         this.secrets = secrets;
         this.preparer = new OperationPreparer(secrets);
     }
 
-    /// As [ConfigAccess#write].
-    CompletableFuture<Long> write(Caller caller, String reason, long number, ConfigOperation... operations) {
-        var request = ConfigRequest.of(caller, clock.millis(), reason, number, operations);
+    /// Does what [ConfigAccess#write] describes.
+    CompletableFuture<Long> write(Caller caller, ConfigRequest request) {
+        var command = ConfigModule.MACHINE.command(caller, request);
         if (request.operations().stream().noneMatch(OperationPreparer::concerns)) {
-            return send(request.onBehalfOf(caller));
+            return send(caller, request);
         }
-        var result = new CompletableFuture<Long>();
-        attempt(caller, request, ATTEMPTS).whenComplete((revision, error) -> {
-            if (error == null) {
-                result.complete(revision);
-            } else {
-                result.completeExceptionally(cause(error));
-            }
-        });
-        return result;
+        // A caller that may not write must not get a data key, or a check with the schema.
+        ReadPermission mayWrite = (authorizer, _) -> authorizer.check(command);
+        return attempt(caller, mayWrite, request, 1);
     }
 
-    private static Throwable cause(Throwable error) {
-        var cause = error.getCause();
-        return error instanceof CompletionException && cause != null ? cause : error;
+    private CompletableFuture<Long> attempt(
+            Caller caller, ReadPermission mayWrite, ConfigRequest request, int attempt) {
+        var consistency = attempt == 1 ? Consistency.SERIALIZABLE : Consistency.LINEARIZABLE;
+        return state.read(caller, mayWrite, consistency, KeyspaceView::revision)
+                .thenComposeAsync(_ -> prepareInTurn(caller, request), blocking)
+                .exceptionallyCompose(
+                        error -> attempt < ATTEMPTS && GrpcErrors.hasReason(error, ConfigRefusal.NOT_CHECKED)
+                                ? attempt(caller, mayWrite, request, attempt + 1)
+                                : CompletableFuture.failedFuture(GrpcErrors.of(error)));
     }
 
-    private CompletableFuture<Long> attempt(Caller caller, ConfigRequest request, int attemptsLeft) {
-        return readers.read(reader -> prepare(reader, caller, request))
-                .thenCompose(next -> next)
-                .exceptionallyCompose(error -> {
-                    boolean isOld = cause(error) instanceof StatusRuntimeException refusal
-                            && ConfigRefusals.reason(refusal).equals(Reason.NOT_CHECKED.name());
-                    return isOld && attemptsLeft > 1
-                            ? awaitNewest().thenCompose(_ -> attempt(caller, request, attemptsLeft - 1))
-                            : CompletableFuture.failedFuture(cause(error));
-                });
+    private CompletableFuture<Long> prepareInTurn(Caller caller, ConfigRequest request) {
+        preparations.acquireUninterruptibly();
+        try {
+            return state.readNow(keys -> prepare(new ConfigReader(keys), caller, request));
+        } finally {
+            preparations.release();
+        }
     }
 
-    /// Starts the next step: the write, or that of a key which it needs.
+    /// Starts the next step: the write, or that of the data keys which it needs.
     private CompletableFuture<Long> prepare(ConfigReader reader, Caller caller, ConfigRequest request) {
-        var authorizer = member.store().authorizer();
-        GrpcErrors.throwIfFailed(authorizer.check(request.onBehalfOf(caller)));
         request.operations().forEach(preparer::checkMarks);
-        var operations = new KnownSecrets(secrets, reader, id -> ConfigAccess.mayReadSecrets(authorizer, caller, id))
+        var operations = new KnownSecrets(
+                        secrets,
+                        reader,
+                        id -> state.mayRead(caller, ReadPermission.of(ConfigPermission.SECRETS.key(id))))
                 .hide(request.operations());
         var withoutKey = OperationPreparer.withoutKey(reader, operations);
-        if (!withoutKey.isEmpty()) {
+        if (withoutKey.isEmpty()) {
+            return send(caller, request.withOperations(preparer.prepare(reader, operations)));
+        }
+        var addKeys =
+                ConfigRequest.ofMember(withoutKey.stream().map(this::firstKey).toList());
+        return send(ControllerContext.MEMBER, addKeys).handle((_, error) -> {
             // Another member may add one at the same time. Either way there is one then.
-            return addKeys(withoutKey).handle((_, error) -> {
-                if (error != null && !isChanged(error)) {
-                    throw new CompletionException(cause(error));
-                }
-                throw ConfigRefusals.notChecked();
-            });
-        }
-        return send(request.withOperations(preparer.prepare(reader, operations)).onBehalfOf(caller));
-    }
-
-    private static boolean isChanged(Throwable error) {
-        return cause(error) instanceof StatusRuntimeException refusal
-                && ConfigRefusals.reason(refusal).equals(Reason.CHANGED.name());
-    }
-
-    private CompletableFuture<Long> addKeys(List<NamespaceId> namespaces) {
-        var keys = new ArrayList<ConfigOperation>();
-        for (NamespaceId namespace : namespaces) {
-            try {
-                keys.add(new ConfigOperation.PutDataKey(namespace, secrets.newKey(1), 0));
-            } catch (IOException e) {
-                throw ConfigRefusals.noMasterKey(namespace, e);
+            if (error != null && !GrpcErrors.hasReason(error, ConfigRefusal.CHANGED)) {
+                throw GrpcErrors.of(error);
             }
+            throw GrpcErrors.withReason(
+                    Status.ABORTED.withDescription("the configuration has changed: try again"),
+                    ConfigRefusal.NOT_CHECKED.name());
+        });
+    }
+
+    private ConfigOperation firstKey(NamespaceId namespace) {
+        try {
+            return new ConfigOperation.PutDataKey(namespace, secrets.newKey(1), 0);
+        } catch (IOException e) {
+            throw Secrets.unavailable(namespace, e);
         }
-        return writeAsMember(keys);
     }
 
-    private CompletableFuture<Void> awaitNewest() {
-        var result = new CompletableFuture<Void>();
-        member.awaitLinearizable(outcome -> {
-            if (outcome instanceof Outcome.Unavailable<?> unavailable) {
-                result.completeExceptionally(GrpcErrors.of(unavailable.reason()));
-            } else {
-                result.complete(null);
-            }
-        });
-        return result;
-    }
-
-    /// Sends what no user has requested.
-    CompletableFuture<Long> writeAsMember(List<ConfigOperation> operations) {
-        var request = new ConfigRequest(new ChangeNote("", clock.millis(), ""), operations);
-        return send(request.command().onBehalfOf(Caller.of(User.ROOT)));
-    }
-
-    private CompletableFuture<Long> send(Command command) {
-        return ModuleRequests.send(member, command, response -> switch (response) {
-            case ConfigResponse.Done(var revision) -> revision;
-            case ConfigResponse.Refused refused -> throw ConfigRefusals.of(refused);
-            default -> throw ModuleRequests.unexpected(response);
-        });
+    private CompletableFuture<Long> send(Caller caller, ConfigRequest request) {
+        return state.write(caller, request, ConfigChanged.class).thenApply(ConfigChanged::revision);
     }
 }

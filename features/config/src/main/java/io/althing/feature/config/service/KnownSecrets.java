@@ -3,6 +3,7 @@ package io.althing.feature.config.service;
 import io.althing.feature.config.service.secret.Secrets;
 import io.althing.feature.config.state.ConfigOperation;
 import io.althing.feature.config.state.ConfigReader;
+import io.althing.feature.config.state.ConfigRefusal;
 import io.althing.feature.config.state.PropertiesText;
 import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.FileFormat;
@@ -48,9 +49,9 @@ record KnownSecrets(Secrets secrets, ConfigReader reader, Predicate<NamespaceId>
             }
             return text.equals(file.text()) ? operation : OperationPreparer.withFile(operation, file.withText(text));
         } catch (IllegalArgumentException e) {
-            throw ConfigRefusals.notValid(id, "is too long with its secrets encrypted: " + e.getMessage());
+            throw ConfigRefusal.notValid(id, "is too long with its secrets encrypted: " + e.getMessage());
         } catch (IOException e) {
-            throw ConfigRefusals.noMasterKey(id, e);
+            throw Secrets.unavailable(id, e);
         }
     }
 

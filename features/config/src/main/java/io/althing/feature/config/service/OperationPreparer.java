@@ -3,11 +3,11 @@ package io.althing.feature.config.service;
 import io.althing.feature.config.service.secret.Secrets;
 import io.althing.feature.config.state.ConfigOperation;
 import io.althing.feature.config.state.ConfigReader;
+import io.althing.feature.config.state.ConfigRefusal;
 import io.althing.feature.config.state.PropertiesText;
 import io.althing.feature.config.state.model.FileFormat;
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
-import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -52,16 +52,17 @@ final class OperationPreparer {
                     var _,
                     var rule,
                     var failures,
-                    var promoteAtMillis,
+                    var promoteAfterMillis,
                     var checked) ->
-                new ConfigOperation.StartCanary(id, name, other, rule, failures, promoteAtMillis, checked);
+                new ConfigOperation.StartCanary(id, name, other, rule, failures, promoteAfterMillis, checked);
             default -> operation;
         };
     }
 
     /// Refuses files whose author expects an encryption that cannot happen.
     ///
-    /// @throws StatusRuntimeException if a mark is mistyped, or the member has no master keys at all
+    /// @throws io.althing.platform.state.RefusalException if a mark is mistyped, or the member has no
+    ///     master keys at all
     void checkMarks(ConfigOperation operation) {
         var file = file(operation);
         if (file == null) {
@@ -69,12 +70,14 @@ final class OperationPreparer {
         }
         long line = Secrets.lineOfMistypedMark(file.text());
         if (line > 0) {
-            throw ConfigRefusals.notValid(
+            throw ConfigRefusal.notValid(
                     namespace(operation),
                     "has a mistyped mark in line " + line + ": write a secret exactly as " + Secrets.clear("TEXT"));
         }
         if (!secrets.isOn() && Secrets.hasClear(file.text())) {
-            throw ConfigRefusals.secretsOff(namespace(operation));
+            throw ConfigRefusal.NO_MASTER_KEY.because(
+                    "the file for " + namespace(operation).path()
+                            + " has a secret, and secrets need a master key: start each member with --secret-keys");
         }
     }
 
@@ -101,7 +104,7 @@ final class OperationPreparer {
         };
     }
 
-    /// @throws StatusRuntimeException if a file is refused
+    /// @throws io.althing.platform.state.RefusalException if a file is refused
     List<ConfigOperation> prepare(ConfigReader reader, List<ConfigOperation> operations) {
         var prepared = new ArrayList<ConfigOperation>(operations.size());
         for (ConfigOperation operation : operations) {
@@ -119,12 +122,12 @@ final class OperationPreparer {
                                 var file,
                                 var rule,
                                 var failures,
-                                var promoteAtMillis,
+                                var promoteAfterMillis,
                                 var _) -> {
                             var encrypted = encrypt(reader, id, file);
                             long checked = check(reader, id, encrypted);
                             yield new ConfigOperation.StartCanary(
-                                    id, name, encrypted, rule, failures, promoteAtMillis, checked);
+                                    id, name, encrypted, rule, failures, promoteAfterMillis, checked);
                         }
                         case ConfigOperation.ReleaseDraft(var id, var revision, var atMillis, var _) -> {
                             var draft = reader.draft(id);
@@ -145,7 +148,7 @@ final class OperationPreparer {
 
     private NamespaceFile encrypt(ConfigReader reader, NamespaceId id, NamespaceFile file) {
         if (!StandardCharsets.UTF_8.newEncoder().canEncode(file.text())) {
-            throw ConfigRefusals.notValid(id, "has half of a surrogate pair, which UTF-8 cannot encode");
+            throw ConfigRefusal.notValid(id, "has half of a surrogate pair, which UTF-8 cannot encode");
         }
         boolean hasClear = Secrets.hasClear(file.text());
         if (!hasClear && !Secrets.hasEncrypted(file.text())) {
@@ -159,21 +162,21 @@ final class OperationPreparer {
             }
             // Refused now, as programs could not read it.
             if (secrets.hasForeign(id, keys, file.text())) {
-                throw ConfigRefusals.notValid(
+                throw ConfigRefusal.notValid(
                         id, "has an encrypted secret of another namespace: write it again as " + Secrets.clear("TEXT"));
             }
             return hasClear ? secrets.encrypt(id, keys.getLast(), file) : file;
         } catch (IllegalArgumentException e) {
-            throw ConfigRefusals.notValid(id, e.getMessage());
+            throw ConfigRefusal.notValid(id, e.getMessage());
         } catch (IOException e) {
-            throw ConfigRefusals.noMasterKey(id, e);
+            throw Secrets.unavailable(id, e);
         }
     }
 
     /// @return the revision of the settings with whose schema the file was checked
     private static long check(ConfigReader reader, NamespaceId id, NamespaceFile file) {
         if (TextMerge.hasConflicts(file.text())) {
-            throw ConfigRefusals.notValid(id, "has conflict markers: choose one of both texts in each place");
+            throw ConfigRefusal.notValid(id, "has conflict markers: choose one of both texts in each place");
         }
         String schema = reader.settings(id).schema();
         if (schema.isEmpty()) {
@@ -182,7 +185,7 @@ final class OperationPreparer {
         try {
             SchemaCheck.check(schema, file);
         } catch (IllegalArgumentException e) {
-            throw ConfigRefusals.notValid(id, e.getMessage());
+            throw ConfigRefusal.notValid(id, e.getMessage());
         }
         return reader.settingsRevision(id);
     }
@@ -193,7 +196,7 @@ final class OperationPreparer {
             try {
                 SchemaCheck.checkSchema(schema);
             } catch (IllegalArgumentException e) {
-                throw ConfigRefusals.notValid(put.namespace(), "cannot have this schema, which " + e.getMessage());
+                throw ConfigRefusal.notValid(put.namespace(), "cannot have this schema, which " + e.getMessage());
             }
         }
     }

@@ -3,118 +3,71 @@ package io.althing.feature.config.service;
 import io.althing.feature.config.state.ConfigOperation;
 import io.althing.feature.config.state.ConfigRequest;
 import io.althing.feature.config.state.EffectiveConfig;
-import io.althing.feature.config.state.model.ClientReport;
 import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.ReportStatus;
-import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
-import io.althing.store.auth.Caller;
-import io.althing.store.auth.User;
-import io.althing.store.command.Command;
-import io.althing.store.command.CommandResult;
-import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
+import java.util.SequencedMap;
 
-/// Reports which release each client was sent, for protocols whose clients report nothing.
-///
-/// Such clients do not say goodbye either. So the reports of some minutes share a lease that is not
-/// renewed, and later reports get the next one: those of clients that have stopped to read end with
-/// their lease. The lock of this object guards its fields. Any thread.
+/// Collects which release each client was sent, for protocols whose clients report nothing.
+/// [SentReleaseReporter] replicates it. The lock of this object guards its fields. Any thread.
 public final class SentReleases {
-    /// Longer than [#LEASE_USED] and the time between two reads of a client together.
-    private static final Duration LEASE_TTL = Duration.ofMinutes(15);
-
-    private static final Duration LEASE_USED = Duration.ofMinutes(7);
-    private static final long DELAY_MILLIS = 1_000;
     private static final int CLIENTS_MAX = 100_000;
 
     private record Recipient(NamespaceId namespace, String client) {}
 
-    private final ProtocolContext context;
-    private final ConfigAccess access;
-    private final InstantSource clock;
+    private record Sent(ConfigClient client, long release) {}
 
-    /// The release of each report since the lease began.
-    private final Map<Recipient, Long> reported = new HashMap<>();
+    /// The release of each client since [#forget].
+    private final Map<Recipient, Long> known = new HashMap<>();
 
-    /// Reports that are not written yet.
-    private final Map<Recipient, ClientReport> waiting = new LinkedHashMap<>();
+    private final SequencedMap<Recipient, Sent> waiting = new LinkedHashMap<>();
+    private Runnable wake = () -> {};
 
-    private long lease;
-    private long leaseBeganMillis;
-    private boolean isWriting;
-
-    public SentReleases(ProtocolContext context, ConfigAccess access, InstantSource clock) {
-        this.context = context;
-        this.access = access;
-        this.clock = clock;
+    /// Returns the one collection of a member.
+    public static SentReleases of(ProtocolContext context) {
+        return context.shared(SentReleases.class, _ -> new SentReleases());
     }
 
     /// Notes what a client gets, or has already. To be called for every read.
     public synchronized void add(ConfigClient client, EffectiveConfig config) {
-        if (client.isTooLong()) {
-            return;
-        }
-        long now = clock.millis();
-        if (lease == 0 || now - leaseBeganMillis > LEASE_USED.toMillis()) {
-            lease = context.member().randomId();
-            leaseBeganMillis = now;
-            reported.clear();
-            var grant = new Command.GrantLease(lease, LEASE_TTL);
-            context.member().write(grant.onBehalfOf(Caller.of(User.ROOT)), this::granted);
-        }
         var release = config.release();
         var recipient = new Recipient(release.namespace(), client.id());
-        if (reported.size() >= CLIENTS_MAX || reported.getOrDefault(recipient, 0L) == release.revision()) {
-            return;
-        }
-        reported.put(recipient, release.revision());
-        waiting.put(recipient, new ClientReport(client, release.revision(), ReportStatus.SENT, "", now));
-        schedule();
-    }
-
-    private synchronized void granted(Outcome<CommandResult> outcome) {
-        if (!(outcome instanceof Outcome.Answered<CommandResult>)) {
-            lease = 0;
+        boolean isFull = Math.max(known.size(), waiting.size()) >= CLIENTS_MAX;
+        if (!isFull && !client.isTooLong() && known.getOrDefault(recipient, 0L) != release.revision()) {
+            known.put(recipient, release.revision());
+            waiting.put(recipient, new Sent(client, release.revision()));
+            wake.run();
         }
     }
 
-    private synchronized void schedule() {
-        if (isWriting || waiting.isEmpty()) {
-            return;
-        }
-        try {
-            context.timers().schedule(this::write, DELAY_MILLIS, TimeUnit.MILLISECONDS);
-            isWriting = true;
-        } catch (RejectedExecutionException _) {
-            // The member stops.
-        }
+    synchronized void onAdded(Runnable action) {
+        wake = action;
     }
 
-    /// Writes as many reports as a request can have. Reports that are lost are made again with the
-    /// next lease.
-    private synchronized void write() {
-        List<ConfigOperation> operations = new ArrayList<>();
-        var reports = waiting.entrySet().iterator();
-        while (reports.hasNext() && operations.size() < ConfigRequest.OPERATIONS_MAX) {
-            var report = reports.next();
-            operations.add(new ConfigOperation.Report(report.getKey().namespace(), report.getValue(), lease));
-            reports.remove();
-        }
-        access.write(Caller.of(User.ROOT), "", operations.toArray(ConfigOperation[]::new))
-                .whenComplete((_, _) -> written());
+    synchronized boolean isEmpty() {
+        return waiting.isEmpty();
     }
 
-    private synchronized void written() {
-        isWriting = false;
-        schedule();
+    /// Removes and returns as many reports as a request can have.
+    synchronized List<ConfigOperation> take(long lease) {
+        var reports = new ArrayList<ConfigOperation>();
+        while (!waiting.isEmpty() && reports.size() < ConfigRequest.OPERATIONS_MAX) {
+            var next = waiting.pollFirstEntry();
+            var sent = next.getValue();
+            reports.add(new ConfigOperation.Report(
+                    next.getKey().namespace, sent.client, sent.release, ReportStatus.SENT, "", lease));
+        }
+        return reports;
+    }
+
+    /// Causes a report with the next read of each client.
+    synchronized void forget() {
+        known.clear();
     }
 }

@@ -1,62 +1,47 @@
 package io.althing.feature.config.state;
 
-import io.althing.store.data.ByteReader;
-import io.althing.store.data.ByteWriter;
-import io.althing.store.data.Bytes;
+import static io.althing.feature.config.state.ConfigTables.APPLIED;
+
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
+import java.util.List;
+import java.util.stream.Stream;
 
 /// The last requests with a number, so that a repeated one has no further effect. They are stored
 /// in 256 lists, by the last byte of the number; a list forgets a request after 64 others.
-final class AppliedRequests {
+///
+/// @param requests the latest first
+record AppliedRequests(List<Applied> requests) {
     static final int REMEMBERED = 64;
 
-    private static final int FORMAT = 1;
-    private static final int ENTRY_BYTES = 2 * Long.BYTES;
+    private static final long LAST_BYTE = 0xFF;
 
-    private AppliedRequests() {}
+    record Applied(long number, long revision) {}
 
-    /// Returns the revision of the request; 0 if it was not applied yet, or has no number.
+    /// Returns the revision of a request; 0 if it was not applied yet, or has no number.
     static long revision(KeyspaceView keys, long number) {
-        if (number == 0) {
-            return 0;
-        }
-        var in = entries(keys, number);
-        while (in.remaining() > 0) {
-            long each = in.readLong();
-            long revision = in.readLong();
-            if (each == number) {
-                return revision;
-            }
-        }
-        return 0;
-    }
-
-    /// Without the format.
-    private static ByteReader entries(KeyspaceView keys, long number) {
-        var pair = keys.get(ConfigKeys.applied(number));
-        if (pair == null) {
-            return new ByteReader(new byte[0]);
-        }
-        var in = new ByteReader(pair.value().array());
-        int format = in.readByte();
-        if (format != FORMAT) {
-            throw new IllegalArgumentException("unknown format of applied requests: " + format);
-        }
-        return in;
+        return number == 0
+                ? 0
+                : stored(keys, number)
+                        .filter(each -> each.number == number)
+                        .mapToLong(Applied::revision)
+                        .findFirst()
+                        .orElse(0);
     }
 
     /// Does nothing for a request without a number.
     static void add(Workspace keys, long number) {
-        if (number == 0) {
-            return;
+        if (number != 0) {
+            var all = Stream.concat(Stream.of(new Applied(number, keys.nextRevision())), stored(keys, number));
+            APPLIED.put(
+                    keys,
+                    number & LAST_BYTE,
+                    new AppliedRequests(all.limit(REMEMBERED).toList()));
         }
-        var out = new ByteWriter(1 + REMEMBERED * ENTRY_BYTES).writeByte(FORMAT);
-        out.writeLong(number).writeLong(keys.nextRevision());
-        var others = entries(keys, number);
-        for (int i = 1; i < REMEMBERED && others.remaining() > 0; i++) {
-            out.writeLong(others.readLong()).writeLong(others.readLong());
-        }
-        keys.put(ConfigKeys.applied(number), Bytes.wrap(out.toByteArray()));
+    }
+
+    private static Stream<Applied> stored(KeyspaceView keys, long number) {
+        var list = APPLIED.get(keys, number & LAST_BYTE);
+        return list == null ? Stream.empty() : list.requests.stream();
     }
 }

@@ -1,6 +1,9 @@
 package io.althing.feature.config.state;
 
-import io.althing.feature.config.state.ConfigResponse.Reason;
+import static io.althing.feature.config.state.ConfigTables.CURRENT;
+import static io.althing.feature.config.state.ConfigTables.RELEASES;
+
+import io.althing.feature.config.state.ConfigTables.ReleaseKey;
 import io.althing.feature.config.state.model.Canary;
 import io.althing.feature.config.state.model.ChangeNote;
 import io.althing.feature.config.state.model.ClientReport;
@@ -8,14 +11,12 @@ import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.ReleaseKind;
 import io.althing.feature.config.state.model.ReportStatus;
-import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyRange;
 import io.althing.store.module.Workspace;
 import java.util.List;
 
 /// Starts and ends canaries, by request or by what clients report.
 final class CanaryWriter {
-    private static final int CANARIES_MAX = 20;
+    static final int CANARIES_MAX = 20;
 
     private final Workspace keys;
     private final ConfigReader reader;
@@ -29,70 +30,60 @@ final class CanaryWriter {
         this.note = note;
     }
 
-    void start(ConfigOperation.StartCanary start) throws RefusalException {
+    void start(ConfigOperation.StartCanary start) {
         var id = start.namespace();
         var current = reader.current(id).without(start.name());
         if (current.canaries().size() >= CANARIES_MAX) {
-            throw new RefusalException(Reason.TOO_MANY, id);
+            throw ConfigRefusal.tooMany();
         }
         checkApproval(id, start.file());
         releases.checkFile(id, start.file(), start.checkedSettings());
-        releases.checkOnce(id);
-        var replaced = reader.current(id).canary(start.name());
-        if (replaced != null) {
-            releases.deleteTimer(id, replaced);
-        }
         long revision = releases.add(id, ReleaseKind.CANARY, 0, start.file(), releases.authors(), note);
+        long afterMillis = Math.min(start.promoteAfterMillis(), Long.MAX_VALUE - note.millis());
         var canary = new Canary(
                 start.name(),
                 revision,
                 current.release(),
                 start.rule(),
                 start.haltAfterFailures(),
-                start.promoteAtMillis(),
+                afterMillis == 0 ? 0 : note.millis() + afterMillis,
                 "");
-        releases.put(id, current.with(canary));
-        if (start.promoteAtMillis() != 0) {
-            keys.put(ConfigKeys.due(start.promoteAtMillis(), id, start.name()), Bytes.EMPTY);
-        }
+        CURRENT.put(keys, id, current.with(canary));
     }
 
-    private void checkApproval(NamespaceId id, NamespaceFile file) throws RefusalException {
+    private void checkApproval(NamespaceId id, NamespaceFile file) {
         int approvals = reader.settings(id).approvals();
         var draft = reader.draft(id);
         if (approvals > 0
                 && (draft == null
                         || !draft.isApproved(approvals)
                         || !draft.file().equals(file))) {
-            throw new RefusalException(Reason.NOT_APPROVED, id);
+            throw ConfigRefusal.notApproved(id);
         }
     }
 
-    private Canary canary(NamespaceId id, String name) throws RefusalException {
+    private Canary canary(NamespaceId id, String name) {
         var canary = reader.current(id).canary(name);
         if (canary == null) {
-            throw new RefusalException(Reason.NO_SUCH_CANARY, name);
+            throw ConfigRefusal.NO_SUCH_CANARY.because("there is no canary " + name);
         }
         return canary;
     }
 
-    void changeRule(ConfigOperation.ChangeCanaryRule change) throws RefusalException {
+    void changeRule(ConfigOperation.ChangeCanaryRule change) {
         var id = change.namespace();
         var canary = canary(id, change.name());
-        releases.put(id, reader.current(id).with(canary.withRule(change.rule())));
+        CURRENT.put(keys, id, reader.current(id).with(canary.withRule(change.rule())));
     }
 
-    void end(ConfigOperation.EndCanary end) throws RefusalException {
+    void end(ConfigOperation.EndCanary end) {
         var id = end.namespace();
         var canary = canary(id, end.name());
-        if (end.isPromoted()) {
-            releases.checkOnce(id);
-            if (!promote(id, canary)) {
-                throw new RefusalException(Reason.TOO_LONG, id);
-            }
-        } else {
-            releases.deleteTimer(id, canary);
-            releases.put(id, reader.current(id).without(canary.name()));
+        if (!end.isPromoted()) {
+            CURRENT.put(keys, id, reader.current(id).without(canary.name()));
+        } else if (!promote(id, canary)) {
+            throw ConfigRefusal.TOO_LONG.because("the canary of " + id.path()
+                    + " and its current release are too long for one file: divide it into several namespaces");
         }
     }
 
@@ -103,22 +94,20 @@ final class CanaryWriter {
         if (release == null) {
             return false;
         }
-        releases.deleteTimer(id, canary);
-        releases.put(id, current.without(canary.name()));
+        CURRENT.put(keys, id, current.without(canary.name()));
         releases.releaseToAll(id, ReleaseKind.PROMOTION, canary.release(), release.file(), release.authors(), note);
         return true;
     }
 
-    void report(ConfigOperation.Report operation) throws RefusalException {
-        var id = operation.namespace();
-        var report = operation.report();
-        if (!keys.hasClientLease(operation.lease())) {
-            throw new RefusalException(Reason.NO_SUCH_LEASE, id);
+    void report(ConfigOperation.Report report) {
+        var id = report.namespace();
+        if (!keys.hasClientLease(report.lease())) {
+            throw ConfigRefusal.NO_SUCH_LEASE.because("the lease has ended: grant another one");
         }
-        if (keys.count(KeyRange.single(ConfigKeys.release(id, report.release()))) == 0) {
-            throw new RefusalException(Reason.NO_SUCH_RELEASE, id);
+        if (!RELEASES.contains(keys, ReleaseKey.of(id, report.release()))) {
+            throw ConfigRefusal.noSuchRelease(id);
         }
-        new ReportWriter(keys).put(operation);
+        new ReportWriter(keys).put(report);
         if (!report.status().isFailure()) {
             return;
         }
@@ -149,16 +138,12 @@ final class CanaryWriter {
     }
 
     private void halt(NamespaceId id, Canary canary, String reason) {
-        releases.deleteTimer(id, canary);
-        releases.put(id, reader.current(id).with(canary.halted(reason)));
+        CURRENT.put(keys, id, reader.current(id).with(canary.halted(reason)));
     }
 
     /// Promotes a canary whose time has come, or halts it if its clients do not show that it works.
-    void runDue(NamespaceId id, String name, long atMillis) {
-        var canary = reader.current(id).canary(name);
-        if (canary == null || canary.isHalted() || canary.promoteAtMillis() != atMillis) {
-            return;
-        }
+    void runDue(NamespaceId id, String name) {
+        var canary = canary(id, name);
         boolean isApplied = reports(id, canary).stream().anyMatch(report -> report.status() == ReportStatus.APPLIED);
         long failures = failures(id, canary);
         if (failures > 0) {

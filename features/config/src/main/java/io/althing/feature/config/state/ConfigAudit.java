@@ -13,7 +13,7 @@ final class ConfigAudit {
         long count = request.operations().stream()
                 .filter(each -> of(each, "") != null)
                 .count();
-        String reason = request.note().reason();
+        String reason = request.reason();
         String detail = count > 1 ? (count - 1) + " more; " + reason : reason;
         for (ConfigOperation operation : request.operations()) {
             var action = of(operation, detail);

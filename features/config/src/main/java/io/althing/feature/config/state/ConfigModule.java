@@ -1,74 +1,67 @@
 package io.althing.feature.config.state;
 
+import io.althing.feature.config.state.model.ChangeNote;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.NamespaceSettings;
+import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.RangePermission.Access;
-import io.althing.store.command.Command;
+import io.althing.store.cluster.AuditAction;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
-import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.Workspace;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The state machine of the configuration.
-public final class ConfigModule implements StateMachineModule {
+public final class ConfigModule extends TypedStateMachine<ConfigRequest> {
     public static final int NUMBER = 5;
+    public static final ConfigModule MACHINE = new ConfigModule();
 
-    /// Members send their own requests as root.
-    private static final RangePermission ALL_KEYS = new RangePermission(Access.WRITE, new KeyRange(Bytes.EMPTY, null));
-
-    @Override
-    public int number() {
-        return NUMBER;
+    private ConfigModule() {
+        super(NUMBER, "config", ConfigRequest.class, ConfigTables.ALL);
     }
 
     @Override
-    public String name() {
-        return "config";
-    }
-
-    @Override
-    public ConfigResponse apply(Command.ModuleRequest moduleRequest, Workspace keys) {
-        var request = ConfigCodec.decode(moduleRequest);
-        var operations = request.operations();
-        if (operations.size() > ConfigRequest.OPERATIONS_MAX) {
-            return new ConfigResponse.Refused(
-                    ConfigResponse.Reason.TOO_MANY, ConfigRequest.OPERATIONS_MAX, "operations");
+    protected ConfigChanged execute(ConfigRequest request, Workspace keys) {
+        if (request.operations().size() > ConfigRequest.OPERATIONS_MAX) {
+            throw ConfigRefusal.tooMany();
         }
         long earlier = AppliedRequests.revision(keys, request.number());
         if (earlier != 0) {
-            return new ConfigResponse.Done(earlier);
+            return new ConfigChanged(earlier);
         }
-        // An operation makes all its checks before it changes anything, so a single one needs none.
-        var savepoint = operations.size() > 1 ? keys.savepoint() : null;
-        var writer = new ConfigWriter(
-                keys, request.note().at(keys.timeMillis(request.note().millis())));
-        for (int i = 0; i < operations.size(); i++) {
-            try {
-                writer.execute(operations.get(i));
-            } catch (RefusalException e) {
-                if (savepoint != null) {
-                    savepoint.run();
-                }
-                return e.response(i);
-            }
-        }
+        var writer = new ConfigWriter(keys, new ChangeNote(request.user(), keys.timeMillis(), request.reason()));
+        request.operations().forEach(writer::execute);
         AppliedRequests.add(keys, request.number());
-        return new ConfigResponse.Done(keys.revision());
+        return new ConfigChanged(keys.revision());
     }
 
     @Override
-    public List<RangePermission> permissions(Command.ModuleRequest moduleRequest) {
-        return ConfigCodec.decode(moduleRequest).operations().stream()
-                .flatMap(ConfigModule::permissions)
+    protected boolean takesSpace(ConfigRequest request) {
+        return request.operations().stream()
+                .anyMatch(operation -> operation instanceof ConfigOperation.Publish
+                        || operation instanceof ConfigOperation.SaveDraft
+                        || operation instanceof ConfigOperation.StartCanary
+                        || operation instanceof ConfigOperation.PutSettings);
+    }
+
+    @Override
+    protected @Nullable AuditAction auditOf(ConfigRequest request) {
+        return ConfigAudit.of(request);
+    }
+
+    @Override
+    protected List<RangePermission> permissionsOf(ConfigRequest request, KeyspaceView keys) {
+        return request.operations().stream()
+                .flatMap(ConfigModule::needed)
                 .distinct()
                 .toList();
     }
 
-    private static Stream<RangePermission> permissions(ConfigOperation operation) {
+    private static Stream<RangePermission> needed(ConfigOperation operation) {
         return switch (operation) {
             case ConfigOperation.Publish publish -> release(publish.namespace());
             case ConfigOperation.RollBack rollBack -> release(rollBack.namespace());
@@ -82,7 +75,7 @@ public final class ConfigModule implements StateMachineModule {
             case ConfigOperation.ReviewDraft review -> of(Access.WRITE, ConfigPermission.REVIEW, review.namespace());
             case ConfigOperation.Report report -> of(Access.READ, ConfigPermission.RELEASES, report.namespace());
             case ConfigOperation.PutSettings(var id, var settings, var _) -> settings(id, settings);
-            case ConfigOperation.PutDataKey _, ConfigOperation.RunDue _ -> Stream.of(ALL_KEYS);
+            case ConfigOperation.PutDataKey _, ConfigOperation.RunDue _ -> ONLY_CONTROLLERS.stream();
         };
     }
 
@@ -119,7 +112,7 @@ public final class ConfigModule implements StateMachineModule {
     }
 
     @Override
-    public void checkInvariants(KeyspaceView keys) {
+    protected void check(KeyspaceView keys) {
         new ConfigInvariants(keys).check();
     }
 }

@@ -1,11 +1,13 @@
 package io.althing.feature.config.state;
 
 import io.althing.feature.config.state.model.CanaryRule;
-import io.althing.feature.config.state.model.ClientReport;
+import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.DataKey;
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.NamespaceSettings;
+import io.althing.feature.config.state.model.ReportStatus;
+import io.althing.platform.encoding.Validated;
 
 /// One change of the configuration.
 ///
@@ -47,19 +49,20 @@ public sealed interface ConfigOperation {
     /// Releases a file for some clients, and replaces the canary of this name. Where releases need
     /// approval, this must be the file of an approved draft. The parameters are those of
     /// [io.althing.feature.config.state.model.Canary].
+    ///
+    /// @param promoteAfterMillis from the time of this operation; 0 for never
     record StartCanary(
             NamespaceId namespace,
             String name,
             NamespaceFile file,
             CanaryRule rule,
             int haltAfterFailures,
-            long promoteAtMillis,
+            long promoteAfterMillis,
             long checkedSettings)
-            implements ConfigOperation {
-        /// @throws IllegalArgumentException if the name is empty, longer than 256 characters, or
-        ///     has a slash or control characters, or a number is negative
-        public StartCanary {
-            if (!NamespaceId.isName(name) || haltAfterFailures < 0 || promoteAtMillis < 0) {
+            implements ConfigOperation, Validated {
+        @Override
+        public void validate() {
+            if (!NamespaceId.isName(name) || haltAfterFailures < 0 || promoteAfterMillis < 0) {
                 throw new IllegalArgumentException(
                         "a canary needs a name of 1 to 256 characters without slashes, and no negative numbers");
             }
@@ -72,11 +75,23 @@ public sealed interface ConfigOperation {
     /// @param isPromoted whether all clients get it, rather than none
     record EndCanary(NamespaceId namespace, String name, boolean isPromoted) implements ConfigOperation {}
 
-    /// Notes which release a client has. Send it only when something has changed. It replaces the
-    /// oldest reports when there are too many.
+    /// Notes which release a client has. Send it only when something has changed.
     ///
+    /// @param message why the release has failed; empty for none
     /// @param lease the report is deleted when it ends
-    record Report(NamespaceId namespace, ClientReport report, long lease) implements ConfigOperation {}
+    record Report(
+            NamespaceId namespace, ConfigClient client, long release, ReportStatus status, String message, long lease)
+            implements ConfigOperation, Validated {
+        private static final int MESSAGE_LENGTH_MAX = 4_096;
+
+        @Override
+        public void validate() {
+            if (message.length() > MESSAGE_LENGTH_MAX) {
+                throw new IllegalArgumentException("the message of a report has " + message.length()
+                        + " characters, the limit is " + MESSAGE_LENGTH_MAX);
+            }
+        }
+    }
 
     record PutSettings(NamespaceId namespace, NamespaceSettings settings, long ifRevision) implements ConfigOperation {}
 

@@ -25,12 +25,12 @@ public enum ConfigPermission {
         this.prefix = prefix;
     }
 
-    /// The key that a caller must be allowed to read or write.
+    /// Returns the key that a caller must be allowed to read or write.
     public Bytes key(NamespaceId namespace) {
         return Bytes.utf8(prefix + namespace.path());
     }
 
-    /// The keys of all namespaces whose paths begin with these names.
+    /// Returns the keys of all namespaces whose paths begin with these names.
     KeyRange allOf(String... names) {
         return KeyRange.prefix(Bytes.utf8(prefix + String.join("/", names) + "/"));
     }

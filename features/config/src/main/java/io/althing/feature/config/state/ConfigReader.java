@@ -1,5 +1,17 @@
 package io.althing.feature.config.state;
 
+import static io.althing.feature.config.state.ConfigTables.CURRENT;
+import static io.althing.feature.config.state.ConfigTables.DATA_KEYS;
+import static io.althing.feature.config.state.ConfigTables.DRAFTS;
+import static io.althing.feature.config.state.ConfigTables.DUE_CANARIES;
+import static io.althing.feature.config.state.ConfigTables.DUE_DRAFTS;
+import static io.althing.feature.config.state.ConfigTables.PUBLIC_OWNERS;
+import static io.althing.feature.config.state.ConfigTables.RELEASES;
+import static io.althing.feature.config.state.ConfigTables.REPORTS;
+import static io.althing.feature.config.state.ConfigTables.SETTINGS;
+
+import io.althing.feature.config.state.ConfigTables.PublicName;
+import io.althing.feature.config.state.ConfigTables.ReleaseKey;
 import io.althing.feature.config.state.model.Canary;
 import io.althing.feature.config.state.model.ClientReport;
 import io.althing.feature.config.state.model.ConfigClient;
@@ -11,25 +23,21 @@ import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.NamespaceSettings;
 import io.althing.feature.config.state.model.Release;
-import io.althing.store.data.Bytes;
+import io.althing.platform.state.Page;
+import io.althing.platform.state.Row;
+import io.althing.platform.state.Timer;
 import io.althing.store.data.KeyRange;
-import io.althing.store.data.KeyValue;
 import io.althing.store.module.KeyspaceView;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.StringJoiner;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the configuration in one state of the store: `store().keys(ConfigModule.NUMBER)`. Checks
-/// no permissions: see [ConfigPermission].
-///
-/// To wait for a change, call [#read] and [#storeRevision] on one reader, and watch [#changes] from
-/// the next revision on.
-///
-/// Throws [io.althing.store.module.VersionCompactedException] if the state is outdated: read a
-/// later one.
+/// Reads the configuration in one state of the store. Checks no permissions: see
+/// [ConfigPermission].
 public final class ConfigReader {
     private static final int ALL = Integer.MAX_VALUE;
 
@@ -37,13 +45,15 @@ public final class ConfigReader {
     /// ignored.
     private static final int LEVELS_MAX = 8;
 
+    private static final int NAMES = 5;
+
     private final KeyspaceView keys;
 
     public ConfigReader(KeyspaceView keys) {
         this.keys = keys;
     }
 
-    /// The revision of the state that this reads.
+    /// Returns the revision of the state that this reads.
     public long storeRevision() {
         return keys.revision();
     }
@@ -138,23 +148,23 @@ public final class ConfigReader {
         return lookup(namespace, client.zone()).changes();
     }
 
-    /// The part of [#read] that the clients of a zone can share.
+    /// Returns the part of [#read] that the clients of a zone can share.
     public ConfigLookup lookup(NamespaceId namespace, String zone) {
         var levels = levels(namespace);
-        var changeKeys = new LinkedHashSet<Bytes>();
-        for (NamespaceId level : levels) {
-            clusters(level, zone).forEach(each -> changeKeys.add(ConfigKeys.key(ConfigKeys.CURRENT, each)));
-            changeKeys.add(ConfigKeys.publicName(level));
-        }
+        var changes = new LinkedHashSet<KeyRange>();
         long revision = 0;
-        for (Bytes key : changeKeys) {
-            revision = Math.max(revision, revision(keys.get(key)));
+        for (NamespaceId level : levels) {
+            for (NamespaceId each : clusters(level, zone)) {
+                changes.add(KeyRange.single(CURRENT.bytesOf(each)));
+                revision = Math.max(revision, revision(CURRENT.row(keys, each)));
+            }
+            changes.add(KeyRange.single(PUBLIC_OWNERS.bytesOf(PublicName.of(level))));
+            revision = Math.max(revision, revision(PUBLIC_OWNERS.row(keys, PublicName.of(level))));
         }
-        return new ConfigLookup(
-                levels, changeKeys.stream().map(KeyRange::single).toList(), revision);
+        return new ConfigLookup(levels, List.copyOf(changes), revision);
     }
 
-    /// The namespace and those that it inherits from, the nearest first.
+    /// Returns the namespace and those that it inherits from, the nearest first.
     private List<NamespaceId> levels(NamespaceId namespace) {
         var levels = new ArrayList<NamespaceId>();
         NamespaceId next = namespace;
@@ -176,13 +186,12 @@ public final class ConfigReader {
                 : new NamespaceId(id.organisation(), owner, id.environment(), id.cluster(), id.name());
     }
 
-    /// The application that has the public namespace of this name; empty if there is none.
+    /// Returns the application that has the public namespace of this name; empty if there is none.
     public String publicOwner(NamespaceId namespace) {
-        var owner = keys.get(ConfigKeys.publicName(namespace));
-        return owner == null ? "" : owner.value().toString();
+        return Objects.requireNonNullElse(PUBLIC_OWNERS.get(keys, PublicName.of(namespace)), "");
     }
 
-    /// The same namespace in the clusters in which a client looks for it, in order.
+    /// Returns the same namespace in the clusters in which a client looks for it, in order.
     private static List<NamespaceId> clusters(NamespaceId id, String zone) {
         var clusters = new LinkedHashSet<String>();
         clusters.add(id.cluster());
@@ -193,93 +202,85 @@ public final class ConfigReader {
         return clusters.stream().map(id::inCluster).toList();
     }
 
-    /// Which releases clients get from this namespace alone.
+    /// Returns which releases clients get from this namespace alone.
     public CurrentReleases current(NamespaceId namespace) {
-        var pair = keys.get(ConfigKeys.key(ConfigKeys.CURRENT, namespace));
-        return pair == null ? CurrentReleases.NONE : RecordCodec.current(pair);
+        return Objects.requireNonNullElse(CURRENT.get(keys, namespace), CurrentReleases.NONE);
     }
 
     public @Nullable Release release(NamespaceId namespace, long revision) {
-        var pair = keys.get(ConfigKeys.release(namespace, revision));
-        return pair == null ? null : RecordCodec.release(pair);
+        return RELEASES.get(keys, ReleaseKey.of(namespace, revision));
     }
 
     private Release existing(NamespaceId namespace, long revision) {
         return Objects.requireNonNull(release(namespace, revision), "a release in use is kept");
     }
 
-    /// Releases of a namespace, the newest first, canaries included.
+    /// Returns releases of a namespace, the newest first, canaries included.
     ///
     /// @param before only older ones; `Long.MAX_VALUE` for all
     public List<Release> history(NamespaceId namespace, long before, int limit) {
-        var all = ConfigKeys.range(ConfigKeys.RELEASE, namespace);
-        var range = new KeyRange(ConfigKeys.release(namespace, before - 1), all.to());
-        return keys.range(range, limit).stream().map(RecordCodec::release).toList();
+        return RELEASES.where(namespace).after(ReleaseKey.of(namespace, before)).values(keys, limit);
     }
 
     public @Nullable Draft draft(NamespaceId namespace) {
-        var pair = keys.get(ConfigKeys.key(ConfigKeys.DRAFT, namespace));
-        return pair == null ? null : RecordCodec.draft(pair);
+        return DRAFTS.get(keys, namespace);
     }
 
     public NamespaceSettings settings(NamespaceId namespace) {
-        var pair = keys.get(ConfigKeys.settings(namespace));
-        return pair == null ? NamespaceSettings.DEFAULT : RecordCodec.settings(pair);
+        return Objects.requireNonNullElse(
+                SETTINGS.get(keys, namespace.inCluster(NamespaceId.DEFAULT)), NamespaceSettings.DEFAULT);
     }
 
-    /// The revision of the last change of [#settings]; 0 if they were never set.
+    /// Returns the revision of the last change of [#settings]; 0 if they were never set.
     public long settingsRevision(NamespaceId namespace) {
-        return revision(keys.get(ConfigKeys.settings(namespace)));
+        return revision(SETTINGS.row(keys, namespace.inCluster(NamespaceId.DEFAULT)));
     }
 
-    /// Which releases the clients of a namespace have, by id of the client.
+    static long revision(@Nullable Row<?, ?> row) {
+        return row == null ? 0 : row.modRevision();
+    }
+
+    /// Returns which releases the clients of a namespace have, by id of the client.
     public List<ClientReport> reports(NamespaceId namespace) {
-        return keys.range(ConfigKeys.range(ConfigKeys.REPORT, namespace), ALL).stream()
-                .map(RecordCodec::report)
-                .toList();
+        return REPORTS.where(namespace).values(keys, ALL);
     }
 
-    /// The range to watch for changes of [#reports].
-    public static KeyRange changesOfReports(NamespaceId namespace) {
-        return ConfigKeys.range(ConfigKeys.REPORT, namespace);
+    public int reportCount(NamespaceId namespace) {
+        return REPORTS.where(namespace).count(keys);
     }
 
-    /// The keys for secrets of a namespace, by number.
+    /// Returns the keys for secrets of a namespace, by number.
     public List<DataKey> dataKeys(NamespaceId namespace) {
-        return keys.range(ConfigKeys.dataKeys(namespace), ALL).stream()
-                .map(RecordCodec::dataKey)
-                .toList();
+        return DATA_KEYS.where(namespace.inCluster(NamespaceId.DEFAULT)).values(keys, ALL);
     }
 
-    /// The revision of the last change of a key; 0 if there is none with this number.
-    public long dataKeyRevision(NamespaceId namespace, long number) {
-        return revision(keys.get(ConfigKeys.dataKey(namespace, number)));
-    }
-
-    /// The namespaces that have keys for secrets, in the default cluster.
-    public List<NamespaceId> namespacesWithDataKeys() {
-        return keys.rangeWithoutValues(ConfigKeys.range(ConfigKeys.DATA_KEY, List.of()), ALL).stream()
-                .map(pair -> ConfigKeys.namespace(pair.key()))
+    /// Returns namespaces that have keys for secrets, in order and in the default cluster.
+    ///
+    /// @param after only those behind this one; null for the first ones
+    public List<NamespaceId> namespacesWithDataKeys(@Nullable NamespaceId after, int limit) {
+        var rest = after == null ? DATA_KEYS.all() : DATA_KEYS.all().after(after);
+        return rest.scan(keys)
+                .map(row -> row.key().namespace())
                 .distinct()
+                .limit(limit)
                 .toList();
     }
 
-    private static long revision(@Nullable KeyValue pair) {
-        return pair == null ? 0 : pair.modRevision();
-    }
-
-    /// All namespaces whose first names are these, in order, with or without a release.
+    /// Returns all namespaces whose first names are these, in order, with or without a release.
     ///
     /// @param names none for all; else the organisation, the application, the environment and so on
-    /// @param after only those behind this one; null for the first ones
-    public List<NamespaceId> namespaces(List<String> names, @Nullable NamespaceId after, int limit) {
-        var range = ConfigKeys.range(ConfigKeys.CURRENT, names);
-        var from = after == null
-                ? range.from()
-                : KeyRange.single(ConfigKeys.key(ConfigKeys.CURRENT, after)).to();
-        return keys.rangeWithoutValues(new KeyRange(Objects.requireNonNull(from), range.to()), limit).stream()
-                .map(pair -> ConfigKeys.namespace(pair.key()))
-                .toList();
+    public List<NamespaceId> namespaces(List<String> names) {
+        return CURRENT.where(names.toArray()).keys(keys, ALL);
+    }
+
+    /// Returns a page of those [#namespaces] that a caller may read.
+    ///
+    /// @param token of the last page; empty for the first one
+    public Page<NamespaceId, CurrentReleases> page(
+            List<String> names, String token, int limit, Predicate<NamespaceId> mayRead) {
+        return names.size() > NAMES
+                ? new Page<>(List.of(), null)
+                : CURRENT.where(names.toArray()).afterToken(token).page(keys, limit, row -> mayRead.test(row.key()));
     }
 
     /// Returns a search for names in any case, for one thread.
@@ -287,38 +288,30 @@ public final class ConfigReader {
         return new NameSpelling(keys);
     }
 
-    /// The range to watch for changes of [#namespaces] and of what their clients get.
-    public static KeyRange changesOfNamespaces(List<String> names) {
-        return ConfigKeys.range(ConfigKeys.CURRENT, names);
-    }
-
-    /// The revision of a request that was applied; 0 if it was not, or long ago.
+    /// Returns the revision of a request that was applied; 0 if it was not, or long ago.
     ///
     /// @param number see [ConfigRequest#number]
     public long appliedRevision(long number) {
         return AppliedRequests.revision(keys, number);
     }
 
-    /// How much there is of everything. Costs little.
+    /// Counts the entries of each kind, which costs little.
     public ConfigTotals totals() {
         return new ConfigTotals(
-                keys.count(ConfigKeys.range(ConfigKeys.CURRENT, List.of())),
-                keys.count(ConfigKeys.range(ConfigKeys.DRAFT, List.of())),
-                keys.count(ConfigKeys.allDue()),
-                keys.count(ConfigKeys.range(ConfigKeys.REPORT, List.of())));
+                CURRENT.all().count(keys),
+                DRAFTS.all().count(keys),
+                DUE_DRAFTS.all().count(keys) + DUE_CANARIES.all().count(keys),
+                REPORTS.all().count(keys));
     }
 
-    /// When [ConfigOperation.RunDue] has something to do next, in milliseconds since 1970;
+    /// Returns when [ConfigOperation.RunDue] has something to do next, in milliseconds since 1970;
     /// `Long.MAX_VALUE` for never.
     public long nextDueMillis() {
-        var next = keys.rangeWithoutValues(ConfigKeys.allDue(), 1);
-        return next.isEmpty()
-                ? Long.MAX_VALUE
-                : ConfigKeys.dueMillis(next.getFirst().key());
+        return Math.min(Timer.nextMillis(DUE_DRAFTS, keys), Timer.nextMillis(DUE_CANARIES, keys));
     }
 
-    /// The range to watch for changes of [#nextDueMillis].
-    public static KeyRange changesOfDue() {
-        return ConfigKeys.allDue();
+    /// Returns the ranges to watch for changes of [#nextDueMillis].
+    public static List<KeyRange> changesOfDue() {
+        return List.of(DUE_DRAFTS.all().range(), DUE_CANARIES.all().range());
     }
 }

@@ -1,49 +1,40 @@
 package io.althing.feature.config.state;
 
-import io.althing.feature.config.state.model.ChangeNote;
-import io.althing.store.auth.Caller;
-import io.althing.store.command.Command;
+import io.althing.platform.encoding.Validated;
 import java.util.List;
 
 /// A request to [ConfigModule]: all of its operations take effect, in this order and in one
-/// revision, or none. The result is a [ConfigResponse].
+/// revision, or none. The response is a [ConfigChanged] or a refusal.
 ///
-/// @param note its user must be that of the caller: authors and reviewers are compared by it
+/// @param user that of the caller, as authors and reviewers are compared by it; empty for none
+/// @param reason for people; may be empty
 /// @param number a random one that a client sends again when it repeats the request: the request
 ///     has one effect then, as long as fewer than 64 others were applied since; 0 for none
-public record ConfigRequest(ChangeNote note, List<ConfigOperation> operations, long number) {
+public record ConfigRequest(String user, String reason, long number, List<ConfigOperation> operations)
+        implements Validated {
     /// A request with more is refused: all members stand still while they apply it.
     public static final int OPERATIONS_MAX = 100;
+
+    private static final int REASON_LENGTH_MAX = 4_096;
 
     public ConfigRequest {
         operations = List.copyOf(operations);
     }
 
-    /// A request without a number.
-    public ConfigRequest(ChangeNote note, List<ConfigOperation> operations) {
-        this(note, operations, 0);
-    }
-
-    /// @param nowMillis since 1970
-    public static ConfigRequest of(
-            Caller caller, long nowMillis, String reason, long number, ConfigOperation... operations) {
-        String user = caller.user();
-        var note = new ChangeNote(user == null ? "" : user, nowMillis, reason);
-        return new ConfigRequest(note, List.of(operations), number);
+    /// Returns a request that a member sends by itself.
+    public static ConfigRequest ofMember(List<ConfigOperation> operations) {
+        return new ConfigRequest("", "", 0, operations);
     }
 
     public ConfigRequest withOperations(List<ConfigOperation> others) {
-        return new ConfigRequest(note, others, number);
+        return new ConfigRequest(user, reason, number, others);
     }
 
-    /// The command that carries this request.
-    public Command.ModuleRequest command() {
-        return ConfigCodec.command(this);
-    }
-
-    /// The same with its caller, who needs the permissions of [ConfigPermission]. The audit log
-    /// records what changes releases, reviews and settings.
-    public Command onBehalfOf(Caller caller) {
-        return command().onBehalfOf(caller, caller.origin() == null ? null : ConfigAudit.of(this));
+    @Override
+    public void validate() {
+        if (reason.length() > REASON_LENGTH_MAX) {
+            throw new IllegalArgumentException(
+                    "the reason has " + reason.length() + " characters, the limit is " + REASON_LENGTH_MAX);
+        }
     }
 }

@@ -1,13 +1,22 @@
 package io.althing.feature.config.state;
 
-import io.althing.feature.config.state.ConfigResponse.Reason;
+import static io.althing.feature.config.state.ConfigTables.CURRENT;
+import static io.althing.feature.config.state.ConfigTables.DATA_KEYS;
+import static io.althing.feature.config.state.ConfigTables.DUE_CANARIES;
+import static io.althing.feature.config.state.ConfigTables.DUE_DRAFTS;
+import static io.althing.feature.config.state.ConfigTables.PUBLIC_OWNERS;
+import static io.althing.feature.config.state.ConfigTables.SETTINGS;
+
+import io.althing.feature.config.state.ConfigTables.DataKeyId;
+import io.althing.feature.config.state.ConfigTables.Due;
+import io.althing.feature.config.state.ConfigTables.PublicName;
 import io.althing.feature.config.state.model.ChangeNote;
 import io.althing.feature.config.state.model.NamespaceId;
-import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyValue;
 import io.althing.store.module.Workspace;
+import java.util.Comparator;
+import java.util.stream.Stream;
 
-/// Executes operations. Each makes all its checks before it changes anything.
+/// Executes the operations of one request.
 final class ConfigWriter {
     /// The rest follows with the next request.
     private static final int DUE_MAX = 100;
@@ -28,7 +37,7 @@ final class ConfigWriter {
         this.canaries = new CanaryWriter(keys, releases, note);
     }
 
-    void execute(ConfigOperation operation) throws RefusalException {
+    void execute(ConfigOperation operation) {
         switch (operation) {
             case ConfigOperation.Publish publish -> releases.publish(publish);
             case ConfigOperation.RollBack rollBack -> releases.rollBack(rollBack);
@@ -43,53 +52,49 @@ final class ConfigWriter {
             case ConfigOperation.Report report -> canaries.report(report);
             case ConfigOperation.PutSettings put -> putSettings(put);
             case ConfigOperation.PutDataKey(var id, var key, var ifRevision) -> {
-                checkRevision(id, reader.dataKeyRevision(id, key.number()), ifRevision);
-                keys.put(ConfigKeys.dataKey(id, key.number()), RecordCodec.encode(key));
+                var dataKey = DataKeyId.of(id, key.number());
+                ConfigRefusal.checkRevision(id, ConfigReader.revision(DATA_KEYS.row(keys, dataKey)), ifRevision);
+                DATA_KEYS.put(keys, dataKey, key);
             }
             case ConfigOperation.RunDue _ -> runDue();
         }
     }
 
-    private static void checkRevision(NamespaceId id, long revision, long ifRevision) throws RefusalException {
-        if (ifRevision != ConfigOperation.ANY && ifRevision != revision) {
-            throw new RefusalException(Reason.CHANGED, id);
-        }
-    }
-
-    private void putSettings(ConfigOperation.PutSettings put) throws RefusalException {
+    private void putSettings(ConfigOperation.PutSettings put) {
         var id = put.namespace().inCluster(NamespaceId.DEFAULT);
-        checkRevision(id, reader.settingsRevision(id), put.ifRevision());
+        ConfigRefusal.checkRevision(id, reader.settingsRevision(id), put.ifRevision());
         String owner = reader.publicOwner(id);
         boolean isOwner = owner.equals(id.application());
         if (put.settings().isPublic() && !isOwner) {
             if (!owner.isEmpty()) {
-                throw new RefusalException(Reason.PUBLIC_NAME_TAKEN, owner);
+                throw ConfigRefusal.PUBLIC_NAME_TAKEN.because(
+                        "the application " + owner + " has a public namespace of this name");
             }
-            keys.put(ConfigKeys.publicName(id), Bytes.utf8(id.application()));
+            PUBLIC_OWNERS.put(keys, PublicName.of(id), id.application());
         } else if (!put.settings().isPublic() && isOwner) {
-            // Kept, so that clients see the change.
-            keys.put(ConfigKeys.publicName(id), Bytes.EMPTY);
+            PUBLIC_OWNERS.put(keys, PublicName.of(id), "");
         }
-        keys.put(ConfigKeys.settings(id), RecordCodec.encode(put.settings()));
+        SETTINGS.put(keys, id, put.settings());
         // Clients may inherit from another namespace now.
-        releases.put(id, reader.current(id));
+        CURRENT.put(keys, id, reader.current(id));
     }
 
+    /// The timers are indexes, so each ends with the change of its draft or canary.
     private void runDue() {
-        for (KeyValue due : keys.rangeWithoutValues(ConfigKeys.dueUntil(note.millis()), DUE_MAX)) {
-            var id = ConfigKeys.namespace(due.key());
-            if (keys.get(ConfigKeys.release(id, keys.nextRevision())) != null) {
-                // A revision has one release of a namespace.
+        var allDue = Stream.of(DUE_DRAFTS, DUE_CANARIES)
+                .flatMap(timers -> timers.all().through(note.millis()).keys(keys, DUE_MAX).stream())
+                .sorted(Comparator.comparingLong(Due::dueMillis))
+                .limit(DUE_MAX)
+                .toList();
+        for (Due due : allDue) {
+            if (releases.isReleasedNow(due.namespace())) {
                 continue;
             }
-            long atMillis = ConfigKeys.dueMillis(due.key());
-            String canary = ConfigKeys.lastName(due.key());
-            if (canary.isEmpty()) {
-                drafts.runDue(id, atMillis);
+            if (due.canary().isEmpty()) {
+                drafts.runDue(due.namespace());
             } else {
-                canaries.runDue(id, canary, atMillis);
+                canaries.runDue(due.namespace(), due.canary());
             }
-            keys.delete(due.key());
         }
     }
 }

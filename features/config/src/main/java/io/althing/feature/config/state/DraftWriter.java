@@ -1,6 +1,10 @@
 package io.althing.feature.config.state;
 
-import io.althing.feature.config.state.ConfigResponse.Reason;
+import static io.althing.feature.config.state.ConfigTables.CURRENT;
+import static io.althing.feature.config.state.ConfigTables.DRAFTS;
+import static io.althing.feature.config.state.ConfigTables.RELEASES;
+
+import io.althing.feature.config.state.ConfigTables.ReleaseKey;
 import io.althing.feature.config.state.model.ChangeNote;
 import io.althing.feature.config.state.model.CurrentReleases;
 import io.althing.feature.config.state.model.Draft;
@@ -8,10 +12,11 @@ import io.althing.feature.config.state.model.DraftReview;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.ReleaseKind;
 import io.althing.feature.config.state.model.ScheduledRelease;
-import io.althing.store.data.Bytes;
+import io.althing.platform.state.RefusalException;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /// Edits, reviews and releases drafts.
 final class DraftWriter {
@@ -27,71 +32,51 @@ final class DraftWriter {
         this.note = note;
     }
 
-    void save(ConfigOperation.SaveDraft save) throws RefusalException {
+    void save(ConfigOperation.SaveDraft save) {
         var id = save.namespace();
         var before = reader.draft(id);
-        checkRevision(id, before == null ? 0 : before.revision(), save.ifDraft());
+        ConfigRefusal.checkRevision(id, before == null ? 0 : before.revision(), save.ifDraft());
         ReleaseWriter.checkSyntax(id, save.file());
-        if (save.base() != 0 && reader.release(id, save.base()) == null) {
-            throw new RefusalException(Reason.NO_SUCH_RELEASE, id);
+        if (save.base() != 0 && !RELEASES.contains(keys, ReleaseKey.of(id, save.base()))) {
+            throw ConfigRefusal.noSuchRelease(id);
         }
         var authors = new ArrayList<>(before == null ? List.<String>of() : before.authors());
         if (!note.user().isEmpty() && !authors.contains(note.user())) {
             authors.add(note.user());
         }
-        if (before != null) {
-            deleteTimer(before);
-        }
         put(new Draft(id, keys.nextRevision(), save.file(), save.base(), authors, note, List.of(), null, ""));
-        if (keys.get(ConfigKeys.key(ConfigKeys.CURRENT, id)) == null) {
+        if (!CURRENT.contains(keys, id)) {
             // So that it is listed.
-            releases.put(id, CurrentReleases.NONE);
+            CURRENT.put(keys, id, CurrentReleases.NONE);
         }
     }
 
     private void put(Draft draft) {
-        keys.put(ConfigKeys.key(ConfigKeys.DRAFT, draft.namespace()), RecordCodec.encode(draft));
+        DRAFTS.put(keys, draft.namespace(), draft);
     }
 
-    private static void checkRevision(NamespaceId id, long revision, long ifRevision) throws RefusalException {
-        if (ifRevision != ConfigOperation.ANY && ifRevision != revision) {
-            throw new RefusalException(Reason.CHANGED, id);
-        }
-    }
-
-    private Draft draft(NamespaceId id, long ifRevision) throws RefusalException {
+    private Draft draft(NamespaceId id, long ifRevision) {
         var draft = reader.draft(id);
         if (draft == null) {
-            throw new RefusalException(Reason.NO_SUCH_DRAFT, id);
+            throw ConfigRefusal.NO_SUCH_DRAFT.because(id.path() + " has no draft");
         }
-        checkRevision(id, draft.revision(), ifRevision);
+        ConfigRefusal.checkRevision(id, draft.revision(), ifRevision);
         return draft;
     }
 
-    void delete(ConfigOperation.DeleteDraft delete) throws RefusalException {
-        delete(draft(delete.namespace(), delete.ifDraft()));
+    void delete(ConfigOperation.DeleteDraft delete) {
+        DRAFTS.delete(keys, draft(delete.namespace(), delete.ifDraft()).namespace());
     }
 
-    private void delete(Draft draft) {
-        deleteTimer(draft);
-        keys.delete(ConfigKeys.key(ConfigKeys.DRAFT, draft.namespace()));
-    }
-
-    private void deleteTimer(Draft draft) {
-        var schedule = draft.schedule();
-        if (schedule != null) {
-            keys.delete(ConfigKeys.due(schedule.atMillis(), draft.namespace(), ""));
-        }
-    }
-
-    void review(ConfigOperation.ReviewDraft review) throws RefusalException {
+    void review(ConfigOperation.ReviewDraft review) {
         var id = review.namespace();
         var draft = draft(id, review.draft());
         if (note.user().isEmpty()) {
-            throw new RefusalException(Reason.NO_USER, id);
+            throw ConfigRefusal.NO_USER.because("reviews need users: turn authentication on and log in");
         }
         if (draft.authors().contains(note.user())) {
-            throw new RefusalException(Reason.OWN_DRAFT, id);
+            throw ConfigRefusal.OWN_DRAFT.because(
+                    "you have edited the draft of " + id.path() + ": another user has to review it");
         }
         var reviews = new ArrayList<>(draft.reviews());
         reviews.removeIf(each -> each.note().user().equals(note.user()));
@@ -99,47 +84,42 @@ final class DraftWriter {
         put(draft.withReviews(reviews));
     }
 
-    void release(ConfigOperation.ReleaseDraft release) throws RefusalException {
+    void release(ConfigOperation.ReleaseDraft release) {
         var draft = draft(release.namespace(), release.draft());
         var schedule = new ScheduledRelease(release.atMillis(), release.checkedSettings(), note);
         check(draft, schedule);
         if (release.atMillis() <= note.millis()) {
             release(draft, note);
-            return;
+        } else {
+            put(draft.withSchedule(schedule, ""));
         }
-        deleteTimer(draft);
-        put(draft.withSchedule(schedule, ""));
-        keys.put(ConfigKeys.due(release.atMillis(), draft.namespace(), ""), Bytes.EMPTY);
     }
 
-    private void check(Draft draft, ScheduledRelease schedule) throws RefusalException {
+    private void check(Draft draft, ScheduledRelease schedule) {
         var id = draft.namespace();
         if (draft.base() != reader.current(id).release()) {
-            throw new RefusalException(Reason.OUTDATED_DRAFT, id);
+            throw ConfigRefusal.OUTDATED_DRAFT.because(
+                    id.path() + " was released since the draft began: merge the release into the draft");
         }
         if (!draft.isApproved(reader.settings(id).approvals())) {
-            throw new RefusalException(Reason.NOT_APPROVED, id);
+            throw ConfigRefusal.notApproved(id);
         }
         releases.checkFile(id, draft.file(), schedule.checkedSettings());
-        releases.checkOnce(id);
     }
 
     private void release(Draft draft, ChangeNote releaseNote) {
         releases.releaseToAll(draft.namespace(), ReleaseKind.PUBLISHED, 0, draft.file(), draft.authors(), releaseNote);
-        delete(draft);
+        DRAFTS.delete(keys, draft.namespace());
     }
 
     /// Releases a draft whose time has come, or records why that is not possible any more.
-    void runDue(NamespaceId id, long atMillis) {
-        var draft = reader.draft(id);
-        var schedule = draft == null ? null : draft.schedule();
-        if (draft == null || schedule == null || schedule.atMillis() != atMillis) {
-            return;
-        }
+    void runDue(NamespaceId id) {
+        var draft = draft(id, ConfigOperation.ANY);
+        var schedule = Objects.requireNonNull(draft.schedule());
         try {
             check(draft, schedule);
         } catch (RefusalException e) {
-            put(draft.withSchedule(null, e.reason().name()));
+            put(draft.withSchedule(null, e.refusal().reason().name()));
             return;
         }
         release(

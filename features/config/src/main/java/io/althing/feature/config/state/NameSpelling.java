@@ -1,13 +1,18 @@
 package io.althing.feature.config.state;
 
+import static io.althing.feature.config.state.ConfigTables.CURRENT;
+import static io.althing.feature.config.state.ConfigTables.PUBLIC_OWNERS;
+
+import io.althing.feature.config.state.ConfigTables.PublicName;
 import io.althing.feature.config.state.model.NamespaceId;
-import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyRange;
+import io.althing.platform.state.Table;
 import io.althing.store.module.KeyspaceView;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// Finds how a stored name is spelled, for protocols that do not distinguish upper from lower case
 /// of the letters A to Z. The spelling that is asked for is preferred.
@@ -32,50 +37,55 @@ public final class NameSpelling {
     ///
     /// @param before the names in front of it, from the organisation on, spelled as they are stored
     public Optional<String> of(List<String> before, String name) {
-        return find(ConfigKeys.prefix(ConfigKeys.CURRENT, before), name);
+        return find(CURRENT, before, name, id -> id.names().get(before.size()));
     }
 
     /// Returns the spelling of the public namespace with this name in the same environment.
     public Optional<String> ofPublic(NamespaceId id) {
-        return find(ConfigKeys.prefix(ConfigKeys.PUBLIC, List.of(id.organisation(), id.environment())), id.name());
+        return find(PUBLIC_OWNERS, List.of(id.organisation(), id.environment()), id.name(), PublicName::name);
     }
 
-    private Optional<String> find(byte[] prefix, String name) {
+    private <K> Optional<String> find(Table<K, ?> table, List<String> before, String name, Function<K, String> nameOf) {
+        var all = table.where(before.toArray());
+        return find(
+                name,
+                from -> all.from(Stream.concat(before.stream(), Stream.of(from)).toArray()).keys(keys, 1).stream()
+                        .map(nameOf)
+                        .findFirst());
+    }
+
+    /// @param ceiling returns the first stored name from a text on, in the order of UTF-8
+    static Optional<String> find(String name, Function<String, Optional<String>> ceiling) {
         if (!NamespaceId.isName(name)) {
             return Optional.empty();
         }
-        byte[] letters = name.getBytes(StandardCharsets.UTF_8);
-        // The zero byte at the end is that of the name.
-        byte[] key = Arrays.copyOf(prefix, prefix.length + letters.length + 1);
-        System.arraycopy(letters, 0, key, prefix.length, letters.length);
-        if (!keys.rangeWithoutValues(KeyRange.prefix(Bytes.wrap(key)), 1).isEmpty()) {
+        if (ceiling.apply(name).equals(Optional.of(name))) {
             return Optional.of(name);
         }
-        toUpperCase(key, prefix.length);
-        Bytes end = KeyRange.prefix(Bytes.wrap(prefix)).to();
+        byte[] key = terminated(name);
+        toUpperCase(key, 0);
         for (int reads = 1; reads < READS_MAX; reads++) {
-            var next = keys.rangeWithoutValues(new KeyRange(Bytes.wrap(key.clone()), end), 1);
-            if (next.isEmpty()) {
+            var stored = ceiling.apply(new String(key, 0, key.length - 1, StandardCharsets.UTF_8));
+            if (stored.isEmpty() || !skipTo(terminated(stored.get()), key)) {
                 break;
             }
-            byte[] stored = next.getFirst().key().array();
-            if (!skipTo(stored, key, prefix.length)) {
-                break;
-            }
-            if (stored.length >= key.length && Arrays.equals(key, 0, key.length, stored, 0, key.length)) {
-                return Optional.of(new String(key, prefix.length, letters.length, StandardCharsets.UTF_8));
+            if (Arrays.equals(key, terminated(stored.get()))) {
+                return stored;
             }
         }
         return Optional.empty();
     }
 
+    /// Names have no zero, so none begins with another one that ends with it.
+    private static byte[] terminated(String name) {
+        return (name + '\0').getBytes(StandardCharsets.UTF_8);
+    }
+
     /// Changes the key to its first spelling that the stored key begins with, or that follows the
     /// stored key. Returns false if there is none.
-    ///
-    /// @param from where the name begins
-    private static boolean skipTo(byte[] stored, byte[] key, int from) {
-        toUpperCase(key, from);
-        int at = from;
+    private static boolean skipTo(byte[] stored, byte[] key) {
+        toUpperCase(key, 0);
+        int at = 0;
         while (at < key.length && at < stored.length && key[at] == upperCase(stored[at])) {
             key[at] = stored[at];
             at++;
@@ -83,7 +93,7 @@ public final class NameSpelling {
         if (at == key.length || at == stored.length || Byte.compareUnsigned(key[at], stored[at]) > 0) {
             return true;
         }
-        for (; at >= from; at--) {
+        for (; at >= 0; at--) {
             if (key[at] >= 'A' && key[at] <= 'Z' && (key[at] | CASE_BIT) > Byte.toUnsignedInt(stored[at])) {
                 key[at] ^= CASE_BIT;
                 toUpperCase(key, at + 1);

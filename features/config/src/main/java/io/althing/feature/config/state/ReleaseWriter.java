@@ -1,6 +1,9 @@
 package io.althing.feature.config.state;
 
-import io.althing.feature.config.state.ConfigResponse.Reason;
+import static io.althing.feature.config.state.ConfigTables.CURRENT;
+import static io.althing.feature.config.state.ConfigTables.RELEASES;
+
+import io.althing.feature.config.state.ConfigTables.ReleaseKey;
 import io.althing.feature.config.state.model.Canary;
 import io.althing.feature.config.state.model.ChangeNote;
 import io.althing.feature.config.state.model.CurrentReleases;
@@ -10,8 +13,6 @@ import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.Release;
 import io.althing.feature.config.state.model.ReleaseKind;
-import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyValue;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,80 +32,76 @@ final class ReleaseWriter {
         this.note = note;
     }
 
-    void publish(ConfigOperation.Publish publish) throws RefusalException {
+    void publish(ConfigOperation.Publish publish) {
         var id = publish.namespace();
         checkRelease(id, publish.ifRelease());
         if (reader.settings(id).approvals() > 0) {
-            throw new RefusalException(Reason.NOT_APPROVED, id);
+            throw ConfigRefusal.notApproved(id);
         }
         checkFile(id, publish.file(), publish.checkedSettings());
-        checkOnce(id);
         releaseToAll(id, ReleaseKind.PUBLISHED, 0, publish.file(), authors(), note);
     }
 
     /// Canaries were not meant for all clients, and a removal has no file.
-    void rollBack(ConfigOperation.RollBack rollBack) throws RefusalException {
+    void rollBack(ConfigOperation.RollBack rollBack) {
         var id = rollBack.namespace();
         checkRelease(id, rollBack.ifRelease());
         var earlier = reader.release(id, rollBack.release());
         if (earlier == null || earlier.kind() == ReleaseKind.CANARY || earlier.kind() == ReleaseKind.REMOVAL) {
-            throw new RefusalException(Reason.NO_SUCH_RELEASE, id);
+            throw ConfigRefusal.noSuchRelease(id);
         }
-        checkOnce(id);
         releaseToAll(id, ReleaseKind.ROLLBACK, earlier.revision(), earlier.file(), earlier.authors(), note);
     }
 
-    void remove(ConfigOperation.Remove remove) throws RefusalException {
+    void remove(ConfigOperation.Remove remove) {
         var id = remove.namespace();
         checkRelease(id, remove.ifRelease());
         var current = reader.current(id);
         if (current.equals(CurrentReleases.NONE)) {
-            throw new RefusalException(Reason.NO_SUCH_RELEASE, id);
+            throw ConfigRefusal.noSuchRelease(id);
         }
-        checkOnce(id);
-        current.canaries().forEach(canary -> deleteTimer(id, canary));
+
         add(id, ReleaseKind.REMOVAL, 0, new NamespaceFile(FileFormat.TEXT, ""), List.of(), note);
-        put(id, CurrentReleases.NONE);
+        CURRENT.put(keys, id, CurrentReleases.NONE);
     }
 
-    private void checkRelease(NamespaceId id, long ifRelease) throws RefusalException {
-        if (ifRelease != ConfigOperation.ANY && ifRelease != reader.current(id).release()) {
-            throw new RefusalException(Reason.CHANGED, id);
-        }
+    private void checkRelease(NamespaceId id, long ifRelease) {
+        ConfigRefusal.checkRevision(id, reader.current(id).release(), ifRelease);
     }
 
     /// @param checkedSettings the revision of the settings with whose schema the file was checked
-    void checkFile(NamespaceId id, NamespaceFile file, long checkedSettings) throws RefusalException {
+    void checkFile(NamespaceId id, NamespaceFile file, long checkedSettings) {
         checkSyntax(id, file);
         if (!reader.settings(id).schema().isEmpty() && checkedSettings != reader.settingsRevision(id)) {
-            throw new RefusalException(Reason.NOT_CHECKED, id);
+            throw ConfigRefusal.NOT_CHECKED.because("the JSON Schema of " + id.path() + " has changed: try again");
         }
     }
 
     /// Properties are read as items later.
-    static void checkSyntax(NamespaceId id, NamespaceFile file) throws RefusalException {
+    static void checkSyntax(NamespaceId id, NamespaceFile file) {
         if (file.format() != FileFormat.PROPERTIES) {
             return;
         }
         try {
             PropertiesText.parse(file.text());
         } catch (IllegalArgumentException _) {
-            throw new RefusalException(Reason.MALFORMED, id);
+            throw ConfigRefusal.MALFORMED.because(
+                    "the file for " + id.path() + " has an escape \\u without four hexadecimal digits: write a"
+                            + " backslash as \\\\, or give the file the format text");
         }
     }
 
-    /// The revision identifies a release.
-    void checkOnce(NamespaceId id) throws RefusalException {
-        if (keys.get(ConfigKeys.release(id, keys.nextRevision())) != null) {
-            throw new RefusalException(Reason.RELEASED_TWICE, id);
-        }
+    /// Returns whether this request has released the namespace. The revision identifies a release, so
+    /// there cannot be another one.
+    boolean isReleasedNow(NamespaceId id) {
+        return RELEASES.contains(keys, ReleaseKey.of(id, keys.nextRevision()));
     }
 
     List<String> authors() {
         return note.user().isEmpty() ? List.of() : List.of(note.user());
     }
 
-    /// Releases a file for all clients, after all checks.
+    /// Releases a file for all clients.
     void releaseToAll(
             NamespaceId id,
             ReleaseKind kind,
@@ -114,11 +111,11 @@ final class ReleaseWriter {
             ChangeNote releaseNote) {
         long revision = add(id, kind, source, file, authors, releaseNote);
         var current = reader.current(id).withRelease(revision);
-        put(id, current);
+        CURRENT.put(keys, id, current);
         deleteOldReleases(id, current);
     }
 
-    /// Adds a release that no client gets yet, after all checks.
+    /// Adds a release that no client gets yet.
     ///
     /// @return its revision
     long add(
@@ -128,46 +125,37 @@ final class ReleaseWriter {
             NamespaceFile file,
             List<String> authors,
             ChangeNote releaseNote) {
+        if (isReleasedNow(id)) {
+            throw ConfigRefusal.RELEASED_TWICE.because("a request can release " + id.path() + " once only");
+        }
         long revision = keys.nextRevision();
         var release = new Release(id, revision, kind, source, file, authors, releaseNote);
-        keys.put(ConfigKeys.release(id, revision), RecordCodec.encode(release));
+        RELEASES.put(keys, ReleaseKey.of(id, revision), release);
         return revision;
-    }
-
-    void deleteTimer(NamespaceId id, Canary canary) {
-        if (canary.promoteAtMillis() != 0) {
-            keys.delete(ConfigKeys.due(canary.promoteAtMillis(), id, canary.name()));
-        }
-    }
-
-    void put(NamespaceId id, CurrentReleases current) {
-        keys.put(ConfigKeys.key(ConfigKeys.CURRENT, id), RecordCodec.encode(current));
     }
 
     /// Keeps those that are still in use, whatever their number.
     private void deleteOldReleases(NamespaceId id, CurrentReleases current) {
         int kept = reader.settings(id).releasesKept();
-        var range = ConfigKeys.range(ConfigKeys.RELEASE, id);
-        if (kept == 0 || keys.count(range) <= kept) {
+        var history = RELEASES.where(id);
+        if (kept == 0 || history.count(keys) <= kept) {
             return;
         }
-        var used = new ArrayList<Bytes>();
-        used.add(ConfigKeys.release(id, current.release()));
+        var used = new ArrayList<ReleaseKey>();
+        used.add(ReleaseKey.of(id, current.release()));
         for (Canary canary : current.canaries()) {
-            used.add(ConfigKeys.release(id, canary.release()));
-            used.add(ConfigKeys.release(id, canary.base()));
+            used.add(ReleaseKey.of(id, canary.release()));
+            used.add(ReleaseKey.of(id, canary.base()));
         }
         Draft draft = reader.draft(id);
         if (draft != null) {
-            used.add(ConfigKeys.release(id, draft.base()));
+            used.add(ReleaseKey.of(id, draft.base()));
         }
         // The newest come first.
         int limit = (int) Math.min(Integer.MAX_VALUE, (long) kept + DELETED_MAX);
-        for (KeyValue old :
-                keys.rangeWithoutValues(range, limit).stream().skip(kept).toList()) {
-            if (!used.contains(old.key())) {
-                keys.delete(old.key());
-            }
-        }
+        history.keys(keys, limit).stream()
+                .skip(kept)
+                .filter(old -> !used.contains(old))
+                .forEach(old -> RELEASES.delete(keys, old));
     }
 }

@@ -1,14 +1,16 @@
 package io.althing.feature.config.state;
 
+import static io.althing.feature.config.state.ConfigTables.REPORTS;
+import static io.althing.feature.config.state.ConfigTables.REPORT_ADDRESSES;
+
+import io.althing.feature.config.state.ConfigTables.ReportAddress;
+import io.althing.feature.config.state.ConfigTables.ReportKey;
 import io.althing.feature.config.state.model.ClientReport;
-import io.althing.feature.config.state.model.ConfigClient;
-import io.althing.feature.config.state.model.NamespaceId;
-import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyRange;
-import io.althing.store.data.KeyValue;
+import io.althing.platform.state.Empty;
+import io.althing.platform.state.Row;
+import io.althing.platform.state.Slice;
 import io.althing.store.module.Workspace;
 import java.util.Comparator;
-import org.jspecify.annotations.Nullable;
 
 /// Stores what clients report. A client that may read a namespace can report under any number of
 /// names, so new reports replace the oldest ones.
@@ -27,40 +29,27 @@ final class ReportWriter {
         this.keys = keys;
     }
 
-    void put(ConfigOperation.Report operation) {
-        var id = operation.namespace();
-        var client = operation.report().client();
-        var key = ConfigKeys.key(ConfigKeys.REPORT, id, client.id());
-        putAddress(id, client, keys.get(key), operation.lease());
-        keys.put(key, RecordCodec.encode(operation.report()), operation.lease());
+    void put(ConfigOperation.Report report) {
+        var id = report.namespace();
+        var client = report.client();
+        if (!REPORT_ADDRESSES.contains(keys, new ReportAddress(id, client.ip(), client.id()))) {
+            deleteOldest(REPORT_ADDRESSES.where(id, client.ip()), CLIENTS_AT_ADDRESS_MAX);
+            deleteOldest(REPORT_ADDRESSES.where(id), CLIENTS_MAX);
+        }
+        var stored = new ClientReport(client, report.release(), report.status(), report.message(), keys.timeMillis());
+        REPORTS.put(keys, new ReportKey(id, client.id()), stored, report.lease());
     }
 
-    private void putAddress(NamespaceId id, ConfigClient client, @Nullable KeyValue before, long lease) {
-        var key = ConfigKeys.address(id, client);
-        if (before != null) {
-            ClientReport known = RecordCodec.report(before);
-            var keyBefore = ConfigKeys.address(id, known.client());
-            if (!keyBefore.equals(key)) {
-                keys.delete(keyBefore);
-            }
+    private void deleteOldest(Slice<ReportAddress, Empty> addresses, int max) {
+        if (addresses.count(keys) >= max) {
+            addresses
+                    .scan(keys)
+                    .flatMap(address -> REPORTS.where(
+                                    address.key().namespace(), address.key().client())
+                            .scan(keys))
+                    .sorted(Comparator.comparingLong(Row::modRevision))
+                    .limit(max / DELETED_SHARE)
+                    .forEach(oldest -> REPORTS.delete(keys, oldest.key()));
         }
-        if (keys.get(key) == null) {
-            deleteOldest(id, ConfigKeys.atAddress(id, client.ip()), CLIENTS_AT_ADDRESS_MAX);
-            deleteOldest(id, ConfigKeys.range(ConfigKeys.ADDRESS, id), CLIENTS_MAX);
-        }
-        keys.put(key, Bytes.EMPTY, lease);
-    }
-
-    private void deleteOldest(NamespaceId id, KeyRange addresses, int max) {
-        if (keys.count(addresses) < max) {
-            return;
-        }
-        keys.rangeWithoutValues(addresses, Integer.MAX_VALUE).stream()
-                .sorted(Comparator.comparingLong(KeyValue::modRevision))
-                .limit(max / DELETED_SHARE)
-                .forEach(oldest -> {
-                    keys.delete(oldest.key());
-                    keys.delete(ConfigKeys.key(ConfigKeys.REPORT, id, ConfigKeys.lastName(oldest.key())));
-                });
     }
 }

@@ -1,10 +1,10 @@
 package io.althing.feature.config.simulation;
 
+import io.althing.feature.config.state.ConfigChanged;
 import io.althing.feature.config.state.ConfigModule;
 import io.althing.feature.config.state.ConfigOperation;
 import io.althing.feature.config.state.ConfigReader;
 import io.althing.feature.config.state.ConfigRequest;
-import io.althing.feature.config.state.ConfigResponse;
 import io.althing.feature.config.state.PropertiesText;
 import io.althing.feature.config.state.model.Canary;
 import io.althing.feature.config.state.model.ConfigClient;
@@ -19,8 +19,10 @@ import io.althing.simulation.check.Checks;
 import io.althing.simulation.check.KeyspaceReplay;
 import io.althing.simulation.workload.RecordedCall;
 import io.althing.store.command.CommandResult;
+import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.watch.KeyEvent;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -30,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Replays the history of the configuration: the invariants of the module hold, each confirmed
 /// request took effect and each refused one did not, each file was released once and under the
-/// conditions of its request, and clients get what a simple model says and are notified of it.
+/// conditions of its request, clients get what a simple model says and are notified of it, and no
+/// key for secrets is lost.
 public final class ConfigCheck {
     /// The invariants concern all keys, so their check takes long.
     private static final int REVISIONS_PER_CHECK = 16;
@@ -39,7 +42,6 @@ public final class ConfigCheck {
 
     private final SortedMap<Long, List<KeyEvent>> history;
     private final ConfigRequests requests;
-    private final ConfigModule module = new ConfigModule();
     private final KeyspaceReplay keys = new KeyspaceReplay();
     private final ConfigReader reader = new ConfigReader(keys);
 
@@ -62,13 +64,15 @@ public final class ConfigCheck {
     /// A namespace at one revision.
     ///
     /// @param canaries the items of each canary, by its release
+    /// @param dataKeys decrypted, by number
     private record Seen(
             NamespaceId id,
             CurrentReleases current,
             @Nullable Draft draft,
             NamespaceSettings settings,
             SortedMap<Long, SortedMap<String, String>> canaries,
-            List<ClientView> clients) {}
+            List<ClientView> clients,
+            List<Bytes> dataKeys) {}
 
     /// @param changes what the client watches
     private record ClientView(SortedMap<String, String> items, String version, long revision, List<KeyRange> changes) {}
@@ -85,7 +89,8 @@ public final class ConfigCheck {
                 reader.draft(id),
                 reader.settings(id),
                 canaries,
-                CLIENTS.stream().map(client -> see(id, client)).toList());
+                CLIENTS.stream().map(client -> see(id, client)).toList(),
+                reader.dataKeys(id).stream().map(SimulatedMasterKeys::clear).toList());
     }
 
     private ClientView see(NamespaceId id, ConfigClient client) {
@@ -107,8 +112,7 @@ public final class ConfigCheck {
             var request = requests.request(call.command);
             if (request != null
                     && call.result() instanceof CommandResult.ModuleResult result
-                    && result.response() instanceof ConfigResponse.Done(var revision)
-                    && !(request.operations().getFirst() instanceof ConfigOperation.RunDue)) {
+                    && result.response() instanceof ConfigChanged(var revision)) {
                 confirmed.put(revision, request);
             }
         }
@@ -116,7 +120,7 @@ public final class ConfigCheck {
         for (var revision : history.entrySet()) {
             keys.follow(revision.getValue());
             if (revision.getKey() % REVISIONS_PER_CHECK == 0) {
-                module.checkInvariants(keys);
+                ConfigModule.MACHINE.checkInvariants(keys);
             }
             var after = see();
             for (int i = 0; i < after.size(); i++) {
@@ -142,6 +146,9 @@ public final class ConfigCheck {
         if (release != null) {
             checkRelease(before, release);
         }
+        Checks.require(
+                Collections.indexOfSubList(after.dataKeys, before.dataKeys) == 0,
+                () -> "revision " + revision + " loses a key for the secrets of " + id);
         var draft = after.draft;
         if (draft != null && draft.revision() == revision) {
             Checks.require(
@@ -315,8 +322,12 @@ public final class ConfigCheck {
                 reader.current(id).canary(name) == null;
             case ConfigOperation.PutSettings(var id, var settings, var _) ->
                 reader.settings(id).equals(settings);
-            case ConfigOperation.Report(var id, var report, var _) ->
-                reader.reports(id).contains(report);
+            case ConfigOperation.Report(var id, var client, var release, var status, var _, var _) ->
+                reader.reports(id).stream()
+                        .anyMatch(each ->
+                                each.client().equals(client) && each.release() == release && each.status() == status);
+            case ConfigOperation.PutDataKey(var id, var key, var _) ->
+                reader.dataKeys(id).contains(key);
             default -> true;
         };
         Checks.require(isDone, () -> "was confirmed at revision " + revision + " and has no effect: " + operation);

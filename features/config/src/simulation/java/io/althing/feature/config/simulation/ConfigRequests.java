@@ -1,12 +1,12 @@
 package io.althing.feature.config.simulation;
 
+import io.althing.feature.config.service.secret.MasterKeys;
+import io.althing.feature.config.service.secret.Secrets;
 import io.althing.feature.config.state.ConfigModule;
 import io.althing.feature.config.state.ConfigOperation;
 import io.althing.feature.config.state.ConfigReader;
 import io.althing.feature.config.state.ConfigRequest;
 import io.althing.feature.config.state.model.CanaryRule;
-import io.althing.feature.config.state.model.ChangeNote;
-import io.althing.feature.config.state.model.ClientReport;
 import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.Draft;
 import io.althing.feature.config.state.model.FileFormat;
@@ -17,6 +17,8 @@ import io.althing.feature.config.state.model.ReportStatus;
 import io.althing.simulation.workload.ModuleWorkload;
 import io.althing.store.StoreView;
 import io.althing.store.command.Command;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -47,6 +49,7 @@ public final class ConfigRequests implements ModuleWorkload {
     private static final List<String> USERS = List.of("ann", "bob", "cy");
 
     private final LongSupplier clock;
+    private final MasterKeys masterKeys;
     private final Map<Command, ConfigRequest> requests = new IdentityHashMap<>();
     private final Map<String, ConfigOperation> files = new TreeMap<>();
 
@@ -58,6 +61,7 @@ public final class ConfigRequests implements ModuleWorkload {
 
     /// @param clock the time of the cluster
     public ConfigRequests(LongSupplier clock) {
+        this.masterKeys = new SimulatedMasterKeys(clock, () -> false);
         this.clock = clock;
     }
 
@@ -88,8 +92,8 @@ public final class ConfigRequests implements ModuleWorkload {
         var user = USERS.get(random.nextInt(USERS.size()));
         var id = NAMESPACES.get(random.nextInt(NAMESPACES.size()));
         var operations = operations(new ConfigReader(keys), id, nowMillis, random);
-        var request = new ConfigRequest(new ChangeNote(user, nowMillis, ""), operations);
-        var command = request.command();
+        var request = new ConfigRequest(user, "", 0, operations);
+        var command = ConfigModule.MACHINE.command(request);
         requests.put(command, request);
         return command;
     }
@@ -116,10 +120,10 @@ public final class ConfigRequests implements ModuleWorkload {
                     case 7, 8, 9, 10 -> save(reader, id, random);
                     case 11, 12, 13 -> review(reader, id, random);
                     case 14, 15, 16 -> release(reader, id, nowMillis, random);
-                    case 17, 18 -> startCanary(id, nowMillis, random);
+                    case 17, 18 -> startCanary(id, random);
                     case 19 -> new ConfigOperation.EndCanary(id, CANARY, random.nextBoolean());
-                    case 20, 21, 22, 23 -> report(reader, id, nowMillis, random);
-                    case 24, 25, 26 -> new ConfigOperation.RunDue();
+                    case 20, 21, 22, 23 -> report(reader, id, random);
+                    case 24, 25 -> firstDataKey(id, random);
                     default -> {
                         long current = reader.current(id).release();
                         yield publish(id, "p", random.nextInt(3) == 0 ? ConfigOperation.ANY : current, random);
@@ -156,6 +160,15 @@ public final class ConfigRequests implements ModuleWorkload {
                 id, new NamespaceSettings("", false, parent, approvals, releasesKept, ""), ConfigOperation.ANY);
     }
 
+    /// A member sends this before the first secret of a namespace.
+    private ConfigOperation firstDataKey(NamespaceId id, RandomGenerator random) {
+        try {
+            return new ConfigOperation.PutDataKey(id, new Secrets(masterKeys, random).newKey(1), 0);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private ConfigOperation rollBack(ConfigReader reader, NamespaceId id, RandomGenerator random) {
         var history = reader.history(id, Long.MAX_VALUE, 5);
         return history.isEmpty()
@@ -190,20 +203,20 @@ public final class ConfigRequests implements ModuleWorkload {
         return new ConfigOperation.ReleaseDraft(id, draft.revision(), atMillis, 0);
     }
 
-    private ConfigOperation startCanary(NamespaceId id, long nowMillis, RandomGenerator random) {
-        long promoteAtMillis = random.nextBoolean() ? 0 : nowMillis + random.nextLong(1, 3_000);
+    private ConfigOperation startCanary(NamespaceId id, RandomGenerator random) {
+        long promoteAfterMillis = random.nextBoolean() ? 0 : random.nextLong(1, 3_000);
         return sent(
                 "c",
                 new ConfigOperation.StartCanary(
-                        id, CANARY, file("c", random), TESTERS, random.nextInt(3), promoteAtMillis, 0));
+                        id, CANARY, file("c", random), TESTERS, random.nextInt(3), promoteAfterMillis, 0));
     }
 
-    private ConfigOperation report(ConfigReader reader, NamespaceId id, long nowMillis, RandomGenerator random) {
+    private ConfigOperation report(ConfigReader reader, NamespaceId id, RandomGenerator random) {
         var current = reader.current(id);
         var canary = current.canary(CANARY);
         long release = canary == null ? current.release() : canary.release();
         var client = new ConfigClient("client-" + random.nextInt(4), "", "", Collections.emptySortedSet());
         var status = random.nextInt(3) == 0 ? ReportStatus.REFUSED : ReportStatus.APPLIED;
-        return new ConfigOperation.Report(id, new ClientReport(client, release, status, "", nowMillis), lastLease);
+        return new ConfigOperation.Report(id, client, release, status, "", lastLease);
     }
 }

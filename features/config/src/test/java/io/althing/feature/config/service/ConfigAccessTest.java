@@ -2,32 +2,41 @@ package io.althing.feature.config.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.feature.config.ConfigFeature;
 import io.althing.feature.config.state.ConfigModule;
 import io.althing.feature.config.state.ConfigOperation;
 import io.althing.feature.config.state.ConfigPermission;
 import io.althing.feature.config.state.ConfigReader;
-import io.althing.feature.config.state.ConfigResponse.Reason;
+import io.althing.feature.config.state.ConfigRefusal;
 import io.althing.feature.config.state.EffectiveConfig;
 import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.FileFormat;
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.NamespaceSettings;
+import io.althing.feature.config.state.model.ReportStatus;
 import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.SoloMember;
 import io.althing.platform.TestOptions;
+import io.althing.platform.feature.RunningFeature;
+import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.auth.Caller;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import java.time.InstantSource;
+import java.io.IOException;
 import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ConfigAccessTest {
@@ -37,11 +46,20 @@ class ConfigAccessTest {
 
     private final SoloMember member = new SoloMember();
     private final ProtocolContext context = new ProtocolContext(member, TestOptions.DEFAULT);
-    private final ConfigAccess access = new ConfigAccess(context, InstantSource.system(), "test");
+    private RunningFeature running;
+    private ConfigAccess access;
+
+    @BeforeEach
+    void start() throws IOException {
+        var feature = new ConfigFeature();
+        running = feature.start(context, new ProtocolSettings(feature.settings(), Map.of()));
+        context.controllers().start(feature.name(), feature.controllers());
+        access = new ConfigAccess(context);
+    }
 
     @AfterEach
     void close() {
-        access.close();
+        running.close();
         context.close();
         member.close();
     }
@@ -72,7 +90,7 @@ class ConfigAccessTest {
     void aReleaseIsReadAndAMissingOneIsAnError() throws Exception {
         var error = error(read(0));
         assertThat(error.getStatus().getCode()).isEqualTo(Status.Code.NOT_FOUND);
-        assertThat(ConfigRefusals.reason(error)).isEqualTo(Reason.NO_SUCH_RELEASE.name());
+        assertThat(GrpcErrors.reason(error)).isEqualTo(ConfigRefusal.NO_SUCH_RELEASE.name());
         long revision = publish(ORDERS, "a=1");
         assertThat(get(read(0)).file().text()).isEqualTo("a=1");
         var history = get(access.query(
@@ -97,7 +115,7 @@ class ConfigAccessTest {
     void aSubscriptionSeesChangesOfTheNamespaceAndOfItsParent() throws Exception {
         var revisions = new LinkedBlockingQueue<Long>();
         long first = publish(ORDERS, "a=1");
-        try (var _ = access.subscribe(ORDERS, ConfigClient.NONE, 0, revisions::add)) {
+        try (var _ = access.subscribe(Caller.ANONYMOUS, ORDERS, ConfigClient.NONE, 0, revisions::add, _ -> {})) {
             assertThat(revisions.poll(SECONDS_MAX, TimeUnit.SECONDS)).isEqualTo(first);
             long second = publish(ORDERS, "a=2");
             assertThat(revisions.poll(SECONDS_MAX, TimeUnit.SECONDS)).isEqualTo(second);
@@ -115,6 +133,24 @@ class ConfigAccessTest {
         publish(ORDERS, "a=3");
         get(read(0));
         assertThat(revisions).isEmpty();
+    }
+
+    @Test
+    void theReleaseThatAClientWasSentIsReportedOnce() throws Exception {
+        long release = publish(ORDERS, "a=1");
+        var config = get(read(0));
+        for (String client : List.of("first", "first", "second")) {
+            SentReleases.of(context).add(inZone(client, ""), config);
+        }
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_MAX);
+        while (reader().reportCount(ORDERS) < 2 && System.nanoTime() < end) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+        }
+        assertThat(reader().reports(ORDERS))
+                .hasSize(2)
+                .allMatch(each -> each.release() == release && each.status() == ReportStatus.SENT);
+        SentReleases.of(context).add(inZone("first", ""), config);
+        assertThat(SentReleases.of(context).isEmpty()).isTrue();
     }
 
     private ConfigReader reader() {
@@ -165,8 +201,8 @@ class ConfigAccessTest {
         get(write(new ConfigOperation.PutSettings(ORDERS, settings, 0)));
         publish(ORDERS, "port=1");
         var wrong = new NamespaceFile(FileFormat.PROPERTIES, "port=many");
-        assertThat(ConfigRefusals.reason(error(write(new ConfigOperation.Publish(ORDERS, wrong, -1, 0)))))
-                .isEqualTo(ConfigRefusals.NOT_VALID);
+        assertThat(GrpcErrors.reason(error(write(new ConfigOperation.Publish(ORDERS, wrong, -1, 0)))))
+                .isEqualTo(ConfigRefusal.NOT_VALID.name());
         long draft = get(write(new ConfigOperation.SaveDraft(ORDERS, wrong, 0, 0)));
         assertThat(error(write(new ConfigOperation.ReleaseDraft(ORDERS, draft, 0, 0))))
                 .hasMessageContaining("/port");
@@ -181,15 +217,14 @@ class ConfigAccessTest {
         long first = publish(ORDERS, "a=1");
         var file = new NamespaceFile(FileFormat.PROPERTIES, "a=2");
         long draft = get(write(new ConfigOperation.SaveDraft(ORDERS, file, first, 0)));
-        try (var tasks = new ConfigTasks(context, InstantSource.system());
-                var _ = access.subscribe(ORDERS, ConfigClient.NONE, first, revisions::add)) {
+        try (var _ = access.subscribe(Caller.ANONYMOUS, ORDERS, ConfigClient.NONE, first, revisions::add, _ -> {})) {
             long atMillis = System.currentTimeMillis() + 50;
             get(write(new ConfigOperation.ReleaseDraft(ORDERS, draft, atMillis, 0)));
             assertThat(revisions.poll(SECONDS_MAX, TimeUnit.SECONDS)).isGreaterThan(first);
             assertThat(System.currentTimeMillis()).isGreaterThanOrEqualTo(atMillis);
             assertThat(get(read(0)).file().text()).isEqualTo("a=2");
             var metrics = new PrometheusText();
-            tasks.writeMetrics(metrics);
+            running.writeMetrics(metrics);
             assertThat(metrics.toString())
                     .contains("althing_config_entries{kind=\"namespace\"} 1")
                     .contains("althing_config_entries{kind=\"scheduled\"} 0");

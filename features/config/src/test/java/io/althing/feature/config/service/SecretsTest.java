@@ -7,6 +7,7 @@ import io.althing.feature.config.state.ConfigModule;
 import io.althing.feature.config.state.ConfigOperation;
 import io.althing.feature.config.state.ConfigPermission;
 import io.althing.feature.config.state.ConfigReader;
+import io.althing.feature.config.state.ConfigRefusal;
 import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.FileFormat;
 import io.althing.feature.config.state.model.NamespaceFile;
@@ -15,6 +16,8 @@ import io.althing.feature.config.state.model.NamespaceSettings;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.SoloMember;
 import io.althing.platform.TestOptions;
+import io.althing.platform.controller.ControllerSpec;
+import io.althing.platform.grpc.GrpcErrors;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.RangePermission.Access;
@@ -30,7 +33,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -65,13 +67,12 @@ class SecretsTest {
         keys = directory.resolve("keys");
         Files.writeString(keys, "# a comment\n" + FIRST_KEY);
         context = new ProtocolContext(member, TestOptions.DEFAULT);
-        Secrets.provide(context, "file:" + keys);
-        access = new ConfigAccess(context, InstantSource.system(), "test");
+        context.provide(Secrets.class, Secrets.open("file:" + keys));
+        access = new ConfigAccess(context);
     }
 
     @AfterEach
     void close() {
-        access.close();
         context.close();
         member.close();
     }
@@ -147,7 +148,7 @@ class SecretsTest {
                 "a={althing-encrypt}\\u12{/althing-encrypt}",
                 "a={althing-encrypt}b{/althing-encrypt}\nc={cipher:1:" + "A".repeat(38) + "}")) {
             var error = error(publish(Caller.ANONYMOUS, ORDERS, text));
-            assertThat(ConfigRefusals.reason(error)).as(text).isEqualTo(ConfigRefusals.NOT_VALID);
+            assertThat(GrpcErrors.reason(error)).as(text).isEqualTo(ConfigRefusal.NOT_VALID.name());
         }
         long release = publish("a={althing-encrypt}b{/althing-encrypt}");
         var payments = NamespaceId.of("payments", "application");
@@ -266,7 +267,7 @@ class SecretsTest {
                 access.read(Caller.of("other"), ORDERS, ConfigClient.NONE, 0))) {
             assertThat(error(denied).getStatus().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
         }
-        assertThat(new ConfigReader(member.store().keys(ConfigModule.NUMBER)).namespacesWithDataKeys())
+        assertThat(new ConfigReader(member.store().keys(ConfigModule.NUMBER)).namespacesWithDataKeys(null, 9))
                 .containsExactly(ORDERS);
     }
 
@@ -286,12 +287,13 @@ class SecretsTest {
         String today = LocalDate.now(ZoneOffset.UTC).toString();
         Files.writeString(keys, FIRST_KEY + today + SECOND_KEY + "9999-01-01" + SECOND_KEY);
         Files.setLastModifiedTime(keys, FileTime.from(Instant.ofEpochSecond(1)));
-        try (var _ = new ConfigTasks(context, InstantSource.system())) {
-            await(() -> ConfigAccess.read(member, reader -> reader.dataKeys(ORDERS)).stream()
-                            .filter(key -> key.masterKey().equals(today))
-                            .count()
-                    == 2);
-        }
+        context.provide(ConfigPeriods.class, ConfigPeriods.DEFAULT);
+        context.controllers().start("config", List.of(ControllerSpec.atLeader("rotation", KeyRotation::new)));
+        await(() ->
+                context.access(ConfigModule.MACHINE).readNow(state -> new ConfigReader(state).dataKeys(ORDERS)).stream()
+                                .filter(key -> key.masterKey().equals(today))
+                                .count()
+                        == 2);
         assertThat(read(Caller.ANONYMOUS)).isEqualTo("password=x");
         assertThat(stored(publish("password={althing-encrypt}y{/althing-encrypt}")))
                 .startsWith("password={cipher:2:");
@@ -300,11 +302,9 @@ class SecretsTest {
         Files.writeString(keys, FIRST_KEY);
         Files.setLastModifiedTime(keys, FileTime.from(Instant.ofEpochSecond(2)));
         try (var other = new ProtocolContext(member, TestOptions.DEFAULT)) {
-            Secrets.provide(other, "file:" + keys);
-            try (var late = new ConfigAccess(other, InstantSource.system(), "late")) {
-                assertThat(error(late.read(Caller.ANONYMOUS, ORDERS, ConfigClient.NONE, 0)))
-                        .hasMessageContaining("this member has no master key " + today);
-            }
+            other.provide(Secrets.class, Secrets.open("file:" + keys));
+            assertThat(error(new ConfigAccess(other).read(Caller.ANONYMOUS, ORDERS, ConfigClient.NONE, 0)))
+                    .hasMessageContaining("this member has no master key " + today);
         }
     }
 }

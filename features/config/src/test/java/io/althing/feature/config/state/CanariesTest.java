@@ -59,12 +59,12 @@ class CanariesTest {
     void aCanaryThatBecomesTooLongHasNoEffect() {
         String half = "x".repeat(NamespaceFile.TEXT_LENGTH_MAX / 2);
         config.done(publish(ORDERS, "a=1"));
-        long release = config.done(canary(ORDERS, "a=2\nb=" + half, ip(TESTER), 0, 9_000));
+        long release = config.done(canary(ORDERS, "a=2\nb=" + half, ip(TESTER), 0, 8_000));
         config.done(config.report(ORDERS, "orders-1", release, ReportStatus.APPLIED, config.grantLease(1)));
         config.done(publish(ORDERS, "c=" + half));
         assertThat(config.text(ORDERS, client("one", TESTER))).isEqualTo("c=" + half);
         assertThat(config.refusal(new ConfigOperation.EndCanary(ORDERS, "canary", true)))
-                .isEqualTo(ConfigResponse.Reason.TOO_LONG);
+                .isEqualTo(ConfigRefusal.TOO_LONG);
         config.nowMillis = 9_000;
         config.done(new ConfigOperation.RunDue());
         assertThat(config.reader().current(ORDERS).canary("canary").isHalted()).isTrue();
@@ -86,7 +86,7 @@ class CanariesTest {
     @Test
     void aCanaryAtTenPercentIsHaltedWhenItsClientsFail() {
         config.done(publish(ORDERS, "a=1"));
-        long release = config.done(canary(ORDERS, "a=2", percent(10), 2, 9_000));
+        long release = config.done(canary(ORDERS, "a=2", percent(10), 2, 8_000));
         var chosen = IntStream.range(0, 100)
                 .mapToObj(i -> "orders-" + i)
                 .filter(id -> config.text(ORDERS, client(id, "")).equals("a=2"))
@@ -104,7 +104,7 @@ class CanariesTest {
     @Test
     void aCanaryThatWorksIsPromotedWhenItsTimeHasCome() {
         config.done(publish(ORDERS, "a=1"));
-        long release = config.done(canary(ORDERS, "a=2", percent(50), 1, 9_000));
+        long release = config.done(canary(ORDERS, "a=2", percent(50), 1, 8_000));
         config.done(config.report(ORDERS, "orders-1", release, ReportStatus.APPLIED, config.grantLease(1)));
         config.nowMillis = 9_000;
         config.done(new ConfigOperation.RunDue());
@@ -115,7 +115,7 @@ class CanariesTest {
     @Test
     void aCanaryThatNoClientHasAppliedIsNotPromoted() {
         config.done(publish(ORDERS, "a=1"));
-        config.done(canary(ORDERS, "a=2", percent(50), 1, 9_000));
+        config.done(canary(ORDERS, "a=2", percent(50), 1, 8_000));
         config.nowMillis = 9_000;
         config.done(new ConfigOperation.RunDue());
         assertThat(config.text(ORDERS)).isEqualTo("a=1");

@@ -3,17 +3,17 @@ package io.althing.feature.config.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.feature.config.state.model.CanaryRule;
-import io.althing.feature.config.state.model.ChangeNote;
-import io.althing.feature.config.state.model.ClientReport;
 import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.Draft;
 import io.althing.feature.config.state.model.FileFormat;
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.ReportStatus;
+import io.althing.platform.state.Refusal;
 import io.althing.store.Store;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.ModuleResponse;
 import io.althing.store.engine.MemoryDirectory;
 import io.althing.store.module.StateMachineModules;
 import java.util.Collections;
@@ -25,8 +25,7 @@ import java.util.TreeSet;
 final class ConfigFixture {
     static final NamespaceId ORDERS = NamespaceId.of("orders", "application");
 
-    final ConfigModule module = new ConfigModule();
-    final Store store = Store.open(new MemoryDirectory().open(), StateMachineModules.of(module));
+    final Store store = Store.open(new MemoryDirectory().open(), StateMachineModules.of(ConfigModule.MACHINE));
 
     /// The user and the time of the next requests.
     String user = "ann";
@@ -41,32 +40,37 @@ final class ConfigFixture {
 
     /// Applies one log entry with several commands.
     List<CommandResult> apply(List<Command> commands) {
-        var results = store.apply(1, ++index, commands);
+        var results = store.apply(1, ++index, nowMillis, commands);
         store.publish();
-        module.checkInvariants(store.keys(ConfigModule.NUMBER));
+        ConfigModule.MACHINE.checkInvariants(store.keys(ConfigModule.NUMBER));
         return results;
     }
 
-    ConfigResponse send(ConfigOperation... operations) {
-        var request = new ConfigRequest(new ChangeNote(user, nowMillis, "a reason"), List.of(operations));
-        return (ConfigResponse) ((CommandResult.ModuleResult) apply(request.command())).response();
+    ConfigRequest request(long number, ConfigOperation... operations) {
+        return new ConfigRequest(user, "a reason", number, List.of(operations));
+    }
+
+    /// @param number of the request
+    ModuleResponse send(long number, ConfigOperation... operations) {
+        return ((CommandResult.ModuleResult) apply(ConfigModule.MACHINE.command(request(number, operations))))
+                .response();
     }
 
     /// Executes operations that succeed.
     ///
     /// @return the revision
     long done(ConfigOperation... operations) {
-        var response = send(operations);
-        assertThat(response).isInstanceOf(ConfigResponse.Done.class);
-        return ((ConfigResponse.Done) response).revision();
+        var response = send(0, operations);
+        assertThat(response).isInstanceOf(ConfigChanged.class);
+        return ((ConfigChanged) response).revision();
     }
 
-    ConfigResponse.Reason refusal(ConfigOperation... operations) {
+    Refusal.Reason refusal(ConfigOperation... operations) {
         long revision = store.revision();
-        var response = send(operations);
-        assertThat(response).isInstanceOf(ConfigResponse.Refused.class);
+        var response = send(0, operations);
+        assertThat(response).isInstanceOf(Refusal.class);
         assertThat(store.revision()).isEqualTo(revision);
-        return ((ConfigResponse.Refused) response).reason();
+        return ((Refusal) response).reason();
     }
 
     ConfigReader reader() {
@@ -105,9 +109,9 @@ final class ConfigFixture {
     }
 
     static ConfigOperation.StartCanary canary(
-            NamespaceId id, String text, CanaryRule rule, int haltAfterFailures, long promoteAtMillis) {
+            NamespaceId id, String text, CanaryRule rule, int haltAfterFailures, long promoteAfterMillis) {
         return new ConfigOperation.StartCanary(
-                id, "canary", properties(text), rule, haltAfterFailures, promoteAtMillis, 0);
+                id, "canary", properties(text), rule, haltAfterFailures, promoteAfterMillis, 0);
     }
 
     static CanaryRule ip(String... ips) {
@@ -125,7 +129,6 @@ final class ConfigFixture {
     }
 
     ConfigOperation.Report report(NamespaceId id, String client, long release, ReportStatus status, long lease) {
-        return new ConfigOperation.Report(
-                id, new ClientReport(client(client, ""), release, status, "a message", nowMillis), lease);
+        return new ConfigOperation.Report(id, client(client, ""), release, status, "a message", lease);
     }
 }

@@ -7,7 +7,6 @@ import static io.althing.feature.config.state.ConfigFixture.publish;
 import static io.althing.feature.config.state.ConfigFixture.save;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.feature.config.state.model.ChangeNote;
 import io.althing.feature.config.state.model.DataKey;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.NamespaceSettings;
@@ -52,8 +51,9 @@ class ConfigPermissionsTest {
     }
 
     private boolean isAllowed(String user, ConfigOperation operation) {
-        var request = new ConfigRequest(new ChangeNote(user, config.nowMillis, ""), List.of(operation));
-        return config.apply(request.onBehalfOf(Caller.of(user))) instanceof CommandResult.ModuleResult;
+        var request = new ConfigRequest(user, "", 0, List.of(operation));
+        return config.apply(ConfigModule.MACHINE.command(Caller.of(user), request))
+                instanceof CommandResult.ModuleResult;
     }
 
     /// Each user has one permission. Whether the operation is possible does not matter.
@@ -123,8 +123,8 @@ class ConfigPermissionsTest {
     @Test
     void theAuditLogHasReleasesWithoutTheirContent() {
         var caller = Caller.of("root").withOrigin(new RequestOrigin(7, 1, "10.0.0.1"));
-        config.apply(ConfigRequest.of(caller, 7, "larger pool", 0, publish(ORDERS, "password=x"))
-                .onBehalfOf(caller));
+        config.apply(ConfigModule.MACHINE.command(
+                caller, new ConfigRequest("root", "larger pool", 0, List.of(publish(ORDERS, "password=x")))));
         var records = new ArrayList<String>();
         config.store.readAuditLog(0, (_, record) -> records.add(record.toString()));
         assertThat(records)

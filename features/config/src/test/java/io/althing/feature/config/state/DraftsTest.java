@@ -6,7 +6,6 @@ import static io.althing.feature.config.state.ConfigFixture.publish;
 import static io.althing.feature.config.state.ConfigFixture.save;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.feature.config.state.ConfigResponse.Reason;
 import io.althing.feature.config.state.model.NamespaceSettings;
 import org.junit.jupiter.api.Test;
 
@@ -24,14 +23,14 @@ class DraftsTest {
     @Test
     void aDraftIsReleasedOnceItIsApprovedByAnotherUser() {
         config.done(new ConfigOperation.PutSettings(ORDERS, new NamespaceSettings("", false, null, 1, 0, ""), 0));
-        assertThat(config.refusal(publish(ORDERS, "a=1"))).isEqualTo(Reason.NOT_APPROVED);
+        assertThat(config.refusal(publish(ORDERS, "a=1"))).isEqualTo(ConfigRefusal.NOT_APPROVED);
         long draft = config.done(save(ORDERS, "a=1", 0));
         var approve = new ConfigOperation.ReviewDraft(ORDERS, draft, true);
-        assertThat(config.refusal(approve)).isEqualTo(Reason.OWN_DRAFT);
-        assertThat(config.refusal(release(0))).isEqualTo(Reason.NOT_APPROVED);
+        assertThat(config.refusal(approve)).isEqualTo(ConfigRefusal.OWN_DRAFT);
+        assertThat(config.refusal(release(0))).isEqualTo(ConfigRefusal.NOT_APPROVED);
 
         config.user = "";
-        assertThat(config.refusal(approve)).isEqualTo(Reason.NO_USER);
+        assertThat(config.refusal(approve)).isEqualTo(ConfigRefusal.NO_USER);
         config.user = "bob";
         config.done(approve);
         config.done(release(0));
@@ -48,10 +47,10 @@ class DraftsTest {
         config.user = "bob";
         config.done(new ConfigOperation.ReviewDraft(ORDERS, draft, true));
         long edited = config.done(new ConfigOperation.SaveDraft(ORDERS, properties("a=2"), 0, draft));
-        assertThat(config.refusal(release(0))).isEqualTo(Reason.NOT_APPROVED);
+        assertThat(config.refusal(release(0))).isEqualTo(ConfigRefusal.NOT_APPROVED);
         config.user = "ann";
         assertThat(config.refusal(new ConfigOperation.ReviewDraft(ORDERS, edited, true)))
-                .isEqualTo(Reason.OWN_DRAFT);
+                .isEqualTo(ConfigRefusal.OWN_DRAFT);
     }
 
     @Test
@@ -59,9 +58,9 @@ class DraftsTest {
         long base = config.done(publish(ORDERS, "a=1"));
         config.done(new ConfigOperation.SaveDraft(ORDERS, properties("a=2"), base, 0));
         assertThat(config.refusal(new ConfigOperation.SaveDraft(ORDERS, properties("a=3"), base, 0)))
-                .isEqualTo(Reason.CHANGED);
+                .isEqualTo(ConfigRefusal.CHANGED);
         config.done(publish(ORDERS, "a=4"));
-        assertThat(config.refusal(release(0))).isEqualTo(Reason.OUTDATED_DRAFT);
+        assertThat(config.refusal(release(0))).isEqualTo(ConfigRefusal.OUTDATED_DRAFT);
     }
 
     @Test
@@ -86,6 +85,6 @@ class DraftsTest {
         config.nowMillis = 5_000;
         config.done(new ConfigOperation.RunDue());
         assertThat(config.text(ORDERS)).isEqualTo("a=2");
-        assertThat(config.draft(ORDERS).problem()).isEqualTo(Reason.OUTDATED_DRAFT.name());
+        assertThat(config.draft(ORDERS).problem()).isEqualTo(ConfigRefusal.OUTDATED_DRAFT.name());
     }
 }

@@ -5,14 +5,16 @@ import static io.althing.feature.config.state.ConfigFixture.properties;
 import static io.althing.feature.config.state.ConfigFixture.publish;
 import static io.althing.feature.config.state.ConfigFixture.save;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.althing.feature.config.state.ConfigResponse.Reason;
 import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.FileFormat;
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.NamespaceSettings;
 import io.althing.feature.config.state.model.ReleaseKind;
+import io.althing.feature.config.state.model.ReportStatus;
+import io.althing.platform.state.Row;
 import io.althing.store.watch.StoreWatcher;
 import io.althing.store.watch.StoreWatcher.PollResult;
 import java.util.Collections;
@@ -54,10 +56,10 @@ class ReleasesTest {
         assertThat(config.reader().current(payments).release()).isEqualTo(revision);
 
         var outdated = new ConfigOperation.Publish(payments, properties("a=2"), revision - 1, 0);
-        assertThat(config.refusal(publish(ORDERS, "a=2"), outdated)).isEqualTo(Reason.CHANGED);
+        assertThat(config.refusal(publish(ORDERS, "a=2"), outdated)).isEqualTo(ConfigRefusal.CHANGED);
         assertThat(config.text(ORDERS)).isEqualTo("a=1");
         assertThat(config.refusal(publish(ORDERS, "a=2"), publish(ORDERS, "a=3")))
-                .isEqualTo(Reason.RELEASED_TWICE);
+                .isEqualTo(ConfigRefusal.RELEASED_TWICE);
     }
 
     @Test
@@ -116,7 +118,7 @@ class ReleasesTest {
         assertThat(config.text(ORDERS)).isEqualTo("# ours\nb=2\na=1\n");
         assertThat(config.refusal(new ConfigOperation.PutSettings(
                         own, new NamespaceSettings("", true, null, 0, 0, ""), ConfigOperation.ANY)))
-                .isEqualTo(Reason.PUBLIC_NAME_TAKEN);
+                .isEqualTo(ConfigRefusal.PUBLIC_NAME_TAKEN);
     }
 
     @Test
@@ -124,16 +126,36 @@ class ReleasesTest {
         var file = new NamespaceFile(FileFormat.YAML, "a: [1,\r\n  2]");
         config.done(new ConfigOperation.Publish(ORDERS, file, 0, 0));
         assertThat(config.reader().read(ORDERS, ConfigClient.NONE).file()).isEqualTo(file);
-        assertThat(config.refusal(publish(ORDERS, "a=\\u12"))).isEqualTo(Reason.MALFORMED);
+        assertThat(config.refusal(publish(ORDERS, "a=\\u12"))).isEqualTo(ConfigRefusal.MALFORMED);
     }
 
     @Test
     void namespacesAreListedPageByPage() {
         var other = NamespaceId.of("payments", "application");
         config.done(publish(ORDERS, "a=1"), save(other, "a=1", 0));
-        assertThat(config.reader().namespaces(List.of(), null, 1)).containsExactly(ORDERS);
-        assertThat(config.reader().namespaces(List.of(), ORDERS, 9)).containsExactly(other);
-        assertThat(config.reader().namespaces(List.of("default", "payments"), null, 9))
+        var first = config.reader().page(List.of(), "", 1, _ -> true);
+        assertThat(first.rows()).extracting(Row::key).containsExactly(ORDERS);
+        assertThat(config.reader().page(List.of(), first.token(), 9, _ -> true).rows())
+                .extracting(Row::key)
                 .containsExactly(other);
+        assertThat(config.reader().namespaces(List.of("default", "payments"))).containsExactly(other);
+    }
+
+    @Test
+    void whatIsBeyondALimitIsNotProposed() {
+        var parent = new NamespaceSettings("", false, NamespaceId.of("a/b", "c"), 0, 0, "");
+        for (var request : List.of(
+                config.request(0, publish(NamespaceId.of("", "application"), "a=1")),
+                config.request(0, publish(ORDERS, "a".repeat(NamespaceFile.TEXT_LENGTH_MAX + 1))),
+                config.request(0, ConfigFixture.canary(ORDERS, "a=1", ConfigFixture.percent(101), 0, 0)),
+                config.request(0, ConfigFixture.canary(ORDERS, "a=1", ConfigFixture.percent(1), -1, 0)),
+                config.request(0, config.report(ORDERS, "a\nb", 1, ReportStatus.SENT, 1)),
+                config.request(0, new ConfigOperation.PutSettings(ORDERS, parent, 0)),
+                config.request(
+                        0,
+                        new ConfigOperation.PutSettings(ORDERS, new NamespaceSettings("", false, null, -1, 0, ""), 0)),
+                new ConfigRequest("ann", "a".repeat(4_097), 0, List.of()))) {
+            assertThatIllegalArgumentException().isThrownBy(() -> ConfigModule.MACHINE.command(request));
+        }
     }
 }

@@ -4,46 +4,38 @@ import static io.althing.feature.config.state.ConfigFixture.ORDERS;
 import static io.althing.feature.config.state.ConfigFixture.publish;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.feature.config.state.model.ChangeNote;
-import io.althing.store.command.CommandResult;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RepeatedRequestsTest {
     private final ConfigFixture config = new ConfigFixture();
 
-    private ConfigResponse send(long number, ConfigOperation operation) {
-        var request = new ConfigRequest(new ChangeNote("ann", 1_000, ""), List.of(operation), number);
-        return (ConfigResponse) ((CommandResult.ModuleResult) config.apply(request.command())).response();
-    }
-
     @Test
     void aRepeatedRequestDoesNotReplaceAReleaseThatCameInBetween() {
-        var first = send(7, publish(ORDERS, "a=1"));
+        var first = config.send(7, publish(ORDERS, "a=1"));
         config.done(publish(ORDERS, "a=2"));
-        assertThat(send(7, publish(ORDERS, "a=1"))).isEqualTo(first);
+        assertThat(config.send(7, publish(ORDERS, "a=1"))).isEqualTo(first);
         assertThat(config.text(ORDERS)).isEqualTo("a=2");
-        send(8, publish(ORDERS, "a=1"));
+        config.send(8, publish(ORDERS, "a=1"));
         assertThat(config.text(ORDERS)).isEqualTo("a=1");
     }
 
     @Test
     void aRefusedRequestCanBeSentAgain() {
         var draft = new ConfigOperation.DeleteDraft(ORDERS, ConfigOperation.ANY);
-        assertThat(send(7, draft).isRefusal()).isTrue();
+        assertThat(config.send(7, draft).isRefusal()).isTrue();
         config.done(ConfigFixture.save(ORDERS, "a=1", 0));
-        assertThat(send(7, draft).isRefusal()).isFalse();
+        assertThat(config.send(7, draft).isRefusal()).isFalse();
         assertThat(config.reader().draft(ORDERS)).isNull();
     }
 
     @Test
     void theLastRequestsAreRemembered() {
-        var first = send(0x100, publish(ORDERS, "a=0"));
+        var first = config.send(0x100, publish(ORDERS, "a=0"));
         for (int i = 1; i < AppliedRequests.REMEMBERED; i++) {
-            send(0x100 + (i << 9), publish(ORDERS, "a=" + i));
+            config.send(0x100 + (i << 9), publish(ORDERS, "a=" + i));
         }
-        assertThat(send(0x100, publish(ORDERS, "a=0"))).isEqualTo(first);
-        send(0x100 + (AppliedRequests.REMEMBERED << 9), publish(ORDERS, "a=64"));
+        assertThat(config.send(0x100, publish(ORDERS, "a=0"))).isEqualTo(first);
+        config.send(0x100 + (AppliedRequests.REMEMBERED << 9), publish(ORDERS, "a=64"));
         assertThat(config.reader().appliedRevision(0x100)).isZero();
     }
 }

@@ -5,8 +5,6 @@ import static io.althing.feature.config.state.ConfigFixture.client;
 import static io.althing.feature.config.state.ConfigFixture.publish;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.feature.config.state.model.ChangeNote;
-import io.althing.feature.config.state.model.ClientReport;
 import io.althing.feature.config.state.model.ReportStatus;
 import io.althing.store.command.Command;
 import java.util.ArrayList;
@@ -28,8 +26,7 @@ class ReportsTest {
     }
 
     private ConfigOperation report(String client, String ip) {
-        var report = new ClientReport(client(client, ip), release, ReportStatus.APPLIED, "", config.nowMillis);
-        return new ConfigOperation.Report(ORDERS, report, lease);
+        return new ConfigOperation.Report(ORDERS, client(client, ip), release, ReportStatus.APPLIED, "", lease);
     }
 
     private void report(String prefix, int count, IntFunction<String> ip) {
@@ -38,9 +35,9 @@ class ReportsTest {
             var operations = IntStream.range(from, from + ConfigRequest.OPERATIONS_MAX)
                     .mapToObj(i -> report(prefix + i, ip.apply(i)))
                     .toList();
-            commands.add(new ConfigRequest(new ChangeNote("ann", config.nowMillis, ""), operations).command());
+            commands.add(ConfigModule.MACHINE.command(ConfigRequest.ofMember(operations)));
         }
-        assertThat(config.apply(commands)).asString().doesNotContain("Refused");
+        assertThat(config.apply(commands)).asString().doesNotContain("Refusal");
     }
 
     private List<String> clients() {
@@ -76,8 +73,8 @@ class ReportsTest {
         config.done(report("client", "10.0.0.2"));
         config.done(report("client", "10.0.0.2"));
         assertThat(clients()).containsExactly("client");
-        var addresses = ConfigKeys.range(ConfigKeys.ADDRESS, ORDERS);
-        assertThat(config.store.keys(ConfigModule.NUMBER).count(addresses)).isEqualTo(1);
+        assertThat(ConfigTables.REPORT_ADDRESSES.all().count(config.store.keys(ConfigModule.NUMBER)))
+                .isEqualTo(1);
     }
 
     @Test
@@ -85,7 +82,7 @@ class ReportsTest {
         config.done(report("client", "10.0.0.1"));
         config.apply(new Command.RevokeLease(lease));
         assertThat(clients()).isEmpty();
-        var addresses = ConfigKeys.range(ConfigKeys.ADDRESS, ORDERS);
-        assertThat(config.store.keys(ConfigModule.NUMBER).count(addresses)).isZero();
+        assertThat(ConfigTables.REPORT_ADDRESSES.all().count(config.store.keys(ConfigModule.NUMBER)))
+                .isZero();
     }
 }

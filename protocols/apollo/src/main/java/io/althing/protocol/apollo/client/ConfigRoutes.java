@@ -68,7 +68,7 @@ public final class ConfigRoutes {
         String ip = request.parameter("ip");
         String address = ip.isEmpty() ? request.client().address() : ip;
         String label = request.parameter("label");
-        return new ConfigClient(
+        return ConfigClient.checked(
                 address,
                 address,
                 request.parameter("dataCenter"),

@@ -3,13 +3,13 @@ package io.althing.protocol.apollo.client;
 import com.ctrip.framework.apollo.core.dto.ApolloConfigNotification;
 import com.google.gson.reflect.TypeToken;
 import io.althing.feature.config.service.ConfigAccess;
-import io.althing.feature.config.service.ConfigSubscription;
 import io.althing.feature.config.state.ConfigPermission;
 import io.althing.feature.config.state.ConfigReader;
 import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.read.Subscription;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.protocol.apollo.http.ApiRequest;
 import io.althing.protocol.apollo.http.ApiResponse;
@@ -154,15 +154,17 @@ public final class NotificationRoutes {
 
         /// @return ends the subscriptions
         private Runnable subscribe(List<Interest> readable) {
-            List<ConfigSubscription> subscriptions = new ArrayList<>();
+            List<Subscription> subscriptions = new ArrayList<>();
             for (Interest interest : readable) {
                 subscriptions.add(access.subscribe(
+                        caller,
                         interest.id(),
                         interest.client(),
                         Math.max(0, interest.known()),
-                        revision -> changed(interest, revision)));
+                        revision -> changed(interest, revision),
+                        call::onError));
             }
-            return () -> subscriptions.forEach(ConfigSubscription::close);
+            return () -> subscriptions.forEach(Subscription::close);
         }
 
         /// Several namespaces may have changed together. Without a leader, the client hears of one.

@@ -34,7 +34,7 @@ public record Namespaces(String organisation, String environment) {
     /// @throws IllegalArgumentException if one of the names is not valid
     public NamespaceId id(String environment, String application, String cluster, String name) {
         boolean isProperties = name.toLowerCase(Locale.ROOT).endsWith(PROPERTIES);
-        return new NamespaceId(
+        return NamespaceId.checked(
                 organisation,
                 application,
                 environmentOf(environment),

@@ -108,7 +108,7 @@ final class AppRoutes {
             var names = application == null
                     ? List.of(organisation)
                     : List.of(organisation, Namespaces.application(reader, organisation, application));
-            return reader.namespaces(names, null, Integer.MAX_VALUE).stream()
+            return reader.namespaces(names).stream()
                     .filter(id -> !BranchRoutes.isBranch(id.cluster())
                             && api.access().mayRead(caller, ConfigPermission.RELEASES, id))
                     .toList();

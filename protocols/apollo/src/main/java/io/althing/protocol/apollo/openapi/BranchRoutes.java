@@ -121,7 +121,9 @@ final class BranchRoutes {
     }
 
     private static NamespaceId branch(NamespaceId id) {
-        return id.inCluster(id.cluster() + SUFFIX);
+        var branch = id.inCluster(id.cluster() + SUFFIX);
+        branch.validate();
+        return branch;
     }
 
     List<ApiRoute> all() {

@@ -1,21 +1,19 @@
 package io.althing.protocol.apollo.openapi;
 
 import io.althing.feature.config.service.ConfigAccess;
-import io.althing.feature.config.service.ConfigRefusals;
 import io.althing.feature.config.state.ConfigOperation;
 import io.althing.feature.config.state.ConfigPermission;
 import io.althing.feature.config.state.ConfigReader;
-import io.althing.feature.config.state.ConfigResponse.Reason;
+import io.althing.feature.config.state.ConfigRefusal;
 import io.althing.feature.config.state.PropertiesText;
 import io.althing.feature.config.state.model.FileFormat;
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.platform.grpc.GrpcErrors;
 import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.store.auth.Caller;
 import io.grpc.StatusRuntimeException;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -129,7 +127,7 @@ final class DraftEditor {
 
     /// Whether there was another edit or release between the read and the write.
     private static boolean hasMetAnother(Throwable error) {
-        return (error instanceof CompletionException ? error.getCause() : error) instanceof StatusRuntimeException e
-                && Set.of(Reason.CHANGED.name(), Reason.OUTDATED_DRAFT.name()).contains(ConfigRefusals.reason(e));
+        return GrpcErrors.hasReason(error, ConfigRefusal.CHANGED)
+                || GrpcErrors.hasReason(error, ConfigRefusal.OUTDATED_DRAFT);
     }
 }

@@ -60,7 +60,7 @@ final class NamespaceRoutes {
             var stored = Namespaces.stored(reader, given, "");
             var names = List.of(stored.organisation(), stored.application(), stored.environment(), stored.cluster());
             var all = new ArrayList<NamespaceJson>();
-            for (NamespaceId id : reader.namespaces(names, null, Integer.MAX_VALUE)) {
+            for (NamespaceId id : reader.namespaces(names)) {
                 var edited = Edited.of(reader, id);
                 if (edited.exists() && api.access().mayRead(caller, ConfigPermission.DRAFT, id)) {
                     all.add(NamespaceJson.of(id, edited.file(), reader.settings(id)));

@@ -95,7 +95,7 @@ final class ReleaseRoutes {
 
     /// The namespaces that have this current release.
     private List<NamespaceId> released(ConfigReader reader, String environment, long release) {
-        var all = reader.namespaces(List.of(api.namespaces().organisation()), null, Integer.MAX_VALUE);
+        var all = reader.namespaces(List.of(api.namespaces().organisation()));
         return all.stream()
                 .filter(id -> id.environment().equals(environment)
                         && reader.current(id).release() == release)

@@ -19,11 +19,11 @@ import java.util.concurrent.Executor;
 /// Tells clients of changes of the files that they listen to. A client that is told compares the
 /// MD5 sums by listening once more, and then reads the file.
 final class ConfigListeners {
-    private final Configs configs;
+    private final NacosConfigs configs;
     private final Executor executor;
     private final Subscriptions<NamespaceId> subscriptions = new Subscriptions<>();
 
-    ConfigListeners(Configs configs, Executor executor) {
+    ConfigListeners(NacosConfigs configs, Executor executor) {
         this.configs = configs;
         this.executor = executor;
     }
@@ -61,25 +61,31 @@ final class ConfigListeners {
         String known = Objects.requireNonNullElse(file.getMd5(), "");
         return configs.find(call.caller(), namespace, client, "")
                 .thenApply(found -> {
-                    follow(call.connection(), client, namespace, file, found);
-                    return !found.map(ConfigFile::md5).orElse("").equals(known);
+                    follow(call, client, namespace, file, found);
+                    return !found.map(NacosConfigFile::md5).orElse("").equals(known);
                 })
-                .exceptionally(error -> Configs.valueIf(Status.Code.PERMISSION_DENIED, error, false));
+                .exceptionally(error -> NacosConfigs.valueIf(Status.Code.PERMISSION_DENIED, error, false));
     }
 
     private void follow(
-            Connection connection,
+            Call<ConfigBatchListenRequest> call,
             ConfigClient client,
             NamespaceId namespace,
             ConfigListenContext file,
-            Optional<ConfigFile> found) {
+            Optional<NacosConfigFile> found) {
+        Connection connection = call.connection();
         subscriptions.add(connection, namespace, () -> {
             var notifier = new ChangeNotifier(
                     connection,
                     executor,
                     () -> ConfigChangeNotifyRequest.build(file.getDataId(), file.getGroup(), file.getTenant()));
-            long known = found.map(ConfigFile::revision).orElse(0L);
-            return configs.subscribe(namespace, client, known, _ -> notifier.changed())::close;
+            long known = found.map(NacosConfigFile::revision).orElse(0L);
+            // A client that is told listens again, and follows the file then if it still may.
+            Runnable onEnd = () -> {
+                subscriptions.remove(connection, namespace);
+                notifier.changed();
+            };
+            return configs.subscribe(call.caller(), namespace, client, known, notifier::changed, onEnd)::close;
         });
     }
 

@@ -30,11 +30,11 @@ public final class ConfigRequests {
     private static final String LABEL_PREFIX = "app_";
     private static final String ZONE_LABEL = "zone";
 
-    private final Configs configs;
+    private final NacosConfigs configs;
     private final ConfigListeners listeners;
 
     /// @param executor runs callbacks, which do not block
-    public ConfigRequests(Configs configs, Executor executor) {
+    public ConfigRequests(NacosConfigs configs, Executor executor) {
         this.configs = configs;
         this.listeners = new ConfigListeners(configs, executor);
     }
@@ -69,7 +69,7 @@ public final class ConfigRequests {
         labels.add(text(call.request().getHeader(TAG_HEADER)));
         labels.add(client.labels().getOrDefault(TAG_HEADER, ""));
         labels.remove("");
-        return new ConfigClient(
+        return ConfigClient.checked(
                 client.ip() + "/" + client.labels().getOrDefault(APP_LABEL, ""),
                 client.ip(),
                 client.labels().getOrDefault(LABEL_PREFIX + ZONE_LABEL, ""),
@@ -90,7 +90,7 @@ public final class ConfigRequests {
     }
 
     /// A file in the form of Nacos' API.
-    public static ConfigQueryResponse response(ConfigFile file) {
+    public static ConfigQueryResponse response(NacosConfigFile file) {
         var response = ConfigQueryResponse.buildSuccessResponse(file.text());
         response.setMd5(file.md5());
         response.setContentType(file.type());

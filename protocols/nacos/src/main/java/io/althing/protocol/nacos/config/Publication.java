@@ -32,7 +32,7 @@ public record Publication(
 
     private static final String NO_TYPE = "text";
 
-    /// @throws IllegalArgumentException if the text is empty or too long
+    /// @throws IllegalArgumentException if the text is empty
     NamespaceFile file(String dataId) {
         if (text.isBlank()) {
             throw new IllegalArgumentException("the content is empty: remove the configuration instead");

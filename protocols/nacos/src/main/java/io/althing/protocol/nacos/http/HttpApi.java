@@ -10,9 +10,9 @@ import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.HttpRouter;
 import io.althing.platform.endpoint.ResponseBodies;
 import io.althing.platform.endpoint.RoutePattern;
-import io.althing.protocol.nacos.config.ConfigFile;
 import io.althing.protocol.nacos.config.ConfigRequests;
-import io.althing.protocol.nacos.config.Configs;
+import io.althing.protocol.nacos.config.NacosConfigFile;
+import io.althing.protocol.nacos.config.NacosConfigs;
 import io.althing.protocol.nacos.config.Publication;
 import io.althing.protocol.nacos.connection.NacosAuthenticator;
 import io.althing.protocol.nacos.naming.NamingRequests;
@@ -33,12 +33,13 @@ public final class HttpApi {
 
     private final Member member;
     private final NacosAuthenticator authenticator;
-    private final Configs configs;
+    private final NacosConfigs configs;
     private final NamingRequests naming;
     private final ResponseBodies bodies;
     private final HttpRouter<Route> router;
 
-    public HttpApi(ProtocolContext context, NacosAuthenticator authenticator, Configs configs, NamingRequests naming) {
+    public HttpApi(
+            ProtocolContext context, NacosAuthenticator authenticator, NacosConfigs configs, NamingRequests naming) {
         this.member = context.member();
         this.authenticator = authenticator;
         this.configs = configs;
@@ -138,7 +139,7 @@ public final class HttpApi {
         });
     }
 
-    private CompletableFuture<HttpAnswer> find(HttpCall call, Function<ConfigFile, HttpAnswer> answer) {
+    private CompletableFuture<HttpAnswer> find(HttpCall call, Function<NacosConfigFile, HttpAnswer> answer) {
         call.refuse("use `ctl config list`, `show` or `export`", "search", "show", "export", "exportV2");
         if (call.isSet("beta")) {
             return findBeta(call);
@@ -160,7 +161,7 @@ public final class HttpApi {
         return call.path().contains("/v3/") ? new HttpAnswer(200, answer.type(), answer.body(), Map.of()) : answer;
     }
 
-    private static HttpAnswer plain(ConfigFile file) {
+    private static HttpAnswer plain(NacosConfigFile file) {
         var text = HttpAnswer.text(200, file.text());
         var headers = new TreeMap<>(Map.of("Content-MD5", file.md5(), "Config-Type", file.type()));
         if (!file.dataKey().isEmpty()) {
@@ -169,7 +170,7 @@ public final class HttpApi {
         return new HttpAnswer(text.status(), text.type(), text.body(), headers);
     }
 
-    private static HttpAnswer described(ConfigFile file) {
+    private static HttpAnswer described(NacosConfigFile file) {
         return HttpAnswer.result(ConfigRequests.response(file));
     }
 

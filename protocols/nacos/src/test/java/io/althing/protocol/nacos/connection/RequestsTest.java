@@ -26,7 +26,7 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.SoloMember;
 import io.althing.platform.TestOptions;
 import io.althing.protocol.nacos.config.ConfigRequests;
-import io.althing.protocol.nacos.config.Configs;
+import io.althing.protocol.nacos.config.NacosConfigs;
 import io.althing.protocol.nacos.config.Publication;
 import io.althing.protocol.nacos.naming.NamingRequests;
 import io.althing.protocol.nacos.wire.NacosError;
@@ -51,16 +51,15 @@ class RequestsTest {
 
     private final SoloMember member = new SoloMember();
     private final ProtocolContext context = new ProtocolContext(member, TestOptions.DEFAULT);
-    private final ConfigAccess access = new ConfigAccess(context, InstantSource.system(), "nacos");
-    private final Configs configs =
-            new Configs(access, new SentReleases(context, access, InstantSource.system()), "default");
+    private final ConfigAccess access = new ConfigAccess(context);
+    private final NacosConfigs configs = new NacosConfigs(access, SentReleases.of(context), "default");
     private final NamingRequests naming = new NamingRequests(context, InstantSource.system());
     private final Connection connection = new Connection("1", "", context.timers());
 
     @AfterEach
     void close() {
         naming.close();
-        access.close();
+
         context.close();
         member.close();
     }

@@ -24,7 +24,7 @@ final class ConfigMessages {
     private ConfigMessages() {}
 
     static NamespaceId namespace(ConfigNamespace message) {
-        return new NamespaceId(
+        return NamespaceId.checked(
                 orDefault(message.getOrganisation()),
                 message.getApplication(),
                 orDefault(message.getEnvironment()),
@@ -47,7 +47,10 @@ final class ConfigMessages {
     }
 
     static NamespaceFile file(ConfigFile message) {
-        return new NamespaceFile(format(message.getFormat()), message.getText(), new TreeMap<>(message.getLabelsMap()));
+        var file = new NamespaceFile(
+                format(message.getFormat()), message.getText(), new TreeMap<>(message.getLabelsMap()));
+        file.validate();
+        return file;
     }
 
     private static FileFormat format(ConfigFormat format) {
@@ -92,7 +95,7 @@ final class ConfigMessages {
         }
         var origin = caller.origin();
         String ip = message.getIp().isEmpty() && origin != null ? origin.address() : message.getIp();
-        return new ConfigClient(message.getId(), ip, message.getZone(), new TreeSet<>(message.getLabelsList()));
+        return ConfigClient.checked(message.getId(), ip, message.getZone(), new TreeSet<>(message.getLabelsList()));
     }
 
     static io.althing.api.v1.ConfigClient message(ConfigClient client) {

@@ -5,15 +5,13 @@ import io.althing.api.v1.WatchConfigRequest;
 import io.althing.api.v1.WatchConfigResponse;
 import io.althing.api.v1.WatchedConfig;
 import io.althing.feature.config.service.ConfigAccess;
-import io.althing.feature.config.service.ConfigRefusals;
-import io.althing.feature.config.service.ConfigSubscription;
-import io.althing.feature.config.state.ConfigResponse;
+import io.althing.feature.config.state.ConfigRefusal;
 import io.althing.feature.config.state.EffectiveConfig;
 import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.read.Subscription;
 import io.althing.store.auth.Caller;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.LinkedHashMap;
@@ -52,7 +50,7 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
         boolean isDue = true;
 
         @Nullable
-        ConfigSubscription subscription;
+        Subscription subscription;
 
         Watched(NamespaceId id, WatchedConfig client) {
             this.id = id;
@@ -147,9 +145,8 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
     }
 
     private void received(Watched watched, @Nullable EffectiveConfig config, @Nullable Throwable failure) {
-        var error = failure == null ? null : GrpcErrors.of(failure);
-        if (error != null && !isMissing(error)) {
-            fail(error);
+        if (failure != null && !GrpcErrors.hasReason(failure, ConfigRefusal.NO_SUCH_RELEASE)) {
+            fail(GrpcErrors.of(failure));
             return;
         }
         try {
@@ -167,20 +164,16 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
         readNext();
     }
 
-    private static boolean isMissing(StatusRuntimeException error) {
-        return ConfigRefusals.reason(error).equals(ConfigResponse.Reason.NO_SUCH_RELEASE.name());
-    }
-
     /// @param config null if there is no file
     private void send(Watched watched, @Nullable EffectiveConfig config) {
         String version = config == null ? "" : config.version();
         if (watched.subscription == null) {
             // Not that of the client: a cluster that was restored from a backup may not have reached it again.
             watched.revision = config == null ? 0 : config.revision();
-            watched.subscription =
-                    access.subscribe(watched.id, client, watched.revision, revision -> changed(watched, revision));
+            watched.subscription = access.subscribe(
+                    caller, watched.id, client, watched.revision, revision -> changed(watched, revision), this::fail);
         }
-        if (watched.isKnown && version.equals(watched.version)) {
+        if (isOver || watched.isKnown && version.equals(watched.version)) {
             return;
         }
         watched.isKnown = true;

@@ -28,7 +28,6 @@ import io.althing.api.v1.WatchConfigResponse;
 import io.althing.feature.config.service.ConfigAccess;
 import io.althing.feature.config.state.ConfigOperation;
 import io.althing.feature.config.state.ConfigPermission;
-import io.althing.feature.config.state.model.ClientReport;
 import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
@@ -38,7 +37,6 @@ import io.althing.platform.grpc.UnaryResponses;
 import io.althing.store.auth.Caller;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -53,13 +51,11 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
     private static final String CANARY = "canary";
 
     private final ConfigAccess access;
-    private final InstantSource clock;
     private final Set<ConfigWatch> watches = ConcurrentHashMap.newKeySet();
     private final ScheduledFuture<?> ticks;
 
-    public ConfigsService(ProtocolContext context, ConfigAccess access, InstantSource clock) {
+    public ConfigsService(ProtocolContext context, ConfigAccess access) {
         this.access = access;
-        this.clock = clock;
         this.ticks = context.timers()
                 .scheduleAtFixedRate(
                         () -> watches.forEach(ConfigWatch::sendProgress),
@@ -125,12 +121,10 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
                     request.getReleasesList().stream()
                             .map(each -> new ConfigOperation.Report(
                                     ConfigMessages.namespace(each.getSource().getNamespace()),
-                                    new ClientReport(
-                                            client,
-                                            each.getSource().getRelease(),
-                                            ConfigMessages.status(each.getStatus()),
-                                            each.getMessage(),
-                                            clock.millis()),
+                                    client,
+                                    each.getSource().getRelease(),
+                                    ConfigMessages.status(each.getStatus()),
+                                    each.getMessage(),
                                     request.getLease()))
                             .toList());
         });
@@ -187,7 +181,6 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
 
     @Override
     public void startCanary(StartCanaryRequest request, StreamObserver<ConfigChangeResponse> call) {
-        long after = request.getPromoteAfterMillis();
         respond(call, caller -> {
             RequiredField.check(request.hasFile(), "file", "the format and text of the file");
             RequiredField.check(request.hasRule(), "rule", "the clients that get the canary");
@@ -201,7 +194,7 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
                             ConfigMessages.file(request.getFile()),
                             ConfigMessages.rule(request.getRule()),
                             request.getHaltAfterFailures(),
-                            after == 0 ? 0 : Math.addExact(clock.millis(), after),
+                            request.getPromoteAfterMillis(),
                             0));
         });
     }
@@ -339,7 +332,7 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
         });
     }
 
-    /// The number of clients that follow namespaces at this member.
+    /// Returns the number of clients that follow namespaces at this member.
     public int watchCount() {
         return watches.size();
     }

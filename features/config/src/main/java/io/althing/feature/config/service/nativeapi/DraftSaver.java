@@ -3,12 +3,11 @@ package io.althing.feature.config.service.nativeapi;
 import io.althing.api.v1.SaveDraftRequest;
 import io.althing.api.v1.SaveDraftResponse;
 import io.althing.feature.config.service.ConfigAccess;
-import io.althing.feature.config.service.ConfigRefusals;
 import io.althing.feature.config.service.TextMerge;
 import io.althing.feature.config.state.ConfigOperation;
 import io.althing.feature.config.state.ConfigPermission;
 import io.althing.feature.config.state.ConfigReader;
-import io.althing.feature.config.state.ConfigResponse;
+import io.althing.feature.config.state.ConfigRefusal;
 import io.althing.feature.config.state.model.ChangeNote;
 import io.althing.feature.config.state.model.Draft;
 import io.althing.feature.config.state.model.NamespaceId;
@@ -81,18 +80,15 @@ record DraftSaver(ConfigAccess access) {
                     var save = new ConfigOperation.SaveDraft(id, file, state.releaseRevision(), draft);
                     return access.write(caller, request.getReason(), request.getRequest(), List.of(save))
                             .thenApply(DraftSaver::saved)
-                            .exceptionallyCompose(failure -> attempts > 1 && isChanged(failure)
-                                    ? save(caller, request, attempts - 1)
-                                    : CompletableFuture.failedFuture(failure));
+                            .exceptionallyCompose(
+                                    failure -> attempts > 1 && GrpcErrors.hasReason(failure, ConfigRefusal.CHANGED)
+                                            ? save(caller, request, attempts - 1)
+                                            : CompletableFuture.failedFuture(failure));
                 });
     }
 
     private static SaveDraftResponse saved(long revision) {
         return SaveDraftResponse.newBuilder().setDraft(revision).build();
-    }
-
-    private static boolean isChanged(Throwable failure) {
-        return ConfigRefusals.reason(GrpcErrors.of(failure)).equals(ConfigResponse.Reason.CHANGED.name());
     }
 
     /// @param isOfDraft whether the request changes the text of the draft, so that only the release

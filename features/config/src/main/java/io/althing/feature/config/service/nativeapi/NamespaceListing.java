@@ -18,11 +18,13 @@ import io.althing.feature.config.state.ConfigReader;
 import io.althing.feature.config.state.model.Canary;
 import io.althing.feature.config.state.model.ChangeNote;
 import io.althing.feature.config.state.model.ClientReport;
+import io.althing.feature.config.state.model.CurrentReleases;
 import io.althing.feature.config.state.model.Draft;
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.Release;
 import io.althing.feature.config.state.model.ReleaseKind;
+import io.althing.platform.grpc.PageLimit;
 import io.althing.store.auth.Caller;
 import java.util.List;
 
@@ -30,8 +32,6 @@ import java.util.List;
 ///
 /// @param caller gets only what it may read
 record NamespaceListing(ConfigAccess access, ConfigReader reader, Caller caller) {
-    private static final int NAMESPACES = 100;
-    private static final int NAMESPACES_MAX = 1_000;
     private static final int RELEASES = 20;
     private static final int RELEASES_MAX = 100;
 
@@ -39,32 +39,25 @@ record NamespaceListing(ConfigAccess access, ConfigReader reader, Caller caller)
     private static final long TEXT_LENGTH_MAX = 8L * NamespaceFile.TEXT_LENGTH_MAX;
 
     ListNamespacesResponse list(ListNamespacesRequest request) {
-        int limit = limit(request.getLimit(), NAMESPACES, NAMESPACES_MAX);
-        String page = request.getPage();
-        var found = reader.namespaces(request.getNamesList(), page.isEmpty() ? null : NamespaceId.parse(page), limit);
-        var response = ListNamespacesResponse.newBuilder().setRevision(reader.storeRevision());
-        for (NamespaceId id : found) {
-            if (access.mayRead(caller, ConfigPermission.RELEASES, id)) {
-                response.addNamespaces(listed(id));
-            }
-        }
-        return found.size() < limit
-                ? response.build()
-                : response.setNextPage(found.getLast().path()).build();
+        var page = reader.page(
+                request.getNamesList(),
+                request.getPage(),
+                PageLimit.of(request.getLimit()),
+                id -> access.mayRead(caller, ConfigPermission.RELEASES, id));
+        var response = ListNamespacesResponse.newBuilder()
+                .setRevision(reader.storeRevision())
+                .setNextPage(page.token());
+        page.rows().forEach(row -> response.addNamespaces(listed(row.key(), row.value())));
+        return response.build();
     }
 
-    private static int limit(int requested, int usual, int most) {
-        return requested <= 0 ? usual : Math.min(requested, most);
-    }
-
-    private ListedNamespace listed(NamespaceId id) {
-        var current = reader.current(id);
+    private ListedNamespace listed(NamespaceId id, CurrentReleases current) {
         return ListedNamespace.newBuilder()
                 .setNamespace(ConfigMessages.message(id))
                 .setRelease(current.release())
                 .setHasDraft(reader.draft(id) != null)
                 .setCanaries(current.canaries().size())
-                .setClients(reader.reports(id).size())
+                .setClients(reader.reportCount(id))
                 .build();
     }
 
@@ -90,7 +83,7 @@ record NamespaceListing(ConfigAccess access, ConfigReader reader, Caller caller)
 
     ConfigHistoryResponse history(NamespaceId id, ConfigHistoryRequest request) {
         long before = request.getBefore() <= 0 ? Long.MAX_VALUE : request.getBefore();
-        int limit = limit(request.getLimit(), RELEASES, RELEASES_MAX);
+        int limit = request.getLimit() <= 0 ? RELEASES : Math.min(request.getLimit(), RELEASES_MAX);
         var response = ConfigHistoryResponse.newBuilder().setRevision(reader.storeRevision());
         long length = 0;
         while (response.getReleasesCount() < limit && length < TEXT_LENGTH_MAX) {

@@ -76,7 +76,7 @@ public final class SpringCloudConfig {
             var all = new LinkedHashSet<NamespaceId>();
             for (String environment : environments) {
                 for (String application : applications) {
-                    all.add(new NamespaceId(NamespaceId.DEFAULT, application, environment, label, SHARED));
+                    all.add(NamespaceId.checked(NamespaceId.DEFAULT, application, environment, label, SHARED));
                 }
             }
             if (all.size() > NAMESPACES_MAX) {

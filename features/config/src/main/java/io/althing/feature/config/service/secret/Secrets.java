@@ -1,10 +1,14 @@
 package io.althing.feature.config.service.secret;
 
+import io.althing.feature.config.state.ConfigRefusal;
 import io.althing.feature.config.state.model.DataKey;
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.grpc.GrpcErrors;
 import io.althing.store.data.Bytes;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -16,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.crypto.AEADBadTagException;
@@ -56,54 +61,51 @@ public final class Secrets {
     private static final int TAG_BITS = 128;
     private static final int CACHE_MAX = 10_000;
 
-    private final SecureRandom random = new SecureRandom();
-    private final String setting;
-    private volatile @Nullable MasterKeys masterKeys;
+    private final @Nullable MasterKeys masterKeys;
+    private final RandomGenerator random;
 
     /// Decrypted data keys: a master key may be in another process.
     private final Map<DataKey, SecretKey> dataKeys = new ConcurrentHashMap<>();
 
-    /// @param setting where the master keys are, as for `--secret-keys`; empty for none
-    public Secrets(String setting) {
-        this.setting = setting;
+    /// @param masterKeys null for none
+    /// @param random makes keys and nonces; any thread
+    public Secrets(@Nullable MasterKeys masterKeys, RandomGenerator random) {
+        this.masterKeys = masterKeys;
+        this.random = random;
     }
 
-    /// Sets the master keys for all protocols of a member, and opens them, so that a mistake is found
-    /// at the start.
+    /// Opens the master keys, so that a mistake is found at the start.
     ///
-    /// @param setting as for the constructor
+    /// @param setting where they are, as for `--secret-keys`; empty for none
     /// @throws IOException if it names keys that do not exist; the message says what to do
-    public static void provide(ProtocolContext context, String setting) throws IOException {
-        var secrets = new Secrets(setting);
-        if (secrets.isOn()) {
-            secrets.masterKeys();
-        }
-        context.provide(Secrets.class, secrets);
+    public static Secrets open(String setting) throws IOException {
+        return new Secrets(setting.isEmpty() ? null : MasterKeys.open(setting), new SecureRandom());
     }
 
-    /// Returns those of a member.
+    /// Returns the secrets of a member.
     public static Secrets of(ProtocolContext context) {
-        return context.shared(Secrets.class, _ -> new Secrets(""));
+        return context.shared(Secrets.class, _ -> new Secrets(null, new SecureRandom()));
     }
 
-    /// Whether there are master keys.
+    /// Returns whether there are master keys.
     public boolean isOn() {
-        return !setting.isEmpty();
+        return masterKeys != null;
     }
 
-    /// Opened with the first use.
-    ///
     /// @throws IOException if there are none; the message says what to do
     public MasterKeys masterKeys() throws IOException {
-        var open = masterKeys;
-        if (open == null) {
-            if (!isOn()) {
-                throw new IOException("secrets need a master key: start each member with --secret-keys");
-            }
-            open = MasterKeys.open(setting);
-            masterKeys = open;
+        if (masterKeys == null) {
+            throw new IOException("secrets need a master key: start each member with --secret-keys");
         }
-        return open;
+        return masterKeys;
+    }
+
+    /// Returns the error of a request that needed a master key in vain. Another member may have the key.
+    public static StatusRuntimeException unavailable(NamespaceId namespace, IOException problem) {
+        String text =
+                "the secrets of " + namespace.path() + " cannot be encrypted or decrypted: " + problem.getMessage();
+        return GrpcErrors.withReason(
+                Status.UNAVAILABLE.withDescription(text).withCause(problem), ConfigRefusal.NO_MASTER_KEY.name());
     }
 
     /// Whether a text has a mark of a secret that is not encrypted yet.

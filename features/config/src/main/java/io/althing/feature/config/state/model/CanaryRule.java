@@ -1,5 +1,6 @@
 package io.althing.feature.config.state.model;
 
+import io.althing.platform.encoding.Validated;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.SortedSet;
@@ -12,21 +13,25 @@ import java.util.zip.CRC32;
 /// @param ips `*` for all
 /// @param zones the share is one of the clients in these zones; empty for all zones
 /// @param percent 0 to 100. Clients that are in a share are also in each larger one
-public record CanaryRule(SortedSet<String> ips, SortedSet<String> labels, SortedSet<String> zones, int percent) {
+public record CanaryRule(SortedSet<String> ips, SortedSet<String> labels, SortedSet<String> zones, int percent)
+        implements Validated {
     private static final String ALL = "*";
     private static final int PERCENT_MAX = 100;
 
     /// Spreads ids that differ in their last digit only.
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
-    /// @throws IllegalArgumentException if the percentage is out of its range
     public CanaryRule {
-        if (percent < 0 || percent > PERCENT_MAX) {
-            throw new IllegalArgumentException("the percentage of a canary must be 0 to 100, not " + percent);
-        }
         ips = Collections.unmodifiableSortedSet(new TreeSet<>(ips));
         labels = Collections.unmodifiableSortedSet(new TreeSet<>(labels));
         zones = Collections.unmodifiableSortedSet(new TreeSet<>(zones));
+    }
+
+    @Override
+    public void validate() {
+        if (percent < 0 || percent > PERCENT_MAX) {
+            throw new IllegalArgumentException("the percentage of a canary must be 0 to 100, not " + percent);
+        }
     }
 
     /// @param namespace so that not always the same clients take the risk
@@ -40,7 +45,7 @@ public record CanaryRule(SortedSet<String> ips, SortedSet<String> labels, Sorted
                 || (zones.isEmpty() || zones.contains(client.zone())) && share(client, namespace) < percent;
     }
 
-    /// A number from 0 to 99 that depends on the client and the namespace only.
+    /// Returns a number from 0 to 99 that depends on the client and the namespace only.
     private static int share(ConfigClient client, NamespaceId namespace) {
         var hash = new CRC32();
         hash.update((namespace.path() + "/" + client.id()).getBytes(StandardCharsets.UTF_8));

@@ -1,5 +1,6 @@
 package io.althing.feature.config.state.model;
 
+import io.althing.platform.encoding.Validated;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -10,22 +11,34 @@ import java.util.TreeSet;
 /// @param id the same after a restart, such as the name of a pod
 /// @param zone a data centre or availability zone. A cluster with this name is preferred to the
 ///     default cluster
-public record ConfigClient(String id, String ip, String zone, SortedSet<String> labels) {
+public record ConfigClient(String id, String ip, String zone, SortedSet<String> labels) implements Validated {
     /// Reads what clients get that match no canary.
     public static final ConfigClient NONE = new ConfigClient("", "", "", Collections.emptySortedSet());
 
     /// Descriptions are replicated with each report, and a client that may read a file can send them.
     public static final int LENGTH_MAX = 2_048;
 
-    /// @throws IllegalArgumentException if the id has control characters
     public ConfigClient {
-        if (id.chars().anyMatch(Character::isISOControl)) {
-            throw new IllegalArgumentException("the id of a client must not have control characters");
-        }
         labels = Collections.unmodifiableSortedSet(new TreeSet<>(labels));
     }
 
-    /// Whether all parts together have more than [#LENGTH_MAX] characters.
+    /// Returns the client that a request describes.
+    ///
+    /// @throws IllegalArgumentException if the id has control characters
+    public static ConfigClient checked(String id, String ip, String zone, SortedSet<String> labels) {
+        var client = new ConfigClient(id, ip, zone, labels);
+        client.validate();
+        return client;
+    }
+
+    @Override
+    public void validate() {
+        if (id.chars().anyMatch(Character::isISOControl)) {
+            throw new IllegalArgumentException("the id of a client must not have control characters");
+        }
+    }
+
+    /// Returns whether all parts together have more than [#LENGTH_MAX] characters.
     public boolean isTooLong() {
         int ofLabels = labels.stream().mapToInt(String::length).sum();
         return id.length() + ip.length() + zone.length() + ofLabels > LENGTH_MAX;

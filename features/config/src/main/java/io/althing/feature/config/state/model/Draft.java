@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param reviews of this revision; one for each reviewer
 /// @param schedule null if its release is not scheduled
 /// @param problem why it was not released as scheduled: the name of a
-///     `io.althing.feature.config.state.ConfigResponse.Reason`; empty for none
+///     `io.althing.feature.config.state.ConfigRefusal`; empty for none
 public record Draft(
         NamespaceId namespace,
         long revision,

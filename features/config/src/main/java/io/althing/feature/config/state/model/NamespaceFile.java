@@ -1,5 +1,6 @@
 package io.althing.feature.config.state.model;
 
+import io.althing.platform.encoding.Validated;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -7,16 +8,11 @@ import java.util.TreeMap;
 /// The content of a namespace, exactly as it was written. Secrets in the text are encrypted.
 ///
 /// @param labels what protocols keep beside the text, such as Nacos' `encryptedDataKey`
-public record NamespaceFile(FileFormat format, String text, SortedMap<String, String> labels) {
+public record NamespaceFile(FileFormat format, String text, SortedMap<String, String> labels) implements Validated {
     /// A request must fit into one log entry.
     public static final int TEXT_LENGTH_MAX = 1 << 20;
 
-    /// @throws IllegalArgumentException if the text is longer than 1,048,576 characters
     public NamespaceFile {
-        if (text.length() > TEXT_LENGTH_MAX) {
-            throw new IllegalArgumentException("the file has " + text.length() + " characters, the limit is "
-                    + TEXT_LENGTH_MAX + ": divide it into several namespaces");
-        }
         labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     }
 
@@ -24,7 +20,18 @@ public record NamespaceFile(FileFormat format, String text, SortedMap<String, St
         this(format, text, Collections.emptySortedMap());
     }
 
+    /// @throws IllegalArgumentException if the text is longer than 1,048,576 characters
     public NamespaceFile withText(String other) {
-        return new NamespaceFile(format, other, labels);
+        var file = new NamespaceFile(format, other, labels);
+        file.validate();
+        return file;
+    }
+
+    @Override
+    public void validate() {
+        if (text.length() > TEXT_LENGTH_MAX) {
+            throw new IllegalArgumentException("the file has " + text.length() + " characters, the limit is "
+                    + TEXT_LENGTH_MAX + ": divide it into several namespaces");
+        }
     }
 }

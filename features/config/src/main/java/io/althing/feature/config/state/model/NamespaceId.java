@@ -1,5 +1,6 @@
 package io.althing.feature.config.state.model;
 
+import io.althing.platform.encoding.Validated;
 import java.util.List;
 
 /// Names a namespace: one file of configuration, which is released and read as a whole. All
@@ -12,16 +13,26 @@ import java.util.List;
 /// | environment | first segment of the path, if any | tenant; the public one is `default` |
 /// | cluster | cluster | `default` |
 /// | name | namespace, without `.properties` | dataId |
-public record NamespaceId(String organisation, String application, String environment, String cluster, String name) {
+public record NamespaceId(String organisation, String application, String environment, String cluster, String name)
+        implements Validated {
     /// The organisation, environment and cluster of requests that name none.
     public static final String DEFAULT = "default";
 
     private static final int NAME_LENGTH_MAX = 256;
-    private static final int NAMES = 5;
 
+    /// Returns the namespace that a request names.
+    ///
     /// @throws IllegalArgumentException if a part is empty, longer than 256 characters, or has a
     ///     slash or control characters
-    public NamespaceId {
+    public static NamespaceId checked(
+            String organisation, String application, String environment, String cluster, String name) {
+        var id = new NamespaceId(organisation, application, environment, cluster, name);
+        id.validate();
+        return id;
+    }
+
+    @Override
+    public void validate() {
         check("organisation", organisation);
         check("application", application);
         check("environment", environment);
@@ -29,7 +40,7 @@ public record NamespaceId(String organisation, String application, String enviro
         check("namespace", name);
     }
 
-    /// Whether a text can be one of the names. Half of a surrogate pair would be stored as `?`.
+    /// Returns whether a text can be one of the names. Half of a surrogate pair would be stored as `?`.
     public static boolean isName(String text) {
         return !text.isEmpty()
                 && text.length() <= NAME_LENGTH_MAX
@@ -46,28 +57,22 @@ public record NamespaceId(String organisation, String application, String enviro
         }
     }
 
-    /// A namespace of the default organisation, environment and cluster.
+    /// Returns a namespace of the default organisation, environment and cluster.
     public static NamespaceId of(String application, String name) {
         return new NamespaceId(DEFAULT, application, DEFAULT, DEFAULT, name);
     }
 
-    /// @param path as [#path] returns it
-    /// @throws IllegalArgumentException if it has not five names
-    public static NamespaceId parse(String path) {
-        var names = List.of(path.split("/", -1));
-        if (names.size() != NAMES) {
-            throw new IllegalArgumentException(
-                    "must be organisation/application/environment/cluster/namespace, not \"" + path + "\"");
-        }
-        return new NamespaceId(names.get(0), names.get(1), names.get(2), names.get(3), names.get(4));
-    }
-
-    /// The same namespace in another cluster.
+    /// Returns the same namespace in another cluster.
     public NamespaceId inCluster(String other) {
         return new NamespaceId(organisation, application, environment, other, name);
     }
 
-    /// For permissions, the audit log and people:
+    /// Returns the five names, from the organisation on.
+    public List<String> names() {
+        return List.of(organisation, application, environment, cluster, name);
+    }
+
+    /// Returns the name for permissions, the audit log and people:
     /// `organisation/application/environment/cluster/name`.
     public String path() {
         return String.join("/", organisation, application, environment, cluster, name);

@@ -1,5 +1,6 @@
 package io.althing.feature.config.state.model;
 
+import io.althing.platform.encoding.Validated;
 import org.jspecify.annotations.Nullable;
 
 /// Rules of a namespace. They apply to it in all clusters.
@@ -17,14 +18,14 @@ public record NamespaceSettings(
         @Nullable NamespaceId parent,
         int approvals,
         int releasesKept,
-        String schema) {
+        String schema)
+        implements Validated {
     public static final NamespaceSettings DEFAULT = new NamespaceSettings("", false, null, 0, 0, "");
 
     private static final int TEXT_LENGTH_MAX = 64 << 10;
 
-    /// @throws IllegalArgumentException if a number is negative or a text longer than 65,536
-    ///     characters
-    public NamespaceSettings {
+    @Override
+    public void validate() {
         if (approvals < 0 || releasesKept < 0) {
             throw new IllegalArgumentException("the numbers of approvals and kept releases must be 0 or more");
         }

@@ -1,6 +1,6 @@
 package io.althing.feature.config.state.model;
 
-/// How a release came about. Ordinals are on disk: constants are only ever added at the end.
+/// How a release came about.
 public enum ReleaseKind {
     PUBLISHED,
     /// Has the file of an earlier release.

@@ -1,7 +1,6 @@
 package io.althing.feature.config.state.model;
 
-/// What became of a release at a client. Ordinals are on disk: constants are only ever added at the
-/// end.
+/// What became of a release at a client.
 public enum ReportStatus {
     /// It was sent to the client, whose protocol cannot confirm more.
     SENT,

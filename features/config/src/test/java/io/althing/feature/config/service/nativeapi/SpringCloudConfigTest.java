@@ -20,7 +20,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.time.InstantSource;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -28,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class SpringCloudConfigTest {
     private final SoloMember member = new SoloMember();
     private final ProtocolContext context = new ProtocolContext(member, TestOptions.DEFAULT);
-    private final ConfigAccess access = new ConfigAccess(context, InstantSource.system(), "test");
+    private final ConfigAccess access = new ConfigAccess(context);
     private final HttpPort port = new HttpPort(new HttpEndpoint(
             null, 1 << 20, new SpringCloudConfig(context, access).route().handler()));
     private final HttpClient client = HttpClient.newHttpClient();
@@ -37,7 +36,6 @@ class SpringCloudConfigTest {
     void close() {
         client.close();
         port.close();
-        access.close();
         context.close();
         member.close();
     }

@@ -17,12 +17,12 @@ import java.util.Locale;
 /// @param lastModified in milliseconds since 1970
 /// @param isBeta whether only some clients get it
 /// @param revision only grows
-public record ConfigFile(
+public record NacosConfigFile(
         String text, String md5, String type, String dataKey, long lastModified, boolean isBeta, long revision) {
-    static ConfigFile of(EffectiveConfig config) {
+    static NacosConfigFile of(EffectiveConfig config) {
         NamespaceFile file = config.file();
         String format = file.format().name().toLowerCase(Locale.ROOT);
-        return new ConfigFile(
+        return new NacosConfigFile(
                 file.text(),
                 md5(file.text()),
                 file.labels().getOrDefault(Publication.TYPE, format),

@@ -1,7 +1,6 @@
 package io.althing.protocol.nacos.config;
 
 import io.althing.feature.config.service.ConfigAccess;
-import io.althing.feature.config.service.ConfigSubscription;
 import io.althing.feature.config.service.SentReleases;
 import io.althing.feature.config.state.ConfigOperation;
 import io.althing.feature.config.state.ConfigPermission;
@@ -11,6 +10,7 @@ import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.Release;
 import io.althing.feature.config.state.model.ReleaseKind;
+import io.althing.platform.read.Subscription;
 import io.althing.store.auth.Caller;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -21,13 +21,12 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The configuration in Nacos' terms, for its gRPC and its HTTP API. No method blocks; futures fail
 /// with a [StatusRuntimeException].
-public final class Configs {
+public final class NacosConfigs {
     private static final String PUBLIC_TENANT = "public";
 
     /// The environment of the tenant `default`, which in Nacos is a tenant like any other: the
@@ -46,7 +45,7 @@ public final class Configs {
     private final String organisation;
 
     /// @param organisation the one whose namespaces Nacos' clients use
-    public Configs(ConfigAccess access, SentReleases sent, String organisation) {
+    public NacosConfigs(ConfigAccess access, SentReleases sent, String organisation) {
         this.access = access;
         this.sent = sent;
         this.organisation = organisation;
@@ -65,7 +64,7 @@ public final class Configs {
                         OF_DEFAULT_TENANT + " is the environment of the tenant default: name that tenant");
             default -> given;
         };
-        return new NamespaceId(
+        return NamespaceId.checked(
                 organisation,
                 group == null || group.isBlank() ? DEFAULT_GROUP : group,
                 environment,
@@ -78,15 +77,15 @@ public final class Configs {
     /// @param tag that the request names. As in Nacos, the file for all clients is then no result;
     ///     empty for none
     /// @return empty if there is no such file
-    public CompletableFuture<Optional<ConfigFile>> find(
+    public CompletableFuture<Optional<NacosConfigFile>> find(
             Caller caller, NamespaceId namespace, ConfigClient client, String tag) {
         return access.read(caller, namespace, client, 0)
                 .thenApply(config -> {
                     if (!tag.isBlank() && config.release().kind() != ReleaseKind.CANARY) {
-                        return Optional.<ConfigFile>empty();
+                        return Optional.<NacosConfigFile>empty();
                     }
                     sent.add(client, config);
-                    return Optional.of(ConfigFile.of(config));
+                    return Optional.of(NacosConfigFile.of(config));
                 })
                 .exceptionally(error -> valueIfMissing(error, Optional.empty()));
     }
@@ -148,7 +147,7 @@ public final class Configs {
     private CompletableFuture<Long> releaseWithMd5(Caller caller, NamespaceId namespace, String md5) {
         return access.read(caller, namespace, ConfigClient.NONE, 0)
                 .thenApply(config -> {
-                    if (!ConfigFile.md5(config.file().text()).equals(md5)) {
+                    if (!NacosConfigFile.md5(config.file().text()).equals(md5)) {
                         throw Status.FAILED_PRECONDITION
                                 .withDescription("the configuration has another MD5 sum: read it again")
                                 .asRuntimeException();
@@ -197,7 +196,13 @@ public final class Configs {
     }
 
     /// Calls back with each change that may concern a client, as [ConfigAccess#subscribe] does.
-    ConfigSubscription subscribe(NamespaceId namespace, ConfigClient client, long knownRevision, LongConsumer changed) {
-        return access.subscribe(namespace, client, knownRevision, changed);
+    Subscription subscribe(
+            Caller caller,
+            NamespaceId namespace,
+            ConfigClient client,
+            long knownRevision,
+            Runnable changed,
+            Runnable onEnd) {
+        return access.subscribe(caller, namespace, client, knownRevision, _ -> changed.run(), _ -> onEnd.run());
     }
 }

@@ -1,0 +1,68 @@
+package io.althing.feature.config.service;
+
+import io.althing.feature.config.state.ConfigModule;
+import io.althing.feature.config.state.ConfigRequest;
+import io.althing.platform.controller.Controller;
+import io.althing.platform.controller.ControllerContext;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.store.command.Command;
+import io.althing.store.command.CommandResult;
+import java.util.concurrent.CompletionStage;
+
+/// Replicates the [SentReleases] of this member as reports.
+///
+/// Their clients do not say when they stop. So the reports of some minutes share a lease that is not
+/// renewed, and later reports get the next one: those of clients that have stopped to read end with
+/// their lease. Reports that are lost are made again with the next lease.
+public final class SentReleaseReporter implements Controller {
+    /// Between two requests, so that reports add little to the log.
+    private static final long PAUSE_MILLIS = 1_000;
+
+    private final ControllerContext context;
+    private final SentReleases sent;
+    private long lease;
+    private boolean isPaused;
+
+    public SentReleaseReporter(ControllerContext context) {
+        this.context = context;
+        this.sent = context.provided(SentReleases.class);
+        sent.onAdded(context::wake);
+    }
+
+    @Override
+    public long waitMillis(long nowMillis) {
+        return isPaused || sent.isEmpty() ? IDLE : 0;
+    }
+
+    @Override
+    public CompletionStage<Long> reconcile(long nowMillis) {
+        if (lease == 0) {
+            return grantLease();
+        }
+        isPaused = true;
+        context.schedule(PAUSE_MILLIS, () -> {
+            isPaused = false;
+            context.wake();
+        });
+        return context.write(ConfigModule.MACHINE, ConfigRequest.ofMember(sent.take(lease)))
+                .thenApply(_ -> IDLE);
+    }
+
+    private CompletionStage<Long> grantLease() {
+        var periods = context.provided(ConfigPeriods.class);
+        long id = context.member().randomId();
+        var grant = new Command.GrantLease(id, periods.reportLeaseTtl()).onBehalfOf(ControllerContext.MEMBER);
+        return context.<CommandResult>ask(reply -> context.member().write(grant, reply))
+                .thenApply(result -> {
+                    if (result instanceof CommandResult.Failed failed) {
+                        throw GrpcErrors.of(failed.failure());
+                    }
+                    lease = id;
+                    context.schedule(periods.reportLeaseUsed().toMillis(), () -> {
+                        lease = 0;
+                        sent.forget();
+                    });
+                    return 0L;
+                });
+    }
+}

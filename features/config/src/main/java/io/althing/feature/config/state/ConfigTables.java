@@ -1,0 +1,95 @@
+package io.althing.feature.config.state;
+
+import io.althing.feature.config.state.model.ClientReport;
+import io.althing.feature.config.state.model.CurrentReleases;
+import io.althing.feature.config.state.model.DataKey;
+import io.althing.feature.config.state.model.Draft;
+import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.feature.config.state.model.NamespaceSettings;
+import io.althing.feature.config.state.model.Release;
+import io.althing.feature.config.state.model.ScheduledRelease;
+import io.althing.platform.state.Empty;
+import io.althing.platform.state.Table;
+import io.althing.platform.state.Timer;
+import java.util.List;
+
+/// The tables of the configuration. Settings and data keys apply to all clusters, and are stored for
+/// the default one.
+final class ConfigTables {
+    /// @param order the negated revision, so that the newest release comes first
+    record ReleaseKey(NamespaceId namespace, long order) {
+        static ReleaseKey of(NamespaceId namespace, long revision) {
+            return new ReleaseKey(namespace, -revision);
+        }
+    }
+
+    record PublicName(String organisation, String environment, String name) {
+        static PublicName of(NamespaceId id) {
+            return new PublicName(id.organisation(), id.environment(), id.name());
+        }
+    }
+
+    /// @param canary the one that is promoted; empty to release the draft
+    record Due(long dueMillis, NamespaceId namespace, String canary) implements Timer {}
+
+    record ReportKey(NamespaceId namespace, String client) {}
+
+    record ReportAddress(NamespaceId namespace, String ip, String client) {}
+
+    record DataKeyId(NamespaceId namespace, long number) {
+        static DataKeyId of(NamespaceId namespace, long number) {
+            return new DataKeyId(namespace.inCluster(NamespaceId.DEFAULT), number);
+        }
+    }
+
+    static final Table<Due, Empty> DUE_CANARIES = Table.ofKeys(1, "due canaries", Due.class);
+
+    /// A row is never deleted, so its revision is that of the last change that clients see.
+    static final Table<NamespaceId, CurrentReleases> CURRENT = Table.of(
+                    2, "current releases", NamespaceId.class, CurrentReleases.class)
+            .indexedBy(
+                    DUE_CANARIES,
+                    (id, current) -> current.canaries().stream()
+                            .filter(canary -> canary.promoteAtMillis() != 0 && !canary.isHalted())
+                            .map(canary -> new Due(canary.promoteAtMillis(), id, canary.name()))
+                            .toList());
+
+    static final Table<ReleaseKey, Release> RELEASES = Table.of(3, "releases", ReleaseKey.class, Release.class);
+
+    static final Table<Due, Empty> DUE_DRAFTS = Table.ofKeys(4, "due drafts", Due.class);
+
+    static final Table<NamespaceId, Draft> DRAFTS = Table.of(5, "drafts", NamespaceId.class, Draft.class)
+            .indexedBy(
+                    DUE_DRAFTS,
+                    (id, draft) -> draft.schedule() instanceof ScheduledRelease schedule
+                            ? List.of(new Due(schedule.atMillis(), id, ""))
+                            : List.of());
+
+    static final Table<NamespaceId, NamespaceSettings> SETTINGS =
+            Table.of(6, "settings", NamespaceId.class, NamespaceSettings.class);
+
+    /// The application that has the public namespace of a name. When it is public no more, the row stays
+    /// with an empty text, so that clients see the change.
+    static final Table<PublicName, String> PUBLIC_OWNERS = Table.of(7, "public owners", PublicName.class, String.class);
+
+    static final Table<ReportAddress, Empty> REPORT_ADDRESSES =
+            Table.ofKeys(8, "report addresses", ReportAddress.class);
+
+    /// Each row is attached to the lease of its client.
+    static final Table<ReportKey, ClientReport> REPORTS = Table.of(9, "reports", ReportKey.class, ClientReport.class)
+            .indexedBy(
+                    REPORT_ADDRESSES,
+                    (key, report) -> List.of(
+                            new ReportAddress(key.namespace, report.client().ip(), key.client)));
+
+    static final Table<DataKeyId, DataKey> DATA_KEYS = Table.of(10, "data keys", DataKeyId.class, DataKey.class);
+
+    /// By the last byte of the requests' numbers.
+    static final Table<Long, AppliedRequests> APPLIED =
+            Table.of(11, "applied requests", Long.class, AppliedRequests.class);
+
+    static final List<Table<?, ?>> ALL =
+            List.of(CURRENT, RELEASES, DRAFTS, SETTINGS, PUBLIC_OWNERS, REPORTS, DATA_KEYS, APPLIED);
+
+    private ConfigTables() {}
+}

@@ -1,0 +1,114 @@
+package io.althing.feature.config.simulation;
+
+import io.althing.feature.config.service.ConfigPeriods;
+import io.althing.feature.config.service.SentReleases;
+import io.althing.feature.config.service.secret.Secrets;
+import io.althing.feature.config.state.ConfigModule;
+import io.althing.feature.config.state.ConfigReader;
+import io.althing.simulation.Workload;
+import io.althing.simulation.WorkloadContext;
+import io.althing.simulation.cluster.SimMember;
+import io.althing.simulation.workload.ModuleClients;
+import io.althing.store.StoreView;
+import io.althing.store.command.Command;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// Editors and readers of configuration, and master keys that change. The members' controllers report
+/// what readers were sent. A run ends only when they have released what is due and rotated the keys.
+final class ConfigWorkload implements Workload {
+    private static final int FIRST_CLIENT = 301;
+    private static final ConfigPeriods PERIODS =
+            new ConfigPeriods(Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofSeconds(5));
+
+    /// The master keys fail once in so many uses, until the faults are healed.
+    private static final int USES_PER_FAILURE = 10;
+
+    private final WorkloadContext context;
+    private final ConfigRequests requests;
+
+    /// The collection of each member's current process, by the id of the member.
+    private final Map<Long, SentReleases> sent = new TreeMap<>();
+
+    /// The cluster's time when the faults were healed. The master key stays the same from then on.
+    private long calmMillis = Long.MAX_VALUE;
+
+    ConfigWorkload(WorkloadContext context) {
+        this.context = context;
+        this.requests = new ConfigRequests(context.cluster()::timeMillis);
+    }
+
+    @Override
+    public <T> @Nullable T provide(Class<T> type, SimMember member) {
+        if (type == Secrets.class) {
+            var random = context.scheduler().randomness().of("secrets-" + member.incarnation(), member.id.value());
+            var masterKeys = new SimulatedMasterKeys(
+                    () -> isCalm() ? calmMillis : member.wallMillis(),
+                    () -> !isCalm() && random.nextInt(USES_PER_FAILURE) == 0);
+            return type.cast(new Secrets(masterKeys, random));
+        }
+        if (type == SentReleases.class) {
+            sent.put(member.id.value(), new SentReleases());
+            return type.cast(sent.get(member.id.value()));
+        }
+        return type == ConfigPeriods.class ? type.cast(PERIODS) : null;
+    }
+
+    @Override
+    public void start() {
+        int clients = context.conditions().configClients();
+        new ModuleClients(context.scheduler(), context.recorder(), this::next, FIRST_CLIENT, clients).start();
+    }
+
+    /// Before each request, a program reads a file over a protocol without reports.
+    private Command next(StoreView store, RandomGenerator random) {
+        context.recorder().anyMember(random).ifPresent(member -> {
+            var id = ConfigRequests.NAMESPACES.get(random.nextInt(ConfigRequests.NAMESPACES.size()));
+            var config = reader(member).read(id, ConfigRequests.TESTER);
+            var collection = sent.get(member.id.value());
+            if (config != null && collection != null) {
+                collection.add(ConfigRequests.TESTER, config);
+            }
+        });
+        return requests.next(store, random);
+    }
+
+    private static ConfigReader reader(SimMember member) {
+        return new ConfigReader(member.member().store().keys(ConfigModule.NUMBER));
+    }
+
+    private boolean isCalm() {
+        return calmMillis != Long.MAX_VALUE;
+    }
+
+    @Override
+    public void calm() {
+        calmMillis = context.cluster().timeMillis();
+    }
+
+    @Override
+    public boolean isOver() {
+        if (context.conditions().configClients() == 0) {
+            return true;
+        }
+        String masterKey = new SimulatedMasterKeys(() -> calmMillis, () -> false).current();
+        return context.cluster()
+                .leader()
+                .map(ConfigWorkload::reader)
+                .filter(reader -> reader.nextDueMillis() > calmMillis
+                        && ConfigRequests.NAMESPACES.stream()
+                                .flatMap(id -> reader.dataKeys(id).stream())
+                                .allMatch(key -> key.masterKey().equals(masterKey)))
+                .isPresent();
+    }
+
+    @Override
+    public long check() {
+        var config = new ConfigCheck(context.history(ConfigModule.NUMBER).history(), requests);
+        config.check(context.recorder().calls());
+        return config.checked();
+    }
+}
