@@ -73,7 +73,8 @@ public final class Table<K, V> {
     }
 
     /// Returns this table with an index, which [#put] and [#delete] keep up to date. Entries are attached
-    /// to the lease of their row. An index cannot be added to a table that has rows.
+    /// to the lease of their row. Several tables may share an index. An index cannot be added to a table
+    /// that has rows.
     ///
     /// @param keysOf returns the keys of a row in the index, which no other row may have; none to leave
     ///     the row out
@@ -202,7 +203,7 @@ public final class Table<K, V> {
     }
 
     /// @throws IllegalStateException if a row is not stored as this build would store it, or an index differs
-    void check(KeyspaceView keys) {
+    void check(KeyspaceView keys, List<Table<?, ?>> tables) {
         if (valueCodec.type() == Subspace.Rows.class) {
             return;
         }
@@ -214,14 +215,22 @@ public final class Table<K, V> {
             }
         }
         for (Index<K, V, ?> index : indexes) {
-            List<Bytes> expected = rows.stream()
-                    .flatMap(row -> index.entries(row.key(), row.value()).stream())
+            List<Bytes> expected = tables.stream()
+                    .flatMap(table -> table == this
+                            ? rows.stream().flatMap(row -> index.entries(row.key(), row.value()).stream())
+                            : table.entriesIn(index.table, keys))
                     .toList();
             if (expected.size() != index.table.all().count(keys)
                     || expected.stream().anyMatch(each -> keys.get(each) == null)) {
                 throw new IllegalStateException("the index " + index.table + " differs from " + name);
             }
         }
+    }
+
+    private Stream<Bytes> entriesIn(Table<?, ?> indexTable, KeyspaceView keys) {
+        return indexes.stream()
+                .filter(index -> index.table == indexTable)
+                .flatMap(index -> all().scan(keys).flatMap(row -> index.entries(row.key(), row.value()).stream()));
     }
 
     @Override

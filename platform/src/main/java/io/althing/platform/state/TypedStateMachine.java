@@ -149,7 +149,7 @@ public abstract class TypedStateMachine<O> implements StateMachineModule {
                 != tables.stream().mapToInt(table -> table.all().count(keys)).sum()) {
             throw new IllegalStateException(name + " has rows of a table that it does not list");
         }
-        tables.forEach(table -> table.check(keys));
+        tables.forEach(table -> table.check(keys, tables));
         check(keys);
     }
 }

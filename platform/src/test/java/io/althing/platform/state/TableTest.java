@@ -72,6 +72,18 @@ class TableTest {
     }
 
     @Test
+    void twoTablesCanShareAnIndex() {
+        var drafts = Table.of(200, "drafts", String.class, String.class)
+                .indexedBy(BY_AUTHOR, (name, author) -> List.of(new ByAuthor(author, name)));
+        apply(new Write("a", "ann", ""));
+        action = keys -> drafts.put(keys, "b", "ann");
+        store.apply(1, ++index, nowMillis, List.of(notes.command(new Notes.Act())));
+        store.publish();
+        drafts.check(keys(), List.of(NOTES, drafts));
+        assertThatThrownBy(() -> drafts.check(keys(), List.of(drafts))).hasMessageContaining("differs");
+    }
+
+    @Test
     void aRefusalTakesTheChangesBack() {
         long revision = store.revision();
         var result = (CommandResult.ModuleResult) apply(new Write("a", "ann", "refuse"));
