@@ -66,6 +66,8 @@ public final class SoloMember implements Member, AutoCloseable {
 
     public volatile long leaderId = ID;
 
+    public volatile InstantSource clock = InstantSource.system();
+
     public volatile boolean isLearner;
 
     public volatile boolean isCaughtUp = true;
@@ -285,7 +287,7 @@ public final class SoloMember implements Member, AutoCloseable {
 
     @Override
     public InstantSource clusterClock() {
-        return InstantSource.system();
+        return clock;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.althing.platform.read;
 
 import io.grpc.StatusRuntimeException;
+import java.util.function.Consumer;
 
 /// Receives the values of [StateAccess#observe]. No method may block.
 public interface Observer<T> {
@@ -13,5 +14,20 @@ public interface Observer<T> {
     /// Returns false while the client does not read. After [Subscription#resume] it gets the latest value.
     default boolean isReady() {
         return true;
+    }
+
+    /// Returns an observer that is always ready.
+    static <T> Observer<T> of(Consumer<T> next, Consumer<StatusRuntimeException> ended) {
+        return new Observer<>() {
+            @Override
+            public void next(T value) {
+                next.accept(value);
+            }
+
+            @Override
+            public void ended(StatusRuntimeException error) {
+                ended.accept(error);
+            }
+        };
     }
 }

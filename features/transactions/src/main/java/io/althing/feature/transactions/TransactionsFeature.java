@@ -1,10 +1,14 @@
 package io.althing.feature.transactions;
 
+import io.althing.feature.transactions.service.CoordinatorSettings;
+import io.althing.feature.transactions.service.ParticipantCaller;
+import io.althing.feature.transactions.service.ParticipantCallers;
 import io.althing.feature.transactions.service.TransactionCoordinator;
 import io.althing.feature.transactions.service.nativeapi.TransactionsService;
 import io.althing.feature.transactions.state.TransactionsModule;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.TargetNetworks;
+import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
@@ -25,7 +29,7 @@ public final class TransactionsFeature implements Feature {
 
     private static final ProtocolSetting<Integer> PARTICIPANT_CALLS_PER_SECOND = ProtocolSetting.number(
             "participant-calls-per-second",
-            TransactionCoordinator.CALLS_PER_SECOND,
+            CoordinatorSettings.DEFAULT.callsPerSecond(),
             1,
             Integer.MAX_VALUE,
             "calls that the leader makes to one participant of transactions in a second; further ones wait");
@@ -40,7 +44,12 @@ public final class TransactionsFeature implements Feature {
 
     @Override
     public List<StateMachineModule> stateMachines() {
-        return List.of(new TransactionsModule());
+        return List.of(TransactionsModule.MACHINE);
+    }
+
+    @Override
+    public List<ControllerSpec> controllers() {
+        return List.of(TransactionCoordinator.CALLS, TransactionCoordinator.TIMERS);
     }
 
     @Override
@@ -50,10 +59,12 @@ public final class TransactionsFeature implements Feature {
 
     @Override
     public RunningFeature start(ProtocolContext context, ProtocolSettings settings) {
-        var transactions = new TransactionsService(
-                context, settings.get(PARTICIPANT_NETWORKS), settings.get(TRANSACTION_RETENTION));
-        TransactionCoordinator.of(context).limitCalls(settings.get(PARTICIPANT_CALLS_PER_SECOND));
-        return new Running(transactions);
+        context.provide(ParticipantCaller.class, ParticipantCallers.of(context));
+        context.provide(
+                CoordinatorSettings.class,
+                new CoordinatorSettings(
+                        settings.get(PARTICIPANT_CALLS_PER_SECOND), settings.get(TRANSACTION_RETENTION)));
+        return new Running(new TransactionsService(context, settings.get(PARTICIPANT_NETWORKS)));
     }
 
     private record Running(TransactionsService transactions) implements RunningFeature {
@@ -65,11 +76,6 @@ public final class TransactionsFeature implements Feature {
         @Override
         public void writeMetrics(PrometheusText out) {
             transactions.writeMetrics(out);
-        }
-
-        @Override
-        public void drain() {
-            transactions.drain();
         }
 
         @Override

@@ -1,6 +1,6 @@
 package io.althing.protocol.seata;
 
-import io.althing.feature.transactions.service.TransactionCoordinator;
+import io.althing.feature.transactions.service.ParticipantCallers;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.endpoint.ClientConnection;
@@ -10,6 +10,7 @@ import io.althing.protocol.seata.connection.CallsForLeader;
 import io.althing.protocol.seata.connection.ClientConnectionHandler;
 import io.althing.protocol.seata.connection.SeataEnvironment;
 import io.althing.protocol.seata.connection.UndoLogDeletion;
+import io.althing.protocol.seata.transaction.BranchTarget;
 import io.althing.protocol.seata.wire.FrameDecoder;
 import io.althing.protocol.seata.wire.PartialFrames;
 import io.netty.channel.Channel;
@@ -25,32 +26,24 @@ final class SeataProtocol implements Protocol {
     /// Clients send a heartbeat after 5 s without a request.
     private static final int IDLE_SECONDS_MAX = 60;
 
-    /// Shorter than the time until the leader's second attempt.
-    private static final int CALLS_FOR_LEADER_MILLIS = 250;
-
     /// When undo logs are first deleted after a start, as with Seata's server.
     private static final int FIRST_DELETION_MINUTES = 3;
 
     private final SeataEnvironment environment;
     private final PartialFrames partialFrames = PartialFrames.ofThisMachine();
-    private final List<ScheduledFuture<?>> timers;
+    private final ScheduledFuture<?> undoLogDeletion;
 
     SeataProtocol(ProtocolContext context, String user) {
         this.environment = SeataEnvironment.start(context, user);
-        TransactionCoordinator.of(context).register(environment.participants());
-        this.timers = List.of(
-                context.timers()
-                        .scheduleWithFixedDelay(
-                                new UndoLogDeletion(environment.participants()),
-                                FIRST_DELETION_MINUTES,
-                                TimeUnit.DAYS.toMinutes(1),
-                                TimeUnit.MINUTES),
-                context.timers()
-                        .scheduleWithFixedDelay(
-                                new CallsForLeader(context, environment.participants()),
-                                CALLS_FOR_LEADER_MILLIS,
-                                CALLS_FOR_LEADER_MILLIS,
-                                TimeUnit.MILLISECONDS));
+        var participants = environment.participants();
+        ParticipantCallers.of(context).register(BranchTarget.SCHEME, participants);
+        context.controllers().start("seata", List.of(CallsForLeader.spec(participants)));
+        this.undoLogDeletion = context.timers()
+                .scheduleWithFixedDelay(
+                        new UndoLogDeletion(participants),
+                        FIRST_DELETION_MINUTES,
+                        TimeUnit.DAYS.toMinutes(1),
+                        TimeUnit.MINUTES);
     }
 
     @Override
@@ -80,6 +73,6 @@ final class SeataProtocol implements Protocol {
 
     @Override
     public void close() {
-        timers.forEach(timer -> timer.cancel(false));
+        undoLogDeletion.cancel(false);
     }
 }

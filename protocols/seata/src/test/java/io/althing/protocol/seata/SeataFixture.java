@@ -1,10 +1,12 @@
 package io.althing.protocol.seata;
 
+import io.althing.feature.transactions.TransactionsFeature;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.SoloMember;
 import io.althing.platform.TestOptions;
 import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import io.netty.bootstrap.ServerBootstrap;
@@ -23,11 +25,15 @@ import java.util.concurrent.TimeUnit;
 final class SeataFixture implements AutoCloseable {
     final SoloMember member = new SoloMember();
     final ProtocolContext context = new ProtocolContext(member, TestOptions.DEFAULT);
+    private final RunningFeature transactions;
     private final Protocol protocol;
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final Channel port;
 
     SeataFixture(Map<ProtocolSetting<?>, String> given) throws IOException {
+        var feature = new TransactionsFeature();
+        transactions = feature.start(context, new ProtocolSettings(feature.settings(), Map.of()));
+        context.controllers().start(feature.name(), feature.controllers());
         var module = new SeataProtocolModule();
         protocol = module.start(context, new ProtocolSettings(module.settings(), given));
         var handlers = protocol.tcpEndpoints().getFirst().handlers();
@@ -54,6 +60,7 @@ final class SeataFixture implements AutoCloseable {
         port.close().syncUninterruptibly();
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
         protocol.close();
+        transactions.close();
         context.close();
         member.close();
     }

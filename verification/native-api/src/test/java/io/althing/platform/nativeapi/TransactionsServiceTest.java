@@ -32,10 +32,22 @@ import io.althing.api.v1.TransactionSummary;
 import io.althing.api.v1.TransactionsGrpc;
 import io.althing.api.v1.TryState;
 import io.althing.platform.SoloMember;
+import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.grpc.GrpcErrors;
+import io.althing.store.auth.RangePermission;
+import io.althing.store.command.AuthChange;
+import io.althing.store.command.Command;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import io.etcd.jetcd.api.AuthGrpc;
+import io.etcd.jetcd.api.AuthUserAddRequest;
+import io.etcd.jetcd.api.AuthenticateRequest;
+import io.grpc.ClientInterceptor;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -46,7 +58,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -97,10 +111,13 @@ class TransactionsServiceTest {
         final BlockingQueue<ParticipantCall> calls = new LinkedBlockingQueue<>();
         final CompletableFuture<StatusRuntimeException> failure = new CompletableFuture<>();
         final CompletableFuture<Void> isConnected = new CompletableFuture<>();
-        final StreamObserver<ParticipateRequest> out =
-                TransactionsGrpc.newStub(fixture.channel()).participate(this);
+        final CompletableFuture<Void> isCompleted = new CompletableFuture<>();
+        final StreamObserver<ParticipateRequest> out;
 
-        Program() {
+        Program(ClientInterceptor... login) {
+            out = TransactionsGrpc.newStub(fixture.channel())
+                    .withInterceptors(login)
+                    .participate(this);
             out.onNext(ParticipateRequest.newBuilder().setParticipant("shop").build());
         }
 
@@ -137,7 +154,55 @@ class TransactionsServiceTest {
         }
 
         @Override
-        public void onCompleted() {}
+        public void onCompleted() {
+            isCompleted.complete(null);
+        }
+    }
+
+    /// A member accepts programs once its coordinator runs.
+    @BeforeEach
+    void awaitCoordinator() throws Exception {
+        Program program;
+        do {
+            program = new Program();
+            CompletableFuture.anyOf(program.isConnected, program.failure).get(SECONDS_MAX, TimeUnit.SECONDS);
+        } while (!program.isConnected.isDone());
+        program.out.onCompleted();
+        program.isCompleted.get(SECONDS_MAX, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void aProgramThatLosesItsPermissionIsDisconnected() throws Exception {
+        var auth = AuthGrpc.newBlockingStub(fixture.channel());
+        auth.userAdd(
+                AuthUserAddRequest.newBuilder().setName("shop").setPassword("p").build());
+        var worker = KeyRange.single(Bytes.utf8("transaction-worker/shop"));
+        change(
+                new AuthChange.AddUser("root", ""),
+                new AuthChange.GrantRole("root", "root"),
+                new AuthChange.AddRole("worker"),
+                new AuthChange.GrantRole("shop", "worker"),
+                new AuthChange.GrantPermission("worker", new RangePermission(RangePermission.Access.WRITE, worker)),
+                new AuthChange.Enable(Bytes.utf8("key")));
+        var headers = new Metadata();
+        var login = AuthenticateRequest.newBuilder().setName("shop").setPassword("p");
+        headers.put(
+                Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER),
+                auth.authenticate(login.build()).getToken());
+        var program = new Program(MetadataUtils.newAttachHeadersInterceptor(headers)).connected();
+        change(new AuthChange.DeleteRole("worker"));
+        assertThat(program.failure
+                        .get(SECONDS_MAX, TimeUnit.SECONDS)
+                        .getStatus()
+                        .getCode())
+                .isEqualTo(Status.Code.PERMISSION_DENIED);
+    }
+
+    private void change(Command... changes) {
+        var written = new CompletableFuture<Object>();
+        var commands = Stream.of(changes).map(each -> each.onBehalfOf(ControllerContext.MEMBER));
+        fixture.member().write(commands.toList(), written::complete);
+        written.join();
     }
 
     @Test

@@ -52,6 +52,7 @@ public final class SimMember {
     private final IntFunction<MemberOptions> options;
     private final RandomGenerator random;
     private final List<Provider> providers;
+    private final PassTimes passTimes;
     private MemoryDirectory home = new MemoryDirectory();
     private @Nullable SimProcess simProcess;
     private @Nullable RunningMember node;
@@ -76,6 +77,7 @@ public final class SimMember {
         this.network = network;
         this.options = options;
         this.id = id;
+        this.passTimes = new PassTimes(simScheduler);
         this.random = simScheduler.randomness().of("member", id.value());
         this.disk = new SimDisk(simScheduler.randomness().of("disk", id.value()));
     }
@@ -175,9 +177,17 @@ public final class SimMember {
                         process.executor(2_000_000),
                         type -> Objects.requireNonNull(provided(type), () -> "no workload provides " + type),
                         this::failRun);
-                ControllerGroup.start(environment, feature.controllers());
+                ControllerGroup.start(
+                        environment,
+                        feature.controllers().stream().map(passTimes::observe).toList());
             }
         }
+    }
+
+    /// Returns the simulated time at which the current pass of a controller began, before any confirmation
+    /// of leadership.
+    public long passBeganNanos(String controller) {
+        return passTimes.beganNanos(controller);
     }
 
     /// Throws in an event of its own, because a future would swallow the error here.

@@ -3,6 +3,7 @@ package io.althing.feature.transactions.service;
 import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.CallOutcome;
 import io.althing.feature.transactions.state.model.DueCall;
+import io.althing.feature.transactions.state.model.Names;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.store.data.Bytes;
 import java.util.concurrent.CompletionException;
@@ -20,23 +21,23 @@ public final class CallOutcomes {
     ///     as failed, as later steps would miss it
     public static CallOutcome succeeded(DueCall dueCall, String answer, byte[] result) {
         if (dueCall.kind() != TransactionKind.SAGA || dueCall.direction() != DueCall.Direction.FORWARD) {
-            return new CallOutcome(CallOutcome.Kind.SUCCEEDED, answer, Bytes.EMPTY);
+            return new CallOutcome(CallOutcome.Kind.SUCCEEDED, Names.remark(answer), Bytes.EMPTY);
         }
         if (result.length > BranchSpec.INPUT_BYTES_MAX) {
             return failed("the result of the step has more than " + BranchSpec.INPUT_BYTES_MAX
                     + " bytes: return less, such as a key to the rest");
         }
-        return new CallOutcome(CallOutcome.Kind.SUCCEEDED, answer, Bytes.wrap(result));
+        return new CallOutcome(CallOutcome.Kind.SUCCEEDED, Names.remark(answer), Bytes.wrap(result));
     }
 
     /// For a call that the participant refuses for good.
     public static CallOutcome refused(String answer) {
-        return new CallOutcome(CallOutcome.Kind.REFUSED, answer, Bytes.EMPTY);
+        return new CallOutcome(CallOutcome.Kind.REFUSED, Names.remark(answer), Bytes.EMPTY);
     }
 
     /// For a call that is to be repeated.
     public static CallOutcome failed(String answer) {
-        return new CallOutcome(CallOutcome.Kind.FAILED, answer, Bytes.EMPTY);
+        return new CallOutcome(CallOutcome.Kind.FAILED, Names.remark(answer), Bytes.EMPTY);
     }
 
     /// For a call that this member cannot make, but perhaps another one.

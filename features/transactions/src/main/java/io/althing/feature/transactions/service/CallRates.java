@@ -9,16 +9,12 @@ final class CallRates {
     private static final long SECOND_MILLIS = 1_000;
 
     private final Map<String, Integer> begun = new HashMap<>();
-    private int perSecondMax;
+    private final int perSecondMax;
     private long second;
     private boolean isReached;
 
     CallRates(int perSecondMax) {
         this.perSecondMax = perSecondMax;
-    }
-
-    void limit(int perSecond) {
-        perSecondMax = perSecond;
     }
 
     /// Forgets the calls of other seconds, also if the clock was set back.

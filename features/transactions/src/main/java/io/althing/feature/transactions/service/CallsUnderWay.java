@@ -1,6 +1,6 @@
 package io.althing.feature.transactions.service;
 
-import io.althing.feature.transactions.state.TransactionReader.CallKey;
+import io.althing.feature.transactions.state.model.CallKey;
 import io.althing.feature.transactions.state.model.DueCall;
 import java.util.HashMap;
 import java.util.Map;

@@ -7,34 +7,24 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 
 /// Looks up the hosts of participants. Any thread; does not block.
-public final class ParticipantAddresses implements AutoCloseable {
+public final class ParticipantAddresses {
     /// As many as calls of the coordinator. A look-up can take longer than its call, and the next attempt
     /// begins another one.
-    private static final int THREADS_MAX = 1_024;
-
-    private static final int IDLE_SECONDS = 10;
+    private static final int LOOKUPS_MAX = 1_024;
 
     private final TargetNetworks networks;
-
-    /// A look-up can take seconds.
-    private final ExecutorService threads = new ThreadPoolExecutor(
-            0,
-            THREADS_MAX,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            Thread.ofPlatform().daemon().name("participant-lookup-", 0).factory());
+    private final Executor blocking;
+    private final Semaphore lookups = new Semaphore(LOOKUPS_MAX);
 
     /// @param networks where participants may be
-    public ParticipantAddresses(TargetNetworks networks) {
+    /// @param blocking runs the look-ups, which can take seconds
+    public ParticipantAddresses(TargetNetworks networks, Executor blocking) {
         this.networks = networks;
+        this.blocking = blocking;
     }
 
     /// Refuses a call that could never be made, as far as that is known without a look-up: the
@@ -65,18 +55,20 @@ public final class ParticipantAddresses implements AutoCloseable {
     ///
     /// @param result fails if there is none, or if the next step throws an exception
     public void find(String host, CompletableFuture<?> result, Next next) {
-        try {
-            threads.execute(() -> {
-                try {
-                    next.accept(resolve(host));
-                } catch (IOException | RuntimeException e) {
-                    result.completeExceptionally(e);
-                }
-            });
-        } catch (RejectedExecutionException e) {
+        if (!lookups.tryAcquire()) {
             result.completeExceptionally(new IOException(
-                    "cannot look up " + host + ": " + THREADS_MAX + " look-ups wait for the name server", e));
+                    "cannot look up " + host + ": " + LOOKUPS_MAX + " look-ups wait for the name server"));
+            return;
         }
+        blocking.execute(() -> {
+            try {
+                next.accept(resolve(host));
+            } catch (IOException | RuntimeException e) {
+                result.completeExceptionally(e);
+            } finally {
+                lookups.release();
+            }
+        });
     }
 
     private InetAddress resolve(String host) throws IOException {
@@ -87,10 +79,5 @@ public final class ParticipantAddresses implements AutoCloseable {
         } catch (IOException e) {
             throw new IOException(e.getMessage() + " (--participant-networks)", e);
         }
-    }
-
-    @Override
-    public void close() {
-        threads.shutdownNow();
     }
 }

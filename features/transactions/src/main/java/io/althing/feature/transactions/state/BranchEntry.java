@@ -3,14 +3,12 @@ package io.althing.feature.transactions.state;
 import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.BranchState;
 import io.althing.feature.transactions.state.model.TryState;
-import io.althing.store.data.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 
 /// What has happened to a branch, while it is changed. What the application gave is apart, in a
 /// [BranchSpec] that is written once.
 final class BranchEntry {
-    /// Ordinals are on disk: constants are only ever added at the end.
     enum Stage {
         /// No call yet.
         IDLE,
@@ -40,39 +38,53 @@ final class BranchEntry {
     /// Branches that are called after this one, and undone before it.
     final List<Integer> after;
 
-    Stage stage = Stage.IDLE;
-    BranchState state = BranchState.PENDING;
-    TryState tried = TryState.UNKNOWN;
+    Stage stage;
+    BranchState state;
+    TryState tried;
     int failures;
 
     /// When the next call is due; 0 if there is none.
     long dueMillis;
 
-    String answer = "";
+    String answer;
 
-    /// The index keys that exist.
-    List<Bytes> savedKeys = List.of();
+    /// Whether the transaction counts this branch as stuck.
+    private boolean isStuck;
 
-    BranchEntry(
-            int number, String name, String forwardTo, String backwardTo, List<Integer> before, List<Integer> after) {
+    BranchEntry(int number, StoredBranch row) {
         this.number = number;
-        this.name = name;
-        this.forwardTo = forwardTo;
-        this.backwardTo = backwardTo;
-        this.before = before;
-        this.after = after;
+        this.name = row.name();
+        this.forwardTo = row.forwardTo();
+        this.backwardTo = row.backwardTo();
+        this.before = row.before();
+        this.after = new ArrayList<>(row.after());
+        this.stage = row.stage();
+        this.state = row.state();
+        this.tried = row.tried();
+        this.failures = row.failures();
+        this.dueMillis = row.dueMillis();
+        this.isStuck = row.isStuck();
+        this.answer = row.answer();
     }
 
-    static BranchEntry of(int number, BranchSpec spec, List<Integer> before) {
+    static BranchEntry of(int number, BranchSpec spec, List<Integer> before, Stage stage) {
         var forward = spec.forward();
         var backward = spec.backward();
         return new BranchEntry(
                 number,
-                spec.name(),
-                forward == null ? "" : forward.participant(),
-                backward == null ? "" : backward.participant(),
-                before,
-                new ArrayList<>());
+                new StoredBranch(
+                        spec.name(),
+                        forward == null ? "" : forward.participant(),
+                        backward == null ? "" : backward.participant(),
+                        before,
+                        List.of(),
+                        stage,
+                        BranchState.PENDING,
+                        TryState.UNKNOWN,
+                        0,
+                        0,
+                        false,
+                        ""));
     }
 
     boolean isBackward() {
@@ -83,13 +95,22 @@ final class BranchEntry {
         return dueMillis != 0 && failures >= transaction.stored().retry().stuckAfter();
     }
 
-    /// The keys that lead to this branch.
-    List<Bytes> indexKeys(TransactionEntry transaction) {
-        if (dueMillis == 0) {
-            return List.of();
-        }
-        String participant = stage == Stage.BACKWARD ? backwardTo : forwardTo;
-        var due = TransactionKeys.call(participant, dueMillis, transaction.id(), name);
-        return isStuck(transaction) ? List.of(due, TransactionKeys.stuck(transaction.id(), name)) : List.of(due);
+    /// Counts this branch in its transaction if it is stuck now, and returns what is to be stored.
+    StoredBranch row(TransactionEntry transaction) {
+        transaction.stuck += Boolean.compare(isStuck(transaction), isStuck);
+        isStuck = isStuck(transaction);
+        return new StoredBranch(
+                name,
+                forwardTo,
+                backwardTo,
+                before,
+                List.copyOf(after),
+                stage,
+                state,
+                tried,
+                failures,
+                dueMillis,
+                isStuck,
+                answer);
     }
 }

@@ -1,7 +1,8 @@
 package io.althing.feature.transactions.state;
 
+import static io.althing.feature.transactions.state.TransactionTables.RESULTS;
+
 import io.althing.feature.transactions.state.BranchEntry.Stage;
-import io.althing.feature.transactions.state.TransactionResponse.Reason;
 import io.althing.feature.transactions.state.model.BranchState;
 import io.althing.feature.transactions.state.model.CallOutcome;
 import io.althing.feature.transactions.state.model.DueCall;
@@ -101,7 +102,7 @@ final class CallReports {
 
     private void succeed(TransactionEntry transaction, BranchEntry branch, Bytes result) {
         if (!result.isEmpty()) {
-            keys.put(TransactionKeys.part(transaction.id(), TransactionKeys.RESULT, branch.number), result);
+            RESULTS.put(keys, transaction.branchId(branch.number), result);
         }
         if (transaction.isSaga() && branch.stage == Stage.FORWARD) {
             branch.tried = TryState.DONE;
@@ -111,7 +112,7 @@ final class CallReports {
     }
 
     /// @param name empty for all calls
-    void retryNow(TransactionEntry transaction, String name) throws RefusalException {
+    void retryNow(TransactionEntry transaction, String name) {
         if (!name.isEmpty()) {
             var branch = log.branch(transaction, name);
             requireDue(transaction, branch);
@@ -119,7 +120,7 @@ final class CallReports {
             return;
         }
         if (transaction.state.isOver()) {
-            throw new RefusalException(Reason.OVER, transaction.id());
+            throw TransactionRefusal.OVER.of(transaction.id());
         }
         if (transaction.checkMillis != 0) {
             transaction.checkMillis = log.atOnce();
@@ -142,16 +143,16 @@ final class CallReports {
         }
     }
 
-    private static void requireDue(TransactionEntry transaction, BranchEntry branch) throws RefusalException {
+    private static void requireDue(TransactionEntry transaction, BranchEntry branch) {
         if (!isDue(transaction, branch)) {
             boolean isOver = transaction.state.isOver()
                     || transaction.state == TransactionState.COMMITTING && branch.stage == Stage.FORWARD_OVER
                     || branch.stage == Stage.BACKWARD_OVER;
-            throw new RefusalException(isOver ? Reason.OVER : Reason.NOT_DUE, branch.name);
+            throw (isOver ? TransactionRefusal.OVER : TransactionRefusal.NOT_DUE).of(branch.name);
         }
     }
 
-    void resolve(TransactionEntry transaction, BranchEntry branch, String user, String reason) throws RefusalException {
+    void resolve(TransactionEntry transaction, BranchEntry branch, String user, String reason) {
         if (branch.state == BranchState.RESOLVED && !isDue(transaction, branch)) {
             return;
         }

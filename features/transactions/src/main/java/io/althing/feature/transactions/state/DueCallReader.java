@@ -1,5 +1,6 @@
 package io.althing.feature.transactions.state;
 
+import io.althing.feature.transactions.state.model.CallKey;
 import io.althing.feature.transactions.state.model.DueCall;
 import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.feature.transactions.state.model.TryState;
@@ -19,9 +20,9 @@ final class DueCallReader {
     private static final int RESULT_BYTES_MAX = 1 << 20;
 
     private final TransactionReader reader;
-    private final TransactionReader.CallKey key;
+    private final CallKey key;
 
-    DueCallReader(TransactionReader reader, TransactionReader.CallKey key) {
+    DueCallReader(TransactionReader reader, CallKey key) {
         this.reader = reader;
         this.key = key;
     }
@@ -95,7 +96,7 @@ final class DueCallReader {
     }
 
     private int add(SortedMap<String, Bytes> results, TransactionEntry transaction, BranchEntry branch, int bytesLeft) {
-        var result = reader.result(transaction, branch);
+        var result = reader.result(transaction, branch.number);
         if (result.isEmpty() || result.length() > bytesLeft) {
             return 0;
         }

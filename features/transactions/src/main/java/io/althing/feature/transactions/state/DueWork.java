@@ -1,9 +1,24 @@
 package io.althing.feature.transactions.state;
 
+import static io.althing.feature.transactions.state.TransactionTables.BARRIER;
+import static io.althing.feature.transactions.state.TransactionTables.BRANCHES;
+import static io.althing.feature.transactions.state.TransactionTables.ENDED;
+import static io.althing.feature.transactions.state.TransactionTables.LOCKS;
+import static io.althing.feature.transactions.state.TransactionTables.NUMBERS;
+import static io.althing.feature.transactions.state.TransactionTables.RESULTS;
+import static io.althing.feature.transactions.state.TransactionTables.SPECS;
+import static io.althing.feature.transactions.state.TransactionTables.TIMERS;
+import static io.althing.feature.transactions.state.TransactionTables.TRANSACTIONS;
+
+import io.althing.feature.transactions.state.TransactionTables.BranchId;
+import io.althing.feature.transactions.state.TransactionTables.Timed;
+import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.TransactionState;
-import io.althing.store.data.KeyRange;
-import io.althing.store.data.KeyValue;
+import io.althing.platform.state.Empty;
+import io.althing.platform.state.Row;
+import io.althing.platform.state.Slice;
 import io.althing.store.module.Workspace;
+import java.util.List;
 
 /// What [TransactionOperation.RunDue] does: a bounded amount of work that is left over.
 final class DueWork {
@@ -23,19 +38,14 @@ final class DueWork {
         this.scheduler = scheduler;
     }
 
-    void run(long deleteBeforeMillis) {
-        var due = TransactionKeys.timedUntil(TransactionKeys.TIMER, log.nowMillis());
-        for (KeyValue timer : keys.rangeWithoutValues(due, TIMERS_MAX)) {
-            var transaction = log.reader.entry(TransactionKeys.idOfTimed(timer.key()));
-            if (transaction != null && scheduler.hasVisitsLeft()) {
-                runTimer(transaction);
+    void run(long keepMillis) {
+        for (Timed timer : TIMERS.all().through(log.nowMillis()).keys(keys, TIMERS_MAX)) {
+            if (scheduler.hasVisitsLeft()) {
+                runTimer(log.transaction(timer.transaction()));
             }
         }
-        int tooMany = log.reader.hasTooManyLocks()
-                ? DELETIONS_MAX
-                : keys.count(TransactionKeys.all(TransactionKeys.ENDED)) - TransactionsModule.OVER_MAX;
-        delete(TransactionKeys.all(TransactionKeys.ENDED), Math.min(tooMany, DELETIONS_MAX));
-        delete(TransactionKeys.timedUntil(TransactionKeys.ENDED, deleteBeforeMillis - 1), DELETIONS_MAX);
+        delete(ENDED.all(), Math.min(log.reader.surplus(), DELETIONS_MAX));
+        delete(ENDED.all().through(log.nowMillis() - keepMillis), DELETIONS_MAX);
     }
 
     private void runTimer(TransactionEntry transaction) {
@@ -51,44 +61,34 @@ final class DueWork {
     }
 
     /// Deletes transactions that are over, the oldest first.
-    private void delete(KeyRange ended, int limit) {
-        if (limit <= 0) {
-            return;
-        }
-        for (KeyValue each : keys.rangeWithoutValues(ended, limit)) {
-            var transaction = log.reader.entry(TransactionKeys.idOfTimed(each.key()));
-            if (transaction == null || !deleteParts(transaction)) {
+    private void delete(Slice<Timed, Empty> ended, int limit) {
+        for (Timed each : limit > 0 ? ended.keys(keys, limit) : List.<Timed>of()) {
+            if (!deleteParts(each.transaction())) {
                 return;
             }
-            transaction.savedKeys.forEach(keys::delete);
-            keys.delete(TransactionKeys.transaction(transaction.id()));
+            TRANSACTIONS.delete(keys, each.transaction());
         }
     }
 
-    /// Returns whether all are deleted. What is left of a large transaction can still be read.
-    private boolean deleteParts(TransactionEntry transaction) {
-        for (KeyValue part : keys.rangeWithoutValues(TransactionKeys.partsOf(transaction.id()), DELETIONS_MAX)) {
-            if (deletions >= DELETIONS_MAX) {
-                return false;
-            }
-            if (TransactionKeys.part(part.key()) == TransactionKeys.SPEC) {
-                deleteLocks(transaction, TransactionKeys.number(part.key()));
-            }
-            keys.delete(part.key());
-            deletions++;
+    /// Returns whether all are deleted. What a part refers to is deleted after it, so what is left of a
+    /// large transaction can still be read.
+    private boolean deleteParts(String id) {
+        deleteSome(NUMBERS.where(id));
+        for (Row<BranchId, BranchSpec> spec;
+                deletions < DELETIONS_MAX && (spec = SPECS.where(id).first(keys)) != null; ) {
+            List<String> locks = spec.value().locks();
+            locks.stream().filter(lock -> id.equals(LOCKS.get(keys, lock))).forEach(lock -> LOCKS.delete(keys, lock));
+            SPECS.delete(keys, spec.key());
+            // Reading a lock that another transaction has now takes as long as deleting it.
+            deletions += 1 + locks.size();
         }
+        List.of(BRANCHES, RESULTS, BARRIER).forEach(table -> deleteSome(table.where(id)));
         return deletions < DELETIONS_MAX;
     }
 
-    private void deleteLocks(TransactionEntry transaction, int branch) {
-        for (String lock : log.reader.spec(transaction, branch).locks()) {
-            var key = TransactionKeys.lock(lock);
-            var pair = keys.get(key);
-            if (pair != null && pair.value().toString().equals(transaction.id())) {
-                keys.delete(key);
-            }
-            // Reading one that another transaction has now takes as long.
-            deletions++;
+    private void deleteSome(Slice<?, ?> rows) {
+        if (deletions < DELETIONS_MAX) {
+            deletions += rows.delete(keys, DELETIONS_MAX - deletions);
         }
     }
 }

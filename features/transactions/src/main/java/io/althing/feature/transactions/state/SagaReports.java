@@ -1,7 +1,6 @@
 package io.althing.feature.transactions.state;
 
 import io.althing.feature.transactions.state.BranchEntry.Stage;
-import io.althing.feature.transactions.state.TransactionResponse.Reason;
 import io.althing.feature.transactions.state.model.BranchState;
 import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.feature.transactions.state.model.TryState;
@@ -20,9 +19,9 @@ final class SagaReports {
         this.scheduler = scheduler;
     }
 
-    void report(TransactionEntry transaction, TransactionState state, String reason) throws RefusalException {
+    void report(TransactionEntry transaction, TransactionState state, String reason) {
         if (!transaction.isSeataSaga()) {
-            throw new RefusalException(Reason.WRONG_KIND, "the report of a saga");
+            throw TransactionRefusal.WRONG_KIND.of("the report of a saga");
         }
         if (transaction.state.isOver()) {
             correctEnd(transaction, state, reason);

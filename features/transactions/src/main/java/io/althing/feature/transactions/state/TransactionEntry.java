@@ -1,11 +1,9 @@
 package io.althing.feature.transactions.state;
 
+import io.althing.feature.transactions.state.TransactionTables.BranchId;
 import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TransactionState;
-import io.althing.store.data.Bytes;
-import java.util.ArrayList;
-import java.util.List;
 
 /// A transaction while it is changed, with what only the state machine needs to know.
 final class TransactionEntry {
@@ -31,29 +29,40 @@ final class TransactionEntry {
     /// When the sender of a message is asked next; 0 for never.
     long checkMillis;
 
-    /// When [TransactionOperation.RunDue] has something to do; 0 for never.
-    long timerMillis;
+    /// Whether [#stuck] counts the question to the sender.
+    private boolean isCheckCounted;
 
-    /// The index keys that exist.
-    List<Bytes> savedKeys = List.of();
+    /// Creates a transaction that is not stored yet.
+    TransactionEntry(Transaction begun) {
+        this(new StoredTransaction(begun, 0, 0, 0, 0, 0));
+    }
 
-    TransactionEntry(Transaction stored) {
-        this.stored = stored;
+    TransactionEntry(StoredTransaction row) {
+        this.stored = row.transaction();
         this.state = stored.state();
         this.checks = stored.checks();
         this.branches = stored.branches();
         this.stuck = stored.stuck();
         this.endedMillis = stored.endedMillis();
         this.reason = stored.reason();
+        this.called = row.called();
+        this.open = row.open();
+        this.next = row.next();
+        this.checkMillis = row.checkMillis();
+        this.isCheckCounted = row.isCheckStuck();
     }
 
-    /// What never changes: the other components may be outdated.
+    /// Returns what never changes: the other components may be outdated.
     Transaction stored() {
         return stored;
     }
 
     String id() {
         return stored.id();
+    }
+
+    BranchId branchId(int number) {
+        return new BranchId(id(), number);
     }
 
     boolean isSaga() {
@@ -69,7 +78,7 @@ final class TransactionEntry {
         return stored.kind() == TransactionKind.TCC || stored.kind() == TransactionKind.XA;
     }
 
-    Transaction transaction() {
+    private Transaction transaction() {
         return new Transaction(
                 stored.id(),
                 stored.kind(),
@@ -91,23 +100,10 @@ final class TransactionEntry {
         return checkMillis != 0 && checks >= stored.retry().stuckAfter();
     }
 
-    /// The keys that lead to this transaction.
-    List<Bytes> indexKeys() {
-        var keys = new ArrayList<Bytes>(4);
-        keys.add(TransactionKeys.state(state, id()));
-        if (endedMillis != 0) {
-            keys.add(TransactionKeys.timed(TransactionKeys.ENDED, endedMillis, id()));
-        }
-        if (timerMillis != 0) {
-            keys.add(TransactionKeys.timed(TransactionKeys.TIMER, timerMillis, id()));
-        }
-        var check = stored.check();
-        if (checkMillis != 0 && check != null) {
-            keys.add(TransactionKeys.call(check.participant(), checkMillis, id(), ""));
-        }
-        if (isCheckStuck()) {
-            keys.add(TransactionKeys.stuck(id(), ""));
-        }
-        return keys;
+    /// Counts the question to the sender if it is stuck now, and returns what is to be stored.
+    StoredTransaction row(long timerMillis) {
+        stuck += Boolean.compare(isCheckStuck(), isCheckCounted);
+        isCheckCounted = isCheckStuck();
+        return new StoredTransaction(transaction(), called, open, next, checkMillis, timerMillis);
     }
 }

@@ -1,14 +1,13 @@
 package io.althing.feature.transactions.state;
 
+import static io.althing.feature.transactions.state.TransactionTables.BRANCHES;
+import static io.althing.feature.transactions.state.TransactionTables.TRANSACTIONS;
+
 import io.althing.feature.transactions.state.BranchEntry.Stage;
 import io.althing.feature.transactions.state.model.TransactionState;
-import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyRange;
-import io.althing.store.data.KeyValue;
 import io.althing.store.module.KeyspaceView;
-import java.util.TreeSet;
 
-/// What must hold between the keys of the module. For tests.
+/// What must hold between the rows of [TransactionsModule].
 final class TransactionInvariants {
     private final KeyspaceView keys;
     private final TransactionReader reader;
@@ -19,31 +18,16 @@ final class TransactionInvariants {
     }
 
     void check() {
-        var leading = new TreeSet<Bytes>();
-        var index = new TreeSet<Bytes>();
-        for (KeyValue pair : keys.rangeWithoutValues(new KeyRange(Bytes.EMPTY, null), Integer.MAX_VALUE)) {
-            var key = pair.key();
-            char kind = TransactionKeys.kind(key);
-            if (kind == TransactionKeys.TRANSACTION) {
-                if (TransactionKeys.part(key) == 0) {
-                    check(TransactionKeys.text(key, 1), leading);
-                }
-            } else if (kind != TransactionKeys.LOCK) {
-                index.add(key);
-            }
-        }
-        require(index.equals(leading), "each key of an index leads to what it is for: " + index + ", " + leading);
+        TRANSACTIONS.all().scan(keys).forEach(row -> check(row.key(), new TransactionEntry(row.value())));
     }
 
-    private void check(String id, TreeSet<Bytes> leading) {
-        var transaction = reader.entry(id);
-        if (transaction == null) {
-            throw new IllegalStateException("does not hold: " + id + " can be read");
-        }
-        leading.addAll(transaction.indexKeys());
+    private void check(String id, TransactionEntry transaction) {
         require(transaction.state.isOver() == (transaction.endedMillis != 0), id + " has its end");
         if (transaction.state.isOver()) {
-            // Its parts may be deleted already, but none leads to a call.
+            // Its parts may be deleted already.
+            require(
+                    BRANCHES.where(id).scan(keys).allMatch(row -> row.value().dueMillis() == 0),
+                    id + " has no call after its end");
             return;
         }
         int open = 0;
@@ -51,7 +35,6 @@ final class TransactionInvariants {
         int due = 0;
         for (int number = 1; number <= transaction.branches; number++) {
             var branch = reader.branch(transaction, number);
-            leading.addAll(branch.indexKeys(transaction));
             stuck += branch.isStuck(transaction) ? 1 : 0;
             due += branch.dueMillis == 0 ? 0 : 1;
             open += isOpen(transaction, branch) ? 1 : 0;

@@ -8,17 +8,21 @@ import io.althing.feature.transactions.state.model.Names;
 import io.althing.feature.transactions.state.model.RetryPolicy;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TransactionState;
+import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// One change of the transaction log. Each can be sent again after an unknown outcome: it has no
 /// second effect.
-///
-/// Constructors throw [IllegalArgumentException] if a parameter is outside its limits.
-public sealed interface TransactionOperation {
-    /// Which transaction it changes.
+public sealed interface TransactionOperation extends Validated {
+    /// Returns the id of the transaction that this changes.
     String transaction();
+
+    @Override
+    default void validate() {
+        Names.check("transaction", transaction());
+    }
 
     /// Begins a transaction. The parameters are those of
     /// [io.althing.feature.transactions.state.model.Transaction].
@@ -43,6 +47,10 @@ public sealed interface TransactionOperation {
 
         public Begin {
             branches = List.copyOf(branches);
+        }
+
+        @Override
+        public void validate() {
             Names.check("transaction", transaction);
             Names.check("application", application);
             if (application.indexOf('/') >= 0) {
@@ -68,10 +76,6 @@ public sealed interface TransactionOperation {
     /// @param isReported whether a [ReportTry] follows. TCC and XA cannot be committed without it: the
     ///     program that decides may not know of this branch, and the one that added it may have failed
     record AddBranch(String transaction, BranchSpec branch, boolean isReported) implements TransactionOperation {
-        public AddBranch {
-            Names.check("transaction", transaction);
-        }
-
         /// Adds a branch whose first phase counts as done unless a failure is reported, as in Seata.
         public AddBranch(String transaction, BranchSpec branch) {
             this(transaction, branch, false);
@@ -81,16 +85,18 @@ public sealed interface TransactionOperation {
     /// Notes what came of `try`. Without effect once the transaction is decided. A branch whose `try`
     /// has failed gets no forward call.
     record ReportTry(String transaction, String branch, boolean isDone, String answer) implements TransactionOperation {
-        public ReportTry {
+        @Override
+        public void validate() {
             Names.check("transaction", transaction);
-            answer = Names.cut(answer, CallOutcome.ANSWER_LENGTH_MAX);
+            Names.checkRemark(answer);
         }
     }
 
     /// Replaces the input of a branch with what its first phase has found out. Without effect once the
     /// transaction is decided: a call may have been made with the old one.
     record ReplaceInput(String transaction, String branch, Bytes input) implements TransactionOperation {
-        public ReplaceInput {
+        @Override
+        public void validate() {
             Names.check("transaction", transaction);
             BranchSpec.checkInput(branch, input);
         }
@@ -99,9 +105,10 @@ public sealed interface TransactionOperation {
     /// Decides. Refused if the opposite was decided. A saga can be rolled back until all its steps are
     /// done.
     record Decide(String transaction, boolean isCommit, String reason) implements TransactionOperation {
-        public Decide {
+        @Override
+        public void validate() {
             Names.check("transaction", transaction);
-            reason = Names.cut(reason, CallOutcome.ANSWER_LENGTH_MAX);
+            Names.checkRemark(reason);
         }
     }
 
@@ -109,9 +116,10 @@ public sealed interface TransactionOperation {
     ///
     /// @param state one that is over; otherwise the direction in which the engine is to be called
     record ReportSaga(String transaction, TransactionState state, String reason) implements TransactionOperation {
-        public ReportSaga {
+        @Override
+        public void validate() {
             Names.check("transaction", transaction);
-            reason = Names.cut(reason, CallOutcome.ANSWER_LENGTH_MAX);
+            Names.checkRemark(reason);
             if (state == TransactionState.ACTIVE) {
                 throw new IllegalArgumentException("a saga cannot become active again");
             }
@@ -121,16 +129,15 @@ public sealed interface TransactionOperation {
     /// Notes what came of a call. Only for members. Without effect if the state has changed since, or
     /// the transaction does not exist; never refused.
     record ReportCall(String transaction, String branch, DueCall.Direction direction, int attempt, CallOutcome outcome)
-            implements TransactionOperation {
-        public ReportCall {
-            Names.check("transaction", transaction);
-        }
-    }
+            implements TransactionOperation {}
 
     /// Rolls back what is past its deadline, continues with transactions that have too many branches
-    /// for one log entry, and deletes what ended before `deleteBeforeMillis`. Does a bounded amount of
-    /// work: see [TransactionReader#isRunDue]. Only for members.
-    record RunDue(long deleteBeforeMillis) implements TransactionOperation {
+    /// for one log entry, and deletes what ended at least `keepMillis` ago. Does a bounded amount of
+    /// work: see [TransactionReader#runDueMillis]. Only for members.
+    record RunDue(long keepMillis) implements TransactionOperation {
+        @Override
+        public void validate() {}
+
         @Override
         public String transaction() {
             return "";
@@ -139,17 +146,14 @@ public sealed interface TransactionOperation {
 
     /// Makes the next call of a branch due now. If the name is empty, those of all branches, at most
     /// 100 at once, and the question to the sender of a message.
-    record RetryNow(String transaction, String branch) implements TransactionOperation {
-        public RetryNow {
-            Names.check("transaction", transaction);
-        }
-    }
+    record RetryNow(String transaction, String branch) implements TransactionOperation {}
 
     /// Takes a branch as finished, because an operator has done its work by hand.
     record Resolve(String transaction, String branch, String reason) implements TransactionOperation {
-        public Resolve {
+        @Override
+        public void validate() {
             Names.check("transaction", transaction);
-            reason = Names.cut(reason, CallOutcome.ANSWER_LENGTH_MAX);
+            Names.checkRemark(reason);
         }
     }
 
@@ -160,7 +164,8 @@ public sealed interface TransactionOperation {
     /// @param isUndo whether it undoes the others of this branch
     record EnterBarrier(String transaction, String branch, String action, boolean isUndo)
             implements TransactionOperation {
-        public EnterBarrier {
+        @Override
+        public void validate() {
             Names.check("transaction", transaction);
             Names.check("action", action);
         }

@@ -1,31 +1,46 @@
 package io.althing.feature.transactions.state;
 
+import static io.althing.feature.transactions.state.TransactionTables.BRANCHES;
+import static io.althing.feature.transactions.state.TransactionTables.BY_STATE;
+import static io.althing.feature.transactions.state.TransactionTables.CALLS;
+import static io.althing.feature.transactions.state.TransactionTables.ENDED;
+import static io.althing.feature.transactions.state.TransactionTables.LOCKS;
+import static io.althing.feature.transactions.state.TransactionTables.NUMBERS;
+import static io.althing.feature.transactions.state.TransactionTables.RESULTS;
+import static io.althing.feature.transactions.state.TransactionTables.SPECS;
+import static io.althing.feature.transactions.state.TransactionTables.STUCK;
+import static io.althing.feature.transactions.state.TransactionTables.STUCK_CALLS;
+import static io.althing.feature.transactions.state.TransactionTables.TIMERS;
+import static io.althing.feature.transactions.state.TransactionTables.TRANSACTIONS;
+
+import io.althing.feature.transactions.state.TransactionTables.BranchId;
+import io.althing.feature.transactions.state.TransactionTables.ByState;
+import io.althing.feature.transactions.state.TransactionTables.Call;
 import io.althing.feature.transactions.state.model.Branch;
+import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.BranchState;
+import io.althing.feature.transactions.state.model.CallKey;
 import io.althing.feature.transactions.state.model.DueCall;
-import io.althing.feature.transactions.state.model.Names;
 import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.feature.transactions.state.model.TransactionState;
+import io.althing.platform.state.Row;
+import io.althing.platform.state.Slice;
+import io.althing.platform.state.Timer;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
-import io.althing.store.data.KeyValue;
 import io.althing.store.module.KeyspaceView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the transaction log at one state: `store().keys(TransactionsModule.NUMBER)`. Checks no
-/// permissions.
-///
-/// Throws [io.althing.store.module.VersionCompactedException] if the state is outdated: read a
-/// later one.
+/// Reads the transaction log at one state. Checks no permissions.
 public final class TransactionReader {
-    private static final int ALL = Integer.MAX_VALUE;
-
     private final KeyspaceView keys;
 
     public TransactionReader(KeyspaceView keys) {
@@ -35,62 +50,56 @@ public final class TransactionReader {
     /// Counts for metrics: by state, and branches that are stuck.
     public record Totals(int active, int committing, int rollingBack, int over, int stuckBranches) {}
 
-    /// The revision of the state that this reads.
+    /// Returns the revision of the state that this reads.
     public long revision() {
         return keys.revision();
     }
 
-    /// The key that a caller must be allowed to read or write.
+    /// Returns the key that a caller must be allowed to read or write.
     public static Bytes permissionKey(String application, String transaction) {
         return Bytes.utf8("transaction/" + application + "/" + transaction);
     }
 
-    /// The key that a caller must be allowed to write to receive the calls for these connected programs,
-    /// and to read to have them called.
+    /// Returns the key that a caller must be allowed to write to receive the calls for these connected
+    /// programs, and to read to have them called.
     public static Bytes workerKey(String name) {
         return Bytes.utf8("transaction-worker/" + name);
     }
 
     public @Nullable Transaction find(String transaction) {
-        var entry = entry(transaction);
-        return entry == null ? null : entry.transaction();
+        var row = TRANSACTIONS.get(keys, transaction);
+        return row == null ? null : row.transaction();
     }
 
     @Nullable
     TransactionEntry entry(String transaction) {
-        // Other texts could be the beginning of another kind of key.
-        var pair = Names.isName(transaction) ? keys.get(TransactionKeys.transaction(transaction)) : null;
-        return pair == null ? null : RecordCodec.transaction(transaction, pair);
+        var row = TRANSACTIONS.get(keys, transaction);
+        return row == null ? null : new TransactionEntry(row);
     }
 
     boolean hasBranch(TransactionEntry transaction, int number) {
-        return keys.get(TransactionKeys.part(transaction.id(), TransactionKeys.BRANCH, number)) != null;
+        return BRANCHES.contains(keys, transaction.branchId(number));
     }
 
     BranchEntry branch(TransactionEntry transaction, int number) {
-        return RecordCodec.branch(transaction, part(transaction.id(), TransactionKeys.BRANCH, number));
+        return new BranchEntry(number, Objects.requireNonNull(BRANCHES.get(keys, transaction.branchId(number))));
     }
 
     @Nullable
     BranchEntry branch(TransactionEntry transaction, String name) {
-        var pair = keys.get(TransactionKeys.branchName(transaction.id(), name));
-        return pair == null ? null : branch(transaction, TransactionKeys.number(pair.value()));
+        Integer number = NUMBERS.get(keys, new CallKey(transaction.id(), name));
+        return number == null ? null : branch(transaction, number);
     }
 
     BranchSpec spec(TransactionEntry transaction, int number) {
-        return RecordCodec.spec(part(transaction.id(), TransactionKeys.SPEC, number));
+        return Objects.requireNonNull(SPECS.get(keys, transaction.branchId(number)));
     }
 
-    private KeyValue part(String id, char part, int number) {
-        return Objects.requireNonNull(keys.get(TransactionKeys.part(id, part, number)), "a branch has all its parts");
+    Bytes result(TransactionEntry transaction, int number) {
+        return Objects.requireNonNullElse(RESULTS.get(keys, transaction.branchId(number)), Bytes.EMPTY);
     }
 
-    private Bytes result(String id, int number) {
-        var pair = keys.get(TransactionKeys.part(id, TransactionKeys.RESULT, number));
-        return pair == null ? Bytes.EMPTY : pair.value();
-    }
-
-    /// In the order of registration.
+    /// Returns the branches in the order of registration.
     public List<Branch> branches(String transaction) {
         var branches = new ArrayList<Branch>();
         forEachBranch(transaction, branches::add);
@@ -100,12 +109,10 @@ public final class TransactionReader {
     /// Like [#branches], but reads one after the other: all inputs and results together can have 128 MiB.
     public void forEachBranch(String transaction, Consumer<Branch> each) {
         var entry = entry(transaction);
-        if (entry == null) {
-            return;
-        }
-        for (KeyValue pair : keys.rangeWithoutValues(TransactionKeys.parts(transaction, TransactionKeys.SPEC), ALL)) {
-            int number = TransactionKeys.number(pair.key());
-            each.accept(branch(entry, spec(entry, number), branch(entry, number)));
+        if (entry != null) {
+            for (BranchId id : SPECS.where(transaction).keys(keys, TransactionsModule.BRANCHES_MAX)) {
+                each.accept(branch(entry, spec(entry, id.number()), branch(entry, id.number())));
+            }
         }
     }
 
@@ -120,63 +127,49 @@ public final class TransactionReader {
                 spec,
                 isNeverCalled ? BranchState.SKIPPED : branch.state,
                 branch.tried,
-                result(transaction.id(), branch.number),
+                result(transaction, branch.number),
                 branch.failures,
                 branch.dueMillis,
                 branch.answer);
     }
 
-    /// Returns at most `limit` transactions, in the order of their ids.
+    /// A part of a list.
+    ///
+    /// @param token continues the list; empty after the last part
+    public record Listed(List<Transaction> transactions, String token) {}
+
+    /// Returns at most `limit` transactions that a caller may read, in the order of their ids.
     ///
     /// @param state null for all
     /// @param isStuck whether to return only those with branches that are stuck
-    /// @param after the id of the last one of the page before; empty to begin
-    public List<Transaction> list(@Nullable TransactionState state, boolean isStuck, String after, int limit) {
-        var found = new ArrayList<Transaction>();
-        String id = after;
-        while (found.size() < limit) {
-            id = isStuck || state == null
-                    ? nextId(isStuck ? TransactionKeys.STUCK : TransactionKeys.TRANSACTION, id)
-                    : nextId(state, id);
-            var entry = entry(id);
-            if (entry == null) {
-                break;
-            }
-            if (state == null || entry.state == state) {
-                found.add(entry.transaction());
-            }
+    /// @param token of the part before; empty to begin
+    public Listed list(
+            @Nullable TransactionState state,
+            boolean isStuck,
+            String token,
+            int limit,
+            Predicate<Transaction> mayRead) {
+        if (isStuck || state == null) {
+            Slice<String, ?> ids = isStuck ? STUCK.all() : TRANSACTIONS.all();
+            return list(ids.afterToken(token), id -> id, state, limit, mayRead);
         }
-        return found;
+        return list(BY_STATE.where(state).afterToken(token), ByState::transaction, null, limit, mayRead);
     }
 
-    /// Returns the next id in keys of a kind; empty if there is none.
-    private String nextId(char kind, String after) {
-        var all = TransactionKeys.all(kind);
-        var from = after.isEmpty()
-                ? all.from()
-                : TransactionKeys.allOf(kind, after).to();
-        var next = first(new KeyRange(Objects.requireNonNull(from), all.to()));
-        return next == null ? "" : TransactionKeys.text(next, 1);
+    private <K, V> Listed list(
+            Slice<K, V> rows,
+            Function<K, String> idOf,
+            @Nullable TransactionState state,
+            int limit,
+            Predicate<Transaction> mayRead) {
+        Function<Row<K, V>, Transaction> read = row -> Objects.requireNonNull(find(idOf.apply(row.key())));
+        var page = rows.page(
+                keys,
+                limit,
+                row -> mayRead.test(read.apply(row)),
+                row -> state == null || read.apply(row).state() == state);
+        return new Listed(page.rows().stream().map(read).toList(), page.token());
     }
-
-    private String nextId(TransactionState state, String after) {
-        var all = TransactionKeys.allOf(state);
-        var from = after.isEmpty()
-                ? all.from()
-                : KeyRange.single(TransactionKeys.state(state, after)).to();
-        var next = first(new KeyRange(Objects.requireNonNull(from), all.to()));
-        return next == null ? "" : TransactionKeys.text(next, 2);
-    }
-
-    private @Nullable Bytes first(KeyRange range) {
-        var pairs = keys.rangeWithoutValues(range, 1);
-        return pairs.isEmpty() ? null : pairs.getFirst().key();
-    }
-
-    /// A call that the coordinator makes now.
-    ///
-    /// @param branch empty for the question to the sender of a message
-    public record CallKey(String transaction, String branch) {}
 
     /// Looks at the calls of each participant that are due longest, and returns those that are not under
     /// way. They stay due until their outcome is reported. A participant that does not respond thus never
@@ -191,9 +184,9 @@ public final class TransactionReader {
     public List<DueCall> due(long nowMillis, int limit, BiPredicate<String, CallKey> isLeftOut) {
         var due = new ArrayList<DueCall>();
         for (String participant : participants()) {
-            var range = TransactionKeys.callsUntil(participant, nowMillis);
-            for (KeyValue pair : keys.rangeWithoutValues(range, limit)) {
-                var key = new CallKey(TransactionKeys.idOfCall(pair.key()), TransactionKeys.branchOfCall(pair.key()));
+            for (Call next :
+                    CALLS.where(participant).through(participant, nowMillis).keys(keys, limit)) {
+                var key = next.key();
                 var call = isLeftOut.test(participant, key) ? null : new DueCallReader(this, key).read();
                 if (call != null) {
                     due.add(call);
@@ -203,89 +196,82 @@ public final class TransactionReader {
         return due;
     }
 
-    /// The result of the forward call of a branch, for [DueCallReader].
-    Bytes result(TransactionEntry transaction, BranchEntry branch) {
-        return result(transaction.id(), branch.number);
-    }
-
     private List<String> participants() {
         var participants = new ArrayList<String>();
-        var all = TransactionKeys.all(TransactionKeys.CALL);
-        var next = first(all);
+        var next = CALLS.all().first(keys);
         while (next != null) {
-            String participant = TransactionKeys.participant(next);
-            participants.add(participant);
-            next = first(new KeyRange(
-                    Objects.requireNonNull(TransactionKeys.allOf(TransactionKeys.CALL, participant)
-                            .to()),
-                    all.to()));
+            participants.add(next.key().participant());
+            next = CALLS.all().after(participants.getLast()).first(keys);
         }
         return participants;
     }
 
-    /// Returns when a call or deadline is due that is not due at `afterMillis`, in milliseconds since
-    /// 1970; `Long.MAX_VALUE` if there is none. Costs little.
-    public long nextDueMillis(long afterMillis) {
-        var timer = first(TransactionKeys.timedAfter(TransactionKeys.TIMER, afterMillis));
-        long next = timer == null ? Long.MAX_VALUE : TransactionKeys.timedMillis(timer);
+    /// Returns when a call is due that is not due at `afterMillis`, in milliseconds since 1970;
+    /// `Long.MAX_VALUE` if there is none. Costs little.
+    public long nextCallMillis(long afterMillis) {
+        long next = Long.MAX_VALUE;
         for (String participant : participants()) {
-            var call = first(TransactionKeys.callsAfter(participant, afterMillis));
+            var call = CALLS.where(participant).after(participant, afterMillis).first(keys);
             if (call != null) {
-                next = Math.min(next, TransactionKeys.callMillis(call));
+                next = Math.min(next, call.key().dueMillis());
             }
         }
         return next;
     }
 
-    /// Whether [TransactionOperation.RunDue] has something to do: a deadline has passed, a transaction
-    /// is to be continued, or some ended before `deleteBeforeMillis`, or there are more than
-    /// [TransactionsModule#OVER_MAX] that are over, or some that are over while there are more than
-    /// [TransactionsModule#LOCKS_MAX] row locks.
-    public boolean isRunDue(long nowMillis, long deleteBeforeMillis) {
-        return first(TransactionKeys.timedUntil(TransactionKeys.TIMER, nowMillis)) != null
-                || first(TransactionKeys.timedUntil(TransactionKeys.ENDED, deleteBeforeMillis - 1)) != null
-                || keys.count(TransactionKeys.all(TransactionKeys.ENDED)) > TransactionsModule.OVER_MAX
-                || hasTooManyLocks() && first(TransactionKeys.all(TransactionKeys.ENDED)) != null;
+    /// Returns when [TransactionOperation.RunDue] has something to do, in milliseconds since 1970: a
+    /// deadline passes, or a transaction is to be continued or deleted. `Long.MAX_VALUE` for never.
+    public long runDueMillis(long keepMillis) {
+        long timerMillis = Timer.nextMillis(TIMERS, keys);
+        long endedMillis = Timer.nextMillis(ENDED, keys);
+        if (endedMillis == Long.MAX_VALUE) {
+            return timerMillis;
+        }
+        return surplus() > 0 ? 0 : Math.min(timerMillis, endedMillis + keepMillis);
     }
 
-    boolean hasTooManyLocks() {
-        return keys.count(TransactionKeys.all(TransactionKeys.LOCK)) > TransactionsModule.LOCKS_MAX;
+    /// Returns how many transactions that are over are deleted before their time: see
+    /// [TransactionsModule#OVER_MAX] and [TransactionsModule#LOCKS_MAX].
+    int surplus() {
+        boolean hasTooManyLocks = LOCKS.all().count(keys) > TransactionsModule.LOCKS_MAX;
+        return ENDED.all().count(keys) - (hasTooManyLocks ? 0 : TransactionsModule.OVER_MAX);
     }
 
     /// Costs little.
     public Totals totals() {
         return new Totals(
-                count(TransactionState.ACTIVE),
-                count(TransactionState.COMMITTING),
-                count(TransactionState.ROLLING_BACK),
-                keys.count(TransactionKeys.all(TransactionKeys.ENDED)),
-                keys.count(TransactionKeys.all(TransactionKeys.STUCK)));
-    }
-
-    private int count(TransactionState state) {
-        return keys.count(TransactionKeys.allOf(state));
+                BY_STATE.where(TransactionState.ACTIVE).count(keys),
+                BY_STATE.where(TransactionState.COMMITTING).count(keys),
+                BY_STATE.where(TransactionState.ROLLING_BACK).count(keys),
+                ENDED.all().count(keys),
+                STUCK_CALLS.all().count(keys));
     }
 
     /// Returns the transaction that has a row lock now; null if it is free.
     public @Nullable Transaction lockOwner(String lock) {
-        var pair = keys.get(TransactionKeys.lock(lock));
-        var owner = pair == null ? null : entry(pair.value().toString());
+        String id = LOCKS.get(keys, lock);
+        var owner = id == null ? null : find(id);
         // Locks are free from the decision to commit on, or when a rollback is complete. So a decision
         // costs the same, however many locks there are.
-        return owner != null && (owner.state == TransactionState.ACTIVE || owner.state == TransactionState.ROLLING_BACK)
-                ? owner.transaction()
+        return owner != null
+                        && (owner.state() == TransactionState.ACTIVE || owner.state() == TransactionState.ROLLING_BACK)
+                ? owner
                 : null;
     }
 
-    /// The keys that change when something becomes due.
-    public static KeyRange changesOfDue() {
-        return new KeyRange(
-                TransactionKeys.all(TransactionKeys.CALL).from(),
-                TransactionKeys.all(TransactionKeys.TIMER).to());
+    /// Returns the keys that [#due] and [#nextCallMillis] depend on.
+    public static KeyRange changesOfCalls() {
+        return CALLS.all().range();
     }
 
-    /// The keys that change with a transaction or one of its branches.
+    /// Returns the keys that [#runDueMillis] depends on. Row locks are left out: the next transaction
+    /// that ends is soon enough for them.
+    public static List<KeyRange> changesOfRunDue() {
+        return List.of(TIMERS.all().range(), ENDED.all().range());
+    }
+
+    /// Returns the key that changes with the state of a transaction, and with each outcome of a call.
     public static KeyRange changesOf(String transaction) {
-        return TransactionKeys.allOf(TransactionKeys.TRANSACTION, transaction);
+        return TRANSACTIONS.where(transaction).range();
     }
 }

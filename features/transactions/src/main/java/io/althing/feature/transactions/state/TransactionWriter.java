@@ -1,8 +1,14 @@
 package io.althing.feature.transactions.state;
 
+import static io.althing.feature.transactions.state.TransactionTables.BARRIER;
+import static io.althing.feature.transactions.state.TransactionTables.LOCKS;
+import static io.althing.feature.transactions.state.TransactionTables.NUMBERS;
+import static io.althing.feature.transactions.state.TransactionTables.SPECS;
+
 import io.althing.feature.transactions.state.BranchEntry.Stage;
-import io.althing.feature.transactions.state.TransactionResponse.Reason;
+import io.althing.feature.transactions.state.TransactionTables.BarrierEntry;
 import io.althing.feature.transactions.state.model.BranchSpec;
+import io.althing.feature.transactions.state.model.CallKey;
 import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TransactionState;
@@ -12,8 +18,7 @@ import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Executes operations. Each makes its checks before it changes anything, but for a
-/// [TransactionOperation.Begin] with several branches: the module takes back what that has changed.
+/// Executes the operations of one request.
 final class TransactionWriter {
     private final Workspace keys;
     private final String user;
@@ -22,22 +27,22 @@ final class TransactionWriter {
     private final CallReports reports;
     private final SagaReports sagas;
 
-    TransactionWriter(Workspace keys, String user, long nowMillis) {
+    TransactionWriter(Workspace keys, String user) {
         this.keys = keys;
         this.user = user;
-        this.log = new TransactionLog(keys, nowMillis);
+        this.log = new TransactionLog(keys);
         this.scheduler = new BranchScheduler(log);
         this.reports = new CallReports(keys, log, scheduler);
         this.sagas = new SagaReports(log, scheduler);
     }
 
-    void execute(TransactionOperation operation) throws RefusalException {
+    void execute(TransactionOperation operation) {
         switch (operation) {
             case TransactionOperation.Begin begin -> begin(begin);
             case TransactionOperation.AddBranch(var id, var spec, var isReported) -> {
                 var transaction = undecided(id);
                 if (transaction.isSeataSaga()) {
-                    throw new RefusalException(Reason.WRONG_KIND, "branches of other modes, as it is a saga of Seata");
+                    throw TransactionRefusal.WRONG_KIND.of("branches of other modes, as it is a saga of Seata");
                 }
                 if (addBranch(transaction, spec, isReported)) {
                     log.save(transaction);
@@ -51,8 +56,7 @@ final class TransactionWriter {
             case TransactionOperation.ReportSaga(var id, var state, var reason) ->
                 sagas.report(log.transaction(id), state, reason);
             case TransactionOperation.ReportCall report -> reports.report(report);
-            case TransactionOperation.RunDue(var deleteBeforeMillis) ->
-                new DueWork(keys, log, scheduler).run(deleteBeforeMillis);
+            case TransactionOperation.RunDue(var keepMillis) -> new DueWork(keys, log, scheduler).run(keepMillis);
             case TransactionOperation.RetryNow(var id, var branch) -> reports.retryNow(log.transaction(id), branch);
             case TransactionOperation.Resolve(var id, var branch, var reason) -> {
                 var transaction = log.transaction(id);
@@ -62,19 +66,19 @@ final class TransactionWriter {
         }
     }
 
-    private TransactionEntry undecided(String id) throws RefusalException {
+    private TransactionEntry undecided(String id) {
         var transaction = log.transaction(id);
         if (transaction.state != TransactionState.ACTIVE) {
-            throw new RefusalException(Reason.DECIDED, id);
+            throw TransactionRefusal.DECIDED.of(id);
         }
         return transaction;
     }
 
-    private void begin(TransactionOperation.Begin begin) throws RefusalException {
+    private void begin(TransactionOperation.Begin begin) {
         var existing = log.reader.entry(begin.transaction());
         if (existing != null) {
             if (!isSame(existing, begin)) {
-                throw new RefusalException(Reason.EXISTS, begin.transaction());
+                throw TransactionRefusal.EXISTS.of(begin.transaction());
             }
             return;
         }
@@ -106,7 +110,7 @@ final class TransactionWriter {
     }
 
     /// Whether the transaction was begun by this request, sent before.
-    private boolean isSame(TransactionEntry existing, TransactionOperation.Begin begin) throws RefusalException {
+    private boolean isSame(TransactionEntry existing, TransactionOperation.Begin begin) {
         var stored = existing.stored();
         long timeoutMillis = stored.deadlineMillis() == 0 ? 0 : stored.deadlineMillis() - stored.beganMillis();
         if (stored.kind() != begin.kind()
@@ -127,17 +131,16 @@ final class TransactionWriter {
     }
 
     /// Returns whether it is new.
-    private boolean addBranch(TransactionEntry transaction, BranchSpec spec, boolean isReported)
-            throws RefusalException {
+    private boolean addBranch(TransactionEntry transaction, BranchSpec spec, boolean isReported) {
         var existing = log.reader.branch(transaction, spec.name());
         if (existing != null) {
             if (!log.reader.spec(transaction, existing.number).equals(spec)) {
-                throw new RefusalException(Reason.EXISTS, spec.name());
+                throw TransactionRefusal.EXISTS.of(spec.name());
             }
             return false;
         }
         if (transaction.branches == TransactionsModule.BRANCHES_MAX) {
-            throw new RefusalException(Reason.TOO_MANY, transaction.id());
+            throw TransactionRefusal.TOO_MANY.of(transaction.id());
         }
         checkLocks(transaction, spec.locks());
         var before = before(transaction, spec);
@@ -146,49 +149,48 @@ final class TransactionWriter {
             each.after.add(number);
             log.save(transaction, each);
         }
-        spec.locks().forEach(lock -> keys.put(TransactionKeys.lock(lock), Bytes.utf8(transaction.id())));
+        spec.locks().forEach(lock -> LOCKS.put(keys, lock, transaction.id()));
         var numbers = before.stream().map(each -> each.number).toList();
-        var branch = BranchEntry.of(number, spec, numbers);
-        branch.stage = isReported && transaction.hasTries() ? Stage.TRYING : Stage.IDLE;
-        log.save(transaction, branch);
-        keys.put(TransactionKeys.part(transaction.id(), TransactionKeys.SPEC, number), RecordCodec.encode(spec));
-        keys.put(TransactionKeys.branchName(transaction.id(), spec.name()), TransactionKeys.numberValue(number));
+        var stage = isReported && transaction.hasTries() ? Stage.TRYING : Stage.IDLE;
+        log.save(transaction, BranchEntry.of(number, spec, numbers, stage));
+        SPECS.put(keys, transaction.branchId(number), spec);
+        NUMBERS.put(keys, new CallKey(transaction.id(), spec.name()), number);
         return true;
     }
 
-    private List<BranchEntry> before(TransactionEntry transaction, BranchSpec spec) throws RefusalException {
+    private List<BranchEntry> before(TransactionEntry transaction, BranchSpec spec) {
         if (transaction.stored().kind() == TransactionKind.AT) {
             int last = transaction.branches;
             return last == 0 ? List.of() : List.of(log.reader.branch(transaction, last));
         }
         if (!transaction.isSaga() && !spec.after().isEmpty()) {
-            throw new RefusalException(Reason.WRONG_KIND, "`after`, which orders the steps of a saga");
+            throw TransactionRefusal.WRONG_KIND.of("`after`, which orders the steps of a saga");
         }
         var before = new ArrayList<BranchEntry>();
         for (String name : spec.after()) {
             var branch = log.reader.branch(transaction, name);
             if (branch == null) {
-                throw new RefusalException(Reason.WRONG_ORDER, name);
+                throw TransactionRefusal.WRONG_ORDER.of(name);
             }
             if (branch.after.size() == BranchSpec.LINKS_MAX) {
-                throw new RefusalException(Reason.TOO_MANY, name);
+                throw TransactionRefusal.TOO_MANY.of(name);
             }
             before.add(branch);
         }
         return before;
     }
 
-    private void checkLocks(TransactionEntry transaction, List<String> locks) throws RefusalException {
+    private void checkLocks(TransactionEntry transaction, List<String> locks) {
         for (String lock : locks) {
             var owner = log.reader.lockOwner(lock);
             if (owner != null && !owner.id().equals(transaction.id())) {
-                throw new RefusalException(
-                        owner.state() == TransactionState.ACTIVE ? Reason.LOCKED : Reason.LOCKED_BY_ROLLBACK, lock);
+                boolean isActive = owner.state() == TransactionState.ACTIVE;
+                throw (isActive ? TransactionRefusal.LOCKED : TransactionRefusal.LOCKED_BY_ROLLBACK).of(lock);
             }
         }
     }
 
-    private void reportTry(TransactionOperation.ReportTry report) throws RefusalException {
+    private void reportTry(TransactionOperation.ReportTry report) {
         var transaction = log.transaction(report.transaction());
         var branch = log.branch(transaction, report.branch());
         if (transaction.state == TransactionState.ACTIVE) {
@@ -199,18 +201,16 @@ final class TransactionWriter {
         }
     }
 
-    private void replaceInput(TransactionEntry transaction, String name, Bytes input) throws RefusalException {
+    private void replaceInput(TransactionEntry transaction, String name, Bytes input) {
         var branch = log.branch(transaction, name);
         if (transaction.state == TransactionState.ACTIVE) {
             var spec = log.reader.spec(transaction, branch.number);
             var replaced = new BranchSpec(name, spec.after(), spec.forward(), spec.backward(), input, spec.locks());
-            keys.put(
-                    TransactionKeys.part(transaction.id(), TransactionKeys.SPEC, branch.number),
-                    RecordCodec.encode(replaced));
+            SPECS.put(keys, transaction.branchId(branch.number), replaced);
         }
     }
 
-    private void decide(TransactionEntry transaction, boolean isCommit, String reason) throws RefusalException {
+    private void decide(TransactionEntry transaction, boolean isCommit, String reason) {
         boolean isPossible = switch (transaction.state) {
             case ACTIVE -> true;
             case COMMITTING -> isCommit || transaction.isSaga() || transaction.isSeataSaga();
@@ -218,7 +218,7 @@ final class TransactionWriter {
             case ROLLING_BACK, ROLLED_BACK -> !isCommit;
         };
         if (!isPossible) {
-            throw new RefusalException(Reason.DECIDED, transaction.id());
+            throw TransactionRefusal.DECIDED.of(transaction.id());
         }
         if (transaction.state == TransactionState.ACTIVE && isCommit && transaction.hasTries()) {
             requireReports(transaction);
@@ -233,36 +233,37 @@ final class TransactionWriter {
 
     /// To confirm a branch without a report could use what was never reserved, and to leave it out
     /// would commit only a part of the transaction.
-    private void requireReports(TransactionEntry transaction) throws RefusalException {
+    private void requireReports(TransactionEntry transaction) {
         for (int number = 1; number <= transaction.branches; number++) {
             var branch = log.reader.branch(transaction, number);
             if (branch.stage == Stage.TRYING) {
-                throw new RefusalException(Reason.TRY_UNKNOWN, branch.name);
+                throw TransactionRefusal.TRY_UNKNOWN.of(branch.name);
             }
         }
     }
 
     /// Repeated calls are recognised by the key of their action, and calls that come after a rollback
     /// by the state of the transaction, which is why an undo without anything to undo leaves no trace.
-    private void enterBarrier(TransactionOperation.EnterBarrier enter) throws RefusalException {
+    private void enterBarrier(TransactionOperation.EnterBarrier enter) {
         var transaction = log.transaction(enter.transaction());
         var branch = log.branch(transaction, enter.branch());
-        var key = TransactionKeys.barrier(transaction.id(), branch.number, enter.action());
-        if (keys.get(key) != null) {
-            throw new RefusalException(Reason.ALREADY_DONE, enter.action());
+        var key = new BarrierEntry(transaction.branchId(branch.number), enter.action());
+        if (BARRIER.contains(keys, key)) {
+            throw TransactionRefusal.ALREADY_DONE.of(enter.action());
         }
         boolean isRolledBack =
                 transaction.state == TransactionState.ROLLING_BACK || transaction.state == TransactionState.ROLLED_BACK;
         if (enter.isUndo() && transaction.state == TransactionState.ACTIVE) {
-            throw new RefusalException(Reason.NOT_DUE, enter.branch());
+            throw TransactionRefusal.NOT_DUE.of(enter.branch());
         }
         if (enter.isUndo() != isRolledBack) {
-            throw new RefusalException(Reason.TOO_LATE, transaction.id());
+            throw TransactionRefusal.TOO_LATE.of(transaction.id());
         }
         boolean needsWork = enter.isUndo() || transaction.hasTries() && transaction.state != TransactionState.ACTIVE;
-        if (needsWork && keys.count(TransactionKeys.barriers(transaction.id(), branch.number)) == 0) {
-            throw new RefusalException(enter.isUndo() ? Reason.NOTHING_TO_UNDO : Reason.NOT_TRIED, enter.branch());
+        if (needsWork && BARRIER.where(key.branch()).isEmpty(keys)) {
+            throw (enter.isUndo() ? TransactionRefusal.NOTHING_TO_UNDO : TransactionRefusal.NOT_TRIED)
+                    .of(enter.branch());
         }
-        keys.put(key, Bytes.EMPTY);
+        BARRIER.add(keys, key);
     }
 }

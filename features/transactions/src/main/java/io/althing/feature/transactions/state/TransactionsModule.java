@@ -2,22 +2,24 @@ package io.althing.feature.transactions.state;
 
 import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.feature.transactions.state.model.BranchSpec;
+import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.RangePermission.Access;
-import io.althing.store.command.Command;
+import io.althing.store.cluster.AuditAction;
+import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
-import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.Workspace;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The state machine of transactions across services.
-public final class TransactionsModule implements StateMachineModule {
+public final class TransactionsModule extends TypedStateMachine<TransactionRequest> {
     public static final int NUMBER = 7;
 
     public static final int BRANCHES_MAX = 1_000;
@@ -29,42 +31,57 @@ public final class TransactionsModule implements StateMachineModule {
     /// deleted at once, the oldest first: members have all keys in memory.
     public static final int LOCKS_MAX = 200_000;
 
-    /// Members send their own requests as root.
-    private static final RangePermission ALL_KEYS = new RangePermission(Access.WRITE, new KeyRange(Bytes.EMPTY, null));
+    public static final TransactionsModule MACHINE = new TransactionsModule();
 
-    @Override
-    public int number() {
-        return NUMBER;
+    private TransactionsModule() {
+        super(NUMBER, "transactions", TransactionRequest.class, TransactionTables.ALL);
     }
 
     @Override
-    public String name() {
-        return "transactions";
-    }
-
-    @Override
-    public TransactionResponse apply(Command.ModuleRequest moduleRequest, Workspace keys) {
-        var request = TransactionCodec.decode(moduleRequest);
+    protected ModuleResponse execute(TransactionRequest request, Workspace keys) {
         var operations = request.operations();
         int branches =
                 operations.stream().mapToInt(TransactionsModule::branches).sum();
         if (Math.max(operations.size(), branches) > TransactionRequest.OPERATIONS_MAX) {
-            return new TransactionResponse.Refused(
-                    TransactionResponse.Reason.TOO_MANY, operations.size() - 1, "operations");
+            throw TransactionRefusal.TOO_MANY.of("");
         }
-        var savepoint = operations.size() > 1 || branches > 1 ? keys.savepoint() : null;
-        var writer = new TransactionWriter(keys, request.user(), keys.timeMillis(request.nowMillis()));
-        for (int i = 0; i < operations.size(); i++) {
-            try {
-                writer.execute(operations.get(i));
-            } catch (RefusalException e) {
-                if (savepoint != null) {
-                    savepoint.run();
-                }
-                return e.response(i);
-            }
-        }
-        return new TransactionResponse.Done(keys.revision());
+        operations.forEach(new TransactionWriter(keys, request.user())::execute);
+        return new TransactionRequest.Done(keys.revision());
+    }
+
+    /// What ends transactions is possible while there is no space for new ones.
+    @Override
+    protected boolean takesSpace(TransactionRequest request) {
+        return request.operations().stream()
+                .anyMatch(each -> each instanceof TransactionOperation.Begin
+                        || each instanceof TransactionOperation.AddBranch
+                        || each instanceof TransactionOperation.ReplaceInput);
+    }
+
+    /// Describes the first operation that an operator has sent.
+    @Override
+    protected @Nullable AuditAction auditOf(TransactionRequest request) {
+        return request.operations().stream()
+                .map(operation -> auditOf(operation, request.isByHand()))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static @Nullable AuditAction auditOf(TransactionOperation operation, boolean isByHand) {
+        return switch (operation) {
+            case TransactionOperation.RetryNow(var id, var branch) ->
+                new AuditAction("transaction.retry", subject(id, branch), "");
+            case TransactionOperation.Resolve(var id, var branch, var reason) ->
+                new AuditAction("transaction.resolve", subject(id, branch), reason);
+            case TransactionOperation.Decide(var id, var isCommit, var reason)
+            when isByHand -> new AuditAction(isCommit ? "transaction.commit" : "transaction.rollback", id, reason);
+            default -> null;
+        };
+    }
+
+    private static String subject(String id, String branch) {
+        return branch.isEmpty() ? id : id + "/" + branch;
     }
 
     private static int branches(TransactionOperation operation) {
@@ -74,11 +91,11 @@ public final class TransactionsModule implements StateMachineModule {
     }
 
     @Override
-    public List<RangePermission> permissions(Command.ModuleRequest moduleRequest, KeyspaceView keys) {
+    protected List<RangePermission> permissionsOf(TransactionRequest request, KeyspaceView keys) {
         var reader = new TransactionReader(keys);
         // Operations of the same request may follow on a new transaction.
         var applications = new TreeMap<String, String>();
-        return TransactionCodec.decode(moduleRequest).operations().stream()
+        return request.operations().stream()
                 .flatMap(operation -> permissions(operation, reader, applications))
                 .distinct()
                 .toList();
@@ -88,7 +105,7 @@ public final class TransactionsModule implements StateMachineModule {
             TransactionOperation operation, TransactionReader reader, Map<String, String> applications) {
         String id = operation.transaction();
         if (operation instanceof TransactionOperation.ReportCall || operation instanceof TransactionOperation.RunDue) {
-            return Stream.of(ALL_KEYS);
+            return ONLY_CONTROLLERS.stream();
         }
         if (operation instanceof TransactionOperation.Begin begin) {
             applications.put(id, begin.application());
@@ -117,7 +134,7 @@ public final class TransactionsModule implements StateMachineModule {
         return Stream.empty();
     }
 
-    /// The calls that an operation asks for.
+    /// Returns the calls that an operation asks for.
     private static Stream<BranchCall> calls(TransactionOperation operation) {
         return switch (operation) {
             case TransactionOperation.Begin begin ->
@@ -134,7 +151,7 @@ public final class TransactionsModule implements StateMachineModule {
     }
 
     @Override
-    public void checkInvariants(KeyspaceView keys) {
+    protected void check(KeyspaceView keys) {
         new TransactionInvariants(keys).check();
     }
 }

@@ -5,13 +5,14 @@ import io.althing.feature.transactions.state.TransactionOperation.AddBranch;
 import io.althing.feature.transactions.state.TransactionOperation.Begin;
 import io.althing.feature.transactions.state.TransactionOperation.Decide;
 import io.althing.feature.transactions.state.TransactionOperation.ReportTry;
-import io.althing.feature.transactions.state.TransactionResponse;
+import io.althing.feature.transactions.state.TransactionRequest;
 import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.RetryPolicy;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.simulation.check.Checks;
 import io.althing.simulation.cluster.SimScheduler;
+import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,7 +116,7 @@ final class Applications {
 
         /// Sends a request until its outcome is known. The program gives up if it is refused, stops, or
         /// never learns it.
-        private void send(TransactionOperation operation, Consumer<TransactionResponse> then) {
+        private void send(TransactionOperation operation, Consumer<ModuleResponse> then) {
             if (random.nextInt(40) == 0) {
                 end();
             } else {
@@ -123,9 +124,9 @@ final class Applications {
             }
         }
 
-        private void send(TransactionOperation operation, int attempts, Consumer<TransactionResponse> then) {
-            members.write(client, List.of(operation), response -> {
-                if (response instanceof TransactionResponse.Done) {
+        private void send(TransactionOperation operation, int attempts, Consumer<ModuleResponse> then) {
+            members.write(client, operation, response -> {
+                if (response instanceof TransactionRequest.Done) {
                     then.accept(response);
                 } else if (response == null && attempts > 1) {
                     send(operation, attempts - 1, then);

@@ -1,9 +1,10 @@
 package io.althing.feature.transactions.simulation;
 
+import io.althing.feature.transactions.service.CoordinatorSettings;
+import io.althing.feature.transactions.service.ParticipantCaller;
 import io.althing.feature.transactions.state.TransactionOperation;
 import io.althing.feature.transactions.state.TransactionReader;
 import io.althing.feature.transactions.state.TransactionRequest;
-import io.althing.feature.transactions.state.TransactionResponse;
 import io.althing.feature.transactions.state.TransactionsModule;
 import io.althing.node.membership.FeatureGate;
 import io.althing.platform.feature.Features;
@@ -12,12 +13,10 @@ import io.althing.simulation.cluster.SimCluster;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.simulation.workload.RequestRecorder;
-import io.althing.store.StoreView;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.ModuleResponse;
 import io.althing.store.module.StateMachineModules;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -31,7 +30,8 @@ public final class ClusterTransactions implements TransactionMembers, Workload {
     private final SimCluster cluster;
     private final RequestRecorder recorder;
     private final RandomGenerator random;
-    private final TransactionWorkload workload;
+    final TransactionWorkload workload;
+    private final LateCallCheck lateCalls;
     private final StateMachineModules modules = Features.stateMachines();
     private final int clients;
 
@@ -44,6 +44,20 @@ public final class ClusterTransactions implements TransactionMembers, Workload {
         this.recorder = requestRecorder;
         this.random = simScheduler.randomness().of("transactions", 0);
         this.workload = new TransactionWorkload(simScheduler, this, 2 * SECOND);
+        this.lateCalls = new LateCallCheck(simScheduler, cluster);
+    }
+
+    @Override
+    public <T> @Nullable T provide(Class<T> type, SimMember member) {
+        ParticipantCaller caller = call -> {
+            lateCalls.check(member, call);
+            return workload.call(member.id.value(), call);
+        };
+        return Stream.of(caller, CoordinatorSettings.DEFAULT)
+                .filter(type::isInstance)
+                .map(type::cast)
+                .findAny()
+                .orElse(null);
     }
 
     @Override
@@ -62,60 +76,33 @@ public final class ClusterTransactions implements TransactionMembers, Workload {
         return clients == 0 || cluster.leader().stream().allMatch(leader -> workload.isOver(reader(leader)));
     }
 
-    /// The log on the members that consider themselves the leader.
-    Stream<TransactionReader> leaderStates() {
-        return leaders().values().stream().map(store -> new TransactionReader(store.keys(TransactionsModule.NUMBER)));
-    }
-
     @Override
     public long check() {
         cluster.leader().ifPresent(leader -> workload.check(reader(leader)));
         return workload.checked();
     }
 
-    private static TransactionReader reader(SimMember member) {
+    static TransactionReader reader(SimMember member) {
         return new TransactionReader(member.member().store().keys(TransactionsModule.NUMBER));
     }
 
     @Override
-    public SortedMap<Long, StoreView> leaders() {
-        var leaders = new TreeMap<Long, StoreView>();
-        for (SimMember member : cluster.up()) {
-            if (member.member().status().leaderId() == member.id.value()) {
-                leaders.put(member.id.value(), member.member().store());
-            }
-        }
-        return leaders;
-    }
-
-    @Override
-    public long nowMillis(long member) {
-        return cluster.up().stream()
-                .filter(each -> each.id.value() == member)
-                .mapToLong(each -> each.member().clusterClock().millis())
-                .findFirst()
-                .orElse(0);
-    }
-
-    @Override
-    public void write(int client, List<TransactionOperation> operations, Consumer<@Nullable TransactionResponse> then) {
+    public void write(int client, TransactionOperation operation, Consumer<@Nullable ModuleResponse> then) {
         var member = recorder.anyMember(random);
-        long nowMillis = member.map(SimMember::wallMillis).orElse(0L);
-        var command = new TransactionRequest("", nowMillis, operations).command();
+        var command = TransactionsModule.MACHINE.command(TransactionRequest.of(List.of(operation)));
         if (member.isEmpty()
                 || cluster.timeMillis() == 0
                 || FeatureGate.refusal(command, member.get().member().store().membership(), modules) != null) {
             scheduler.after(SECOND, () -> then.accept(null));
             return;
         }
+        lateCalls.follow(operation.transaction());
         recorder.write(
                 client,
                 member.get(),
                 command,
                 List.of(),
                 call -> then.accept(
-                        call.result() instanceof CommandResult.ModuleResult result
-                                ? (TransactionResponse) result.response()
-                                : null));
+                        call.result() instanceof CommandResult.ModuleResult result ? result.response() : null));
     }
 }

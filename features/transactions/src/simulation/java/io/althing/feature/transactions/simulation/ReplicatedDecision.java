@@ -1,13 +1,17 @@
 package io.althing.feature.transactions.simulation;
 
 import io.althing.feature.transactions.state.TransactionOperation;
-import io.althing.feature.transactions.state.TransactionResponse;
+import io.althing.feature.transactions.state.TransactionRequest;
 import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.RetryPolicy;
 import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TransactionState;
+import io.althing.platform.feature.Features;
+import io.althing.simulation.FeatureSimulation;
+import io.althing.simulation.WorkloadContext;
+import io.althing.simulation.check.HistoryRecorder;
 import io.althing.simulation.check.ReplicaCheck;
 import io.althing.simulation.cluster.CrashPolicy;
 import io.althing.simulation.cluster.NetworkPartitions;
@@ -22,6 +26,7 @@ import io.althing.simulation.script.SimConditions;
 import io.althing.simulation.workload.RequestRecorder;
 import io.althing.store.data.Bytes;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /// A transfer on three simulated members with the production code. The leader fails right after the
@@ -66,8 +71,17 @@ public final class ReplicatedDecision {
                 0,
                 0);
         this.cluster = new SimCluster(scheduler, conditions, List.of());
-        this.members = new ClusterTransactions(scheduler, cluster, new RequestRecorder(scheduler, cluster, 0), 0);
-        this.participants = new Participants(scheduler.randomness().of("participants", 0));
+        var recorder = new RequestRecorder(scheduler, cluster, 0);
+        this.members = new ClusterTransactions(scheduler, cluster, recorder, 0);
+        this.participants = members.workload.participants;
+        cluster.addProvider(members);
+        // The controllers of the other features run too, and need their simulated I/O.
+        var histories = new TreeMap<Integer, HistoryRecorder>();
+        Features.stateMachines()
+                .numbers()
+                .forEach(each -> histories.put(each, HistoryRecorder.ofModule(scheduler, each)));
+        var context = new WorkloadContext(scheduler, cluster, recorder, conditions, histories);
+        FeatureSimulation.installed().forEach(feature -> cluster.addProvider(feature.workload(context)));
         this.isCutOff = isCutOff;
         this.replicas = new ReplicaCheck(scheduler);
     }
@@ -84,14 +98,14 @@ public final class ReplicatedDecision {
             transfer.branches.put(name, work);
         }
         participants.add(transfer);
-        new Coordinators(scheduler, members, participants).run();
         begin(transfer);
         await(() -> isDecided);
         long decidedNanos = scheduler.nowNanos();
         fail(cluster.leader().orElseThrow());
         await(() -> transfer.branches.values().stream().allMatch(work -> work.isConfirmed));
         long waitedNanos = scheduler.nowNanos() - decidedNanos;
-        await(() -> members.leaderStates()
+        await(() -> cluster.leader().stream()
+                .map(ClusterTransactions::reader)
                 .anyMatch(log -> log.find(ID) instanceof Transaction transaction
                         && transaction.state() == TransactionState.COMMITTED));
         scheduler.trace(TraceKind.CLIENT, "log", "has the answers of both: the transfer is over");
@@ -122,8 +136,8 @@ public final class ReplicatedDecision {
 
     /// A new cluster accepts transactions only after a moment, so this tries again.
     private void send(TransactionOperation operation) {
-        members.write(1, List.of(operation), response -> {
-            if (!(response instanceof TransactionResponse.Done)) {
+        members.write(1, operation, response -> {
+            if (!(response instanceof TransactionRequest.Done)) {
                 send(operation);
             } else if (operation instanceof TransactionOperation.Begin) {
                 scheduler.trace(TraceKind.CLIENT, "bank", "has reserved the money in both accounts, and commits");

@@ -3,10 +3,13 @@ package io.althing.feature.transactions.simulation;
 import io.althing.feature.transactions.state.TransactionReader;
 import io.althing.feature.transactions.state.model.Branch;
 import io.althing.feature.transactions.state.model.BranchState;
+import io.althing.feature.transactions.state.model.CallOutcome;
+import io.althing.feature.transactions.state.model.DueCall;
 import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.simulation.check.Checks;
 import io.althing.simulation.cluster.SimScheduler;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /// Transactions of several applications, and the calls to their participants. See [Participants] for
@@ -16,34 +19,36 @@ public final class TransactionWorkload {
     private static final double REFUSALS = 0.08;
     private static final double FAULTS = 0.06;
 
-    private final Participants participants;
+    final Participants participants;
     private final Applications applications;
-    private final Coordinators coordinators;
+    private final SimulatedCalls calls;
 
     /// @param pauseNanosMax between two transactions of an application
     public TransactionWorkload(SimScheduler simScheduler, TransactionMembers members, long pauseNanosMax) {
         this.participants = new Participants(simScheduler.randomness().of("participants", 0));
         this.applications = new Applications(simScheduler, members, participants, pauseNanosMax);
-        this.coordinators = new Coordinators(simScheduler, members, participants);
+        this.calls = new SimulatedCalls(simScheduler, participants);
     }
 
     /// @param clients how many applications
     public void start(int clients) {
         participants.refusals = REFUSALS;
-        coordinators.faults = FAULTS;
+        calls.faults = FAULTS;
         for (int client = 0; client < clients; client++) {
             applications.start(FIRST_CLIENT + client);
         }
-        if (clients > 0) {
-            coordinators.run();
-        }
+    }
+
+    /// Carries a call of a member's coordinator to its participant.
+    public CompletableFuture<CallOutcome> call(long member, DueCall call) {
+        return calls.call(member, call);
     }
 
     /// From now on no transaction begins, and all calls succeed.
     public void calm() {
         applications.isClosed = true;
         participants.refusals = 0;
-        coordinators.faults = 0;
+        calls.faults = 0;
     }
 
     public boolean isOver(TransactionReader reader) {

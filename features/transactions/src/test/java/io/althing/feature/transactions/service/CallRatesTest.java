@@ -14,6 +14,7 @@ import io.althing.platform.SoloMember;
 import io.althing.platform.TestOptions;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Bytes;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -38,11 +39,6 @@ class CallRatesTest {
     /// Never responds, so that only the timer can start further calls.
     private final class Stock implements ParticipantCaller {
         @Override
-        public String scheme() {
-            return "worker:";
-        }
-
-        @Override
         public CompletableFuture<CallOutcome> call(DueCall due) {
             calledMillis.add(nowMillis.get() - START_MILLIS);
             return new CompletableFuture<>();
@@ -58,11 +54,12 @@ class CallRatesTest {
         var begin = new TransactionOperation.Begin(
                 "t", TransactionKind.SAGA, "shop", 600_000, RetryPolicy.DEFAULT, null, branches, true);
         try (var member = new SoloMember();
-                var context = new ProtocolContext(member, TestOptions.DEFAULT);
-                var coordinator = new TransactionCoordinator(context, clock)) {
-            coordinator.register(new Stock());
-            coordinator.limitCalls(2);
-            new TransactionAccess(context, clock).write(Caller.ANONYMOUS, begin).get();
+                var context = new ProtocolContext(member, TestOptions.DEFAULT)) {
+            member.clock = clock;
+            context.provide(ParticipantCaller.class, new Stock());
+            context.provide(CoordinatorSettings.class, new CoordinatorSettings(2, Duration.ofDays(1)));
+            context.controllers().start("transactions", List.of(TransactionCoordinator.CALLS));
+            new TransactionAccess(context).write(Caller.ANONYMOUS, begin).get();
             assertThat(List.of(calledMillis.take(), calledMillis.take())).containsOnly(0L);
             nowMillis.addAndGet(10);
             assertThat(calledMillis.take()).isEqualTo(10);

@@ -2,8 +2,8 @@ package io.althing.feature.transactions.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.feature.transactions.state.TransactionReader.CallKey;
 import io.althing.feature.transactions.state.model.BranchCall;
+import io.althing.feature.transactions.state.model.CallKey;
 import io.althing.feature.transactions.state.model.DueCall;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TryState;
@@ -12,8 +12,8 @@ import java.util.Collections;
 import org.junit.jupiter.api.Test;
 
 class CallsUnderWayTest {
-    private final CallRates rates = new CallRates(TransactionCoordinator.CALLS_PER_SECOND);
-    private final CallsUnderWay calls = new CallsUnderWay(rates);
+    private CallRates rates = new CallRates(CoordinatorSettings.DEFAULT.callsPerSecond());
+    private CallsUnderWay calls = new CallsUnderWay(rates);
 
     private boolean begin(String worker, int transaction, Bytes input) {
         return calls.begin(new DueCall(
@@ -47,7 +47,8 @@ class CallsUnderWayTest {
 
     @Test
     void aParticipantAtItsRateWaitsForTheNextSecondAndOthersDoNot() {
-        rates.limit(1);
+        rates = new CallRates(1);
+        calls = new CallsUnderWay(rates);
         rates.advance(5_200);
         assertThat(begin("stock", 1, Bytes.EMPTY)).isTrue();
         calls.end(new CallKey("1", "stock"));

@@ -2,24 +2,26 @@ package io.althing.feature.transactions.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.feature.transactions.TransactionsFeature;
 import io.althing.feature.transactions.service.HttpParticipant.Answer;
-import io.althing.feature.transactions.service.http.HttpCaller;
-import io.althing.feature.transactions.service.http.HttpConnections;
 import io.althing.feature.transactions.state.TransactionOperation;
 import io.althing.feature.transactions.state.TransactionReader;
 import io.althing.feature.transactions.state.TransactionsModule;
 import io.althing.feature.transactions.state.model.Branch;
 import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.feature.transactions.state.model.BranchSpec;
+import io.althing.feature.transactions.state.model.CallOutcome;
 import io.althing.feature.transactions.state.model.RetryPolicy;
 import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.SoloMember;
-import io.althing.platform.TargetNetworks;
 import io.althing.platform.TestOptions;
+import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.settings.ProtocolSetting;
+import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Bytes;
 import java.io.IOException;
@@ -27,13 +29,15 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class TransactionCoordinatorTest {
@@ -43,21 +47,22 @@ class TransactionCoordinatorTest {
 
     private final SoloMember member = new SoloMember();
     private final ProtocolContext context = new ProtocolContext(member, TestOptions.DEFAULT);
-    private final TransactionAccess access = new TransactionAccess(context, InstantSource.system());
-    private final TransactionCoordinator coordinator = TransactionCoordinator.of(context);
-    private final ParticipantAddresses addresses = new ParticipantAddresses(TargetNetworks.parse("127.0.0.1"));
-    private final HttpConnections connections = new HttpConnections(addresses);
+    private final TransactionAccess access = new TransactionAccess(context);
     private final HttpParticipant participant = new HttpParticipant();
+    private RunningFeature feature;
 
-    TransactionCoordinatorTest() {
-        coordinator.register(new HttpCaller(connections, false));
+    @BeforeEach
+    void start() {
+        var transactions = new TransactionsFeature();
+        var given = Map.<ProtocolSetting<?>, String>of(transactions.settings().getFirst(), "127.0.0.1");
+        feature = transactions.start(context, new ProtocolSettings(transactions.settings(), given));
+        context.controllers().start("transactions", transactions.controllers());
     }
 
     @AfterEach
     void close() {
         participant.close();
-        connections.close();
-        addresses.close();
+        feature.close();
         context.close();
         member.close();
     }
@@ -274,13 +279,29 @@ class TransactionCoordinatorTest {
     }
 
     @Test
+    void theCallsOfATermEndWithIt() throws Exception {
+        var isCalled = new CountDownLatch(1);
+        var unanswered = new CompletableFuture<CallOutcome>();
+        ParticipantCallers.of(context).register("slow:", _ -> {
+            isCalled.countDown();
+            return unanswered;
+        });
+        saga("t", step("a", "slow:a"));
+        assertThat(isCalled.await(SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
+        member.leaderId = SoloMember.ID + 1;
+        assertThat(unanswered.get(SECONDS_MAX, TimeUnit.SECONDS).kind()).isEqualTo(CallOutcome.Kind.FAILED);
+        assertThat(branch("t").failures()).isZero();
+    }
+
+    @Test
     void transactionsThatAreOverAreDeletedAfterSomeTime() throws Exception {
         saga("t", step("a", participant.url("/")));
         awaitEnd("t");
-        coordinator.keepEnded(Duration.ZERO);
-        // Wakes the coordinator.
-        saga("other", step("a", participant.url("/")));
-        await(() -> reader().find("t") == null);
+        try (var other = new ProtocolContext(member, TestOptions.DEFAULT)) {
+            other.provide(CoordinatorSettings.class, new CoordinatorSettings(1, Duration.ofMillis(100)));
+            other.controllers().start("short retention", List.of(TransactionCoordinator.TIMERS));
+            await(() -> reader().find("t") == null);
+        }
     }
 
     @Test
@@ -289,7 +310,7 @@ class TransactionCoordinatorTest {
         awaitEnd("t");
         write(begin("u", TransactionKind.TCC, null, false));
         var metrics = new PrometheusText();
-        coordinator.writeMetrics(metrics);
+        feature.writeMetrics(metrics);
         assertThat(metrics.toString())
                 .contains("althing_transactions{state=\"active\"} 1")
                 .contains("althing_transactions{state=\"over\"} 1")

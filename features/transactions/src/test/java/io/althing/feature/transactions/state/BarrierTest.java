@@ -5,7 +5,6 @@ import static io.althing.feature.transactions.state.TransactionFixture.rollBack;
 import static io.althing.feature.transactions.state.TransactionFixture.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.feature.transactions.state.TransactionResponse.Reason;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,26 +28,26 @@ class BarrierTest {
     @Test
     void eachActionIsDoneOnce() {
         log.done(TRY);
-        assertThat(log.refusal(TRY)).isEqualTo(Reason.ALREADY_DONE);
+        assertThat(log.refusal(TRY)).isEqualTo(TransactionRefusal.ALREADY_DONE);
         log.done(commit("t"), CONFIRM);
-        assertThat(log.refusal(CONFIRM)).isEqualTo(Reason.ALREADY_DONE);
-        assertThat(log.refusal(CANCEL)).isEqualTo(Reason.TOO_LATE);
+        assertThat(log.refusal(CONFIRM)).isEqualTo(TransactionRefusal.ALREADY_DONE);
+        assertThat(log.refusal(CANCEL)).isEqualTo(TransactionRefusal.TOO_LATE);
     }
 
     @Test
     void whatWasDoneIsUndoneOnce() {
         log.done(TRY);
-        assertThat(log.refusal(CANCEL)).isEqualTo(Reason.NOT_DUE);
+        assertThat(log.refusal(CANCEL)).isEqualTo(TransactionRefusal.NOT_DUE);
         log.done(rollBack("t"), CANCEL);
-        assertThat(log.refusal(CANCEL)).isEqualTo(Reason.ALREADY_DONE);
+        assertThat(log.refusal(CANCEL)).isEqualTo(TransactionRefusal.ALREADY_DONE);
     }
 
     @Test
     void nothingIsDoneAfterItWasUndone() {
         log.done(rollBack("t"));
-        assertThat(log.refusal(CANCEL)).isEqualTo(Reason.NOTHING_TO_UNDO);
-        assertThat(log.refusal(TRY)).isEqualTo(Reason.TOO_LATE);
+        assertThat(log.refusal(CANCEL)).isEqualTo(TransactionRefusal.NOTHING_TO_UNDO);
+        assertThat(log.refusal(TRY)).isEqualTo(TransactionRefusal.TOO_LATE);
         log.run();
-        assertThat(log.refusal(TRY)).isEqualTo(Reason.TOO_LATE);
+        assertThat(log.refusal(TRY)).isEqualTo(TransactionRefusal.TOO_LATE);
     }
 }

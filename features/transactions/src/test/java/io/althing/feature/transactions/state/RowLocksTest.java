@@ -6,7 +6,6 @@ import static io.althing.feature.transactions.state.TransactionFixture.commit;
 import static io.althing.feature.transactions.state.TransactionFixture.rollBack;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.feature.transactions.state.TransactionResponse.Reason;
 import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TransactionState;
@@ -38,10 +37,10 @@ class RowLocksTest {
     @Test
     void allLocksAreAcquiredOrNone() {
         log.done(change("one", "a", "row 1", "row 2"), change("one", "b", "row 2"));
-        assertThat(log.refusal(change("two", "c", "row 3", "row 2"))).isEqualTo(Reason.LOCKED);
+        assertThat(log.refusal(change("two", "c", "row 3", "row 2"))).isEqualTo(TransactionRefusal.LOCKED);
         assertThat(log.reader().lockOwner("row 3")).isNull();
         log.done(change("two", "c", "row 3"));
-        assertThat(log.refusal(change("one", "d", "row 3"))).isEqualTo(Reason.LOCKED);
+        assertThat(log.refusal(change("one", "d", "row 3"))).isEqualTo(TransactionRefusal.LOCKED);
     }
 
     /// The participants only delete their undo logs then.
@@ -51,14 +50,14 @@ class RowLocksTest {
         assertThat(log.state("one")).isEqualTo(TransactionState.COMMITTING);
         log.run();
         assertThat(log.refusal(begin("three", TransactionKind.AT), change("three", "c", "row")))
-                .isEqualTo(Reason.LOCKED);
+                .isEqualTo(TransactionRefusal.LOCKED);
     }
 
     @Test
     void rollbackReleasesLocksWhenItIsCompleteAndUndoesTheLastBranchFirst() {
         log.done(change("one", "a", "row"), change("one", "b", "row"), change("one", "c"), rollBack("one"));
         assertThat(log.due()).hasSize(1);
-        assertThat(log.refusal(change("two", "d", "row"))).isEqualTo(Reason.LOCKED_BY_ROLLBACK);
+        assertThat(log.refusal(change("two", "d", "row"))).isEqualTo(TransactionRefusal.LOCKED_BY_ROLLBACK);
         log.run();
         assertThat(log.calls).containsExactly("-c", "-b", "-a");
         log.done(change("two", "d", "row"));
@@ -68,10 +67,10 @@ class RowLocksTest {
     void deletionTakesTheLocksOfATransactionOnly() {
         log.done(change("one", "a", "row 1", "row 2"), commit("one"), change("two", "b", "row 2"));
         log.run();
-        log.done(new TransactionOperation.RunDue(log.nowMillis + 1));
+        log.done(new TransactionOperation.RunDue(0));
         assertThat(log.reader().find("one")).isNull();
         assertThat(log.reader().lockOwner("row 2")).isNotNull();
-        assertThat(log.store.keys(TransactionsModule.NUMBER).get(TransactionKeys.lock("row 1")))
+        assertThat(TransactionTables.LOCKS.get(log.store.keys(TransactionsModule.NUMBER), "row 1"))
                 .isNull();
     }
 }

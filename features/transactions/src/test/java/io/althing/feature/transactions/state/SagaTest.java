@@ -7,7 +7,6 @@ import static io.althing.feature.transactions.state.TransactionFixture.saga;
 import static io.althing.feature.transactions.state.TransactionFixture.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.feature.transactions.state.TransactionResponse.Reason;
 import io.althing.feature.transactions.state.model.BranchState;
 import io.althing.feature.transactions.state.model.DueCall.Direction;
 import io.althing.feature.transactions.state.model.RetryPolicy;
@@ -27,8 +26,8 @@ class SagaTest {
     void aRetentionThatBeginsBefore1970DeletesNothing() {
         log.done(saga("t", spec("a")));
         log.run();
-        assertThat(log.reader().isRunDue(log.nowMillis, -1_000)).isFalse();
-        log.done(new TransactionOperation.RunDue(-1_000));
+        assertThat(log.reader().runDueMillis(log.nowMillis + 1_000)).isGreaterThan(log.nowMillis);
+        log.done(new TransactionOperation.RunDue(log.nowMillis + 1_000));
         assertThat(log.state("t")).isEqualTo(TransactionState.COMMITTED);
     }
 
@@ -41,7 +40,8 @@ class SagaTest {
         assertThat(log.calls).containsExactly("+a", "+b", "+c");
         assertThat(log.state("t")).isEqualTo(TransactionState.COMMITTED);
         assertThat(log.branchStates("t")).containsOnly(BranchState.DONE);
-        assertThat(log.reader().nextDueMillis(0)).isEqualTo(Long.MAX_VALUE);
+        assertThat(log.reader().nextCallMillis(0)).isEqualTo(Long.MAX_VALUE);
+        assertThat(log.reader().runDueMillis(100_000)).isEqualTo(log.nowMillis + 100_000);
     }
 
     @Test
@@ -104,7 +104,7 @@ class SagaTest {
         log.failing.add("+a");
         log.run();
         assertThat(log.calls).hasSize(1);
-        assertThat(log.reader().nextDueMillis(log.nowMillis)).isEqualTo(log.nowMillis + 100);
+        assertThat(log.reader().nextCallMillis(log.nowMillis)).isEqualTo(log.nowMillis + 100);
         log.nowMillis += 100;
         log.run();
         log.nowMillis += 199;
@@ -114,7 +114,8 @@ class SagaTest {
         log.run();
         assertThat(log.transaction("t").stuck()).isEqualTo(1);
         assertThat(log.reader().totals().stuckBranches()).isEqualTo(1);
-        assertThat(log.reader().list(null, true, "", 10)).hasSize(1);
+        assertThat(log.reader().list(null, true, "", 10, _ -> true).transactions())
+                .hasSize(1);
         assertThat(log.branch("t", "a").answer()).isEqualTo("no +a");
         log.failing.clear();
         log.done(new TransactionOperation.RetryNow("t", ""));
@@ -146,25 +147,25 @@ class SagaTest {
         log.round();
         log.done(rollBack("t"));
         log.withoutEffect(rollBack("t"));
-        assertThat(log.refusal(commit("t"))).isEqualTo(Reason.DECIDED);
+        assertThat(log.refusal(commit("t"))).isEqualTo(TransactionRefusal.DECIDED);
         log.run();
         assertThat(log.calls).containsExactly("+a", "-b", "-a");
         log.done(saga("done", spec("a")));
         log.run();
-        assertThat(log.refusal(rollBack("done"))).isEqualTo(Reason.DECIDED);
+        assertThat(log.refusal(rollBack("done"))).isEqualTo(TransactionRefusal.DECIDED);
     }
 
     @Test
     void stepsCanOnlyFollowEarlierOnes() {
-        assertThat(log.refusal(saga("t", spec("a", "b"), spec("b")))).isEqualTo(Reason.WRONG_ORDER);
-        assertThat(log.refusal(saga("t", spec("a"), spec("a", "a")))).isEqualTo(Reason.EXISTS);
+        assertThat(log.refusal(saga("t", spec("a", "b"), spec("b")))).isEqualTo(TransactionRefusal.WRONG_ORDER);
+        assertThat(log.refusal(saga("t", spec("a"), spec("a", "a")))).isEqualTo(TransactionRefusal.EXISTS);
     }
 
     @Test
     void operatorFinishesAStepByHand() {
         log.done(saga("t", spec("a"), spec("b", "a")));
         var resolve = new TransactionOperation.Resolve("t", "a", "paid by phone");
-        assertThat(log.refusal(new TransactionOperation.Resolve("t", "b", ""))).isEqualTo(Reason.NOT_DUE);
+        assertThat(log.refusal(new TransactionOperation.Resolve("t", "b", ""))).isEqualTo(TransactionRefusal.NOT_DUE);
         log.done(resolve);
         log.withoutEffect(resolve);
         assertThat(log.branch("t", "a").answer()).isEqualTo("finished by hand by ann: paid by phone");
@@ -183,7 +184,7 @@ class SagaTest {
             log.done(new TransactionOperation.AddBranch("t", i == 0 ? spec("0") : spec("" + i, "" + (i - 1))));
         }
         assertThat(log.refusal(new TransactionOperation.AddBranch("t", spec("more"))))
-                .isEqualTo(Reason.TOO_MANY);
+                .isEqualTo(TransactionRefusal.TOO_MANY);
         log.done(commit("t"));
         log.refused.add("+999");
         log.run();

@@ -7,13 +7,13 @@ import static io.althing.feature.transactions.state.TransactionFixture.rollBack;
 import static io.althing.feature.transactions.state.TransactionFixture.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.feature.transactions.state.TransactionResponse.Reason;
 import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.BranchState;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.feature.transactions.state.model.TryState;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -35,8 +35,8 @@ class TccTest {
         assertThat(log.due()).isEmpty();
         log.done(commit("t"));
         log.withoutEffect(commit("t"));
-        assertThat(log.refusal(rollBack("t"))).isEqualTo(Reason.DECIDED);
-        assertThat(log.refusal(add("t", "late"))).isEqualTo(Reason.DECIDED);
+        assertThat(log.refusal(rollBack("t"))).isEqualTo(TransactionRefusal.DECIDED);
+        assertThat(log.refusal(add("t", "late"))).isEqualTo(TransactionRefusal.DECIDED);
         log.run();
         assertThat(log.calls).containsExactlyInAnyOrder("+order", "+stock");
         assertThat(log.state("t")).isEqualTo(TransactionState.COMMITTED);
@@ -81,11 +81,11 @@ class TccTest {
     @Test
     void rolledBackWhenTimeIsUpWithoutADecision() {
         log.done(begin("t", TransactionKind.TCC, spec("order")));
-        assertThat(log.reader().nextDueMillis(log.nowMillis)).isEqualTo(log.nowMillis + 60_000);
+        assertThat(log.reader().runDueMillis(0)).isEqualTo(log.nowMillis + 60_000);
         log.nowMillis += 60_000;
         log.run();
         assertThat(log.calls).containsExactly("-order");
-        assertThat(log.refusal(commit("t"))).isEqualTo(Reason.DECIDED);
+        assertThat(log.refusal(commit("t"))).isEqualTo(TransactionRefusal.DECIDED);
     }
 
     @Test
@@ -95,9 +95,9 @@ class TccTest {
         log.withoutEffect(begin);
         log.nowMillis++;
         log.withoutEffect(begin, add("t", "order"));
-        assertThat(log.refusal(begin("t", TransactionKind.TCC, spec("stock")))).isEqualTo(Reason.EXISTS);
+        assertThat(log.refusal(begin("t", TransactionKind.TCC, spec("stock")))).isEqualTo(TransactionRefusal.EXISTS);
         var other = new BranchSpec("order", List.of(), null, call("a", "b"), Bytes.EMPTY, List.of());
-        assertThat(log.refusal(new TransactionOperation.AddBranch("t", other))).isEqualTo(Reason.EXISTS);
+        assertThat(log.refusal(new TransactionOperation.AddBranch("t", other))).isEqualTo(TransactionRefusal.EXISTS);
     }
 
     @Test
@@ -121,12 +121,12 @@ class TccTest {
         log.run();
         assertThat(log.calls).hasSize(1_000).doesNotHaveDuplicates();
         assertThat(log.state("t")).isEqualTo(TransactionState.COMMITTED);
-        while (log.reader().isRunDue(log.nowMillis, Long.MAX_VALUE)) {
-            log.done(new TransactionOperation.RunDue(Long.MAX_VALUE));
+        while (log.reader().runDueMillis(0) <= log.nowMillis) {
+            log.done(new TransactionOperation.RunDue(0));
             log.reader().branches("t");
         }
         assertThat(log.reader().find("t")).isNull();
-        assertThat(log.store.keys(TransactionsModule.NUMBER).count(TransactionReader.changesOf("t")))
+        assertThat(log.store.keys(TransactionsModule.NUMBER).count(new KeyRange(Bytes.EMPTY, null)))
                 .isZero();
     }
 }

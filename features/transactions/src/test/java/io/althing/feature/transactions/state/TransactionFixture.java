@@ -13,9 +13,11 @@ import io.althing.feature.transactions.state.model.RetryPolicy;
 import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TransactionState;
+import io.althing.platform.state.Refusal;
 import io.althing.store.Store;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import io.althing.store.engine.MemoryDirectory;
 import io.althing.store.module.StateMachineModules;
@@ -28,8 +30,9 @@ import java.util.TreeSet;
 /// A store in memory with the module, participants that answer as a test says, and short methods.
 final class TransactionFixture {
     static final RetryPolicy RETRY = new RetryPolicy(100, 1_000, 3, 0);
+    static final long KEEP_MILLIS = 86_400_000;
 
-    final TransactionsModule module = new TransactionsModule();
+    final TransactionsModule module = TransactionsModule.MACHINE;
     final Store store = Store.open(new MemoryDirectory().open(), StateMachineModules.of(module));
 
     /// Actions that participants refuse, and those that they do not answer.
@@ -49,7 +52,7 @@ final class TransactionFixture {
     private long index;
 
     CommandResult apply(Command command) {
-        var result = store.apply(1, ++index, List.of(command)).getFirst();
+        var result = store.apply(1, ++index, nowMillis, List.of(command)).getFirst();
         store.publish();
         if (index % checkEvery == 0) {
             module.checkInvariants(store.keys(TransactionsModule.NUMBER));
@@ -57,13 +60,13 @@ final class TransactionFixture {
         return result;
     }
 
-    TransactionResponse send(TransactionOperation... operations) {
-        var request = new TransactionRequest(user, nowMillis, List.of(operations));
-        return (TransactionResponse) ((CommandResult.ModuleResult) apply(request.command())).response();
+    ModuleResponse send(TransactionOperation... operations) {
+        var request = new TransactionRequest(user, false, List.of(operations));
+        return ((CommandResult.ModuleResult) apply(module.command(request))).response();
     }
 
     void done(TransactionOperation... operations) {
-        assertThat(send(operations)).isInstanceOf(TransactionResponse.Done.class);
+        assertThat(send(operations)).isInstanceOf(TransactionRequest.Done.class);
     }
 
     /// Sends operations that change nothing, although they succeed.
@@ -73,12 +76,12 @@ final class TransactionFixture {
         assertThat(store.revision()).isEqualTo(revision);
     }
 
-    TransactionResponse.Reason refusal(TransactionOperation... operations) {
+    Refusal.Reason refusal(TransactionOperation... operations) {
         long revision = store.revision();
         var response = send(operations);
-        assertThat(response).isInstanceOf(TransactionResponse.Refused.class);
+        assertThat(response).isInstanceOf(Refusal.class);
         assertThat(store.revision()).isEqualTo(revision);
-        return ((TransactionResponse.Refused) response).reason();
+        return ((Refusal) response).reason();
     }
 
     TransactionReader reader() {
@@ -119,9 +122,9 @@ final class TransactionFixture {
     ///
     /// @return whether there was anything to do
     boolean round() {
-        boolean isRunDue = reader().isRunDue(nowMillis, 0);
+        boolean isRunDue = reader().runDueMillis(KEEP_MILLIS) <= nowMillis;
         if (isRunDue) {
-            done(new TransactionOperation.RunDue(0));
+            done(new TransactionOperation.RunDue(KEEP_MILLIS));
         }
         var due = due();
         for (DueCall call : due) {

@@ -5,8 +5,10 @@ import static io.althing.feature.transactions.state.TransactionFixture.commit;
 import static io.althing.feature.transactions.state.TransactionFixture.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.feature.transactions.state.TransactionResponse.Reason;
+import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.feature.transactions.state.model.TransactionKind;
+import io.althing.feature.transactions.state.model.TransactionState;
+import io.althing.platform.state.Refusal;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.RangePermission.Access;
@@ -15,6 +17,7 @@ import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -38,8 +41,7 @@ class TransactionPermissionsTest {
     }
 
     private boolean isAllowed(String user, TransactionOperation... operations) {
-        var command = TransactionRequest.of(Caller.of(user), log.nowMillis, operations)
-                .onBehalfOf(Caller.of(user));
+        var command = log.module.command(Caller.of(user), new TransactionRequest(user, false, List.of(operations)));
         return log.apply(command) instanceof CommandResult.ModuleResult;
     }
 
@@ -73,20 +75,36 @@ class TransactionPermissionsTest {
     }
 
     @Test
+    void aListContinuesOnlyAfterWhatTheCallerMayRead() {
+        List.of("a", "b", "c").forEach(id -> isAllowed("root", begin(id, TransactionKind.TCC)));
+        Predicate<Transaction> mayRead = each -> !each.id().equals("b");
+        for (var state : new TransactionState[] {null, TransactionState.ACTIVE}) {
+            var first = log.reader().list(state, false, "", 1, mayRead);
+            assertThat(first.transactions()).extracting(Transaction::id).containsExactly("a");
+            assertThat(first.token())
+                    .isEqualTo(log.reader().list(state, false, "", 1, _ -> true).token());
+            var rest = log.reader().list(state, false, first.token(), 2, mayRead);
+            assertThat(rest.transactions()).extracting(Transaction::id).containsExactly("c", "t");
+            assertThat(rest.token()).isEmpty();
+        }
+    }
+
+    @Test
     void auditLogHasWhatOperatorsDo() {
-        var request = new TransactionRequest("ann", 1, List.of(commit("t")));
-        var retry = new TransactionRequest("ann", 1, List.of(new TransactionOperation.Resolve("t", "a", "by phone")));
-        assertThat(TransactionAudit.of(request, false)).isNull();
-        assertThat(TransactionAudit.of(request, true))
+        var request = new TransactionRequest("ann", false, List.of(commit("t")));
+        var retry =
+                new TransactionRequest("ann", false, List.of(new TransactionOperation.Resolve("t", "a", "by phone")));
+        assertThat(log.module.auditOf(request)).isNull();
+        assertThat(log.module.auditOf(new TransactionRequest("ann", true, request.operations())))
                 .hasToString("AuditAction[type=transaction.commit, subject=t, detail=]");
-        assertThat(TransactionAudit.of(retry, false))
+        assertThat(log.module.auditOf(retry))
                 .hasToString("AuditAction[type=transaction.resolve, subject=t/a, detail=by phone]");
     }
 
     @Test
     void unknownTransactionIsRefusedWithoutPermission() {
-        var command = new TransactionRequest("bank", 1, List.of(commit("unknown"))).onBehalfOf(Caller.of("bank"));
+        var command = log.module.command(Caller.of("bank"), TransactionRequest.of(List.of(commit("unknown"))));
         var result = (CommandResult.ModuleResult) log.apply(command);
-        assertThat(((TransactionResponse.Refused) result.response()).reason()).isEqualTo(Reason.NO_SUCH_TRANSACTION);
+        assertThat(((Refusal) result.response()).reason()).isEqualTo(TransactionRefusal.NO_SUCH_TRANSACTION);
     }
 }

@@ -1,73 +1,76 @@
 package io.althing.protocol.seata.connection;
 
 import io.althing.feature.transactions.service.CallOutcomes;
-import io.althing.feature.transactions.service.TransactionAccess;
 import io.althing.feature.transactions.state.TransactionOperation;
 import io.althing.feature.transactions.state.TransactionReader;
-import io.althing.feature.transactions.state.TransactionReader.CallKey;
+import io.althing.feature.transactions.state.TransactionRequest;
+import io.althing.feature.transactions.state.TransactionsModule;
+import io.althing.feature.transactions.state.model.CallKey;
 import io.althing.feature.transactions.state.model.CallOutcome;
 import io.althing.feature.transactions.state.model.DueCall;
-import io.althing.node.Member;
-import io.althing.platform.ProtocolContext;
+import io.althing.platform.controller.Controller;
+import io.althing.platform.controller.ControllerContext;
+import io.althing.platform.controller.ControllerSpec;
 import io.althing.protocol.seata.transaction.BranchTarget;
-import io.althing.store.auth.Caller;
-import io.althing.store.auth.User;
-import java.time.InstantSource;
+import io.althing.store.StoreView;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 
 /// Makes the calls that the leader has tried in vain because the application is connected to this
-/// member only: the clients do not list all members, or not all serve Seata's protocol. Runs from
-/// time to time. Members do not agree on which of them calls, so several can do so at once.
-public final class CallsForLeader implements Runnable {
+/// member only: the clients do not list all members, or not all serve Seata's protocol. Members
+/// do not agree on which of them calls, so several can do so at once.
+public final class CallsForLeader implements Controller {
     private static final int CALLS_MAX = 64;
 
     /// Calls wait at most so long for their next attempt.
     private static final long AHEAD_MILLIS = 60_000;
 
-    private final Member member;
-    private final Participants participants;
-    private final TransactionAccess access;
-    private final InstantSource clock;
-    private final Set<CallKey> underWay = ConcurrentHashMap.newKeySet();
-    private final AtomicBoolean isReading = new AtomicBoolean();
+    /// Shorter than the time until the leader's second attempt. Applications can connect at any time.
+    private static final long PASS_MILLIS = 250;
 
-    public CallsForLeader(ProtocolContext context, Participants participants) {
-        this.member = context.member();
-        this.clock = member.clusterClock();
+    private final ControllerContext context;
+    private final Participants participants;
+    private final Set<CallKey> underWay = new HashSet<>();
+
+    CallsForLeader(ControllerContext context, Participants participants) {
+        this.context = context;
         this.participants = participants;
-        this.access = new TransactionAccess(context, clock);
+    }
+
+    public static ControllerSpec spec(Participants participants) {
+        return ControllerSpec.atEveryMember("seata-calls", context -> new CallsForLeader(context, participants));
     }
 
     @Override
-    public void run() {
-        var status = member.status();
-        if (status.leaderId() == status.memberId() || !isReading.compareAndSet(false, true)) {
-            return;
+    public CompletionStage<Long> reconcile(long nowMillis) {
+        var status = context.member().status();
+        if (status.leaderId() == status.memberId() || read(this::calls).isEmpty()) {
+            return Controller.next(PASS_MILLIS);
         }
-        access.readOwnState(this::calls)
-                .thenCompose(this::confirmed)
+        // In this member's own state, a transaction that is over can still be under way.
+        return readLatest(this::calls)
                 .thenAccept(calls -> calls.forEach(this::call))
-                .whenComplete((_, _) -> isReading.set(false));
+                .handle((_, _) -> PASS_MILLIS);
     }
 
-    /// Reads the newest state before a call: in that of this member, a transaction that is over can
-    /// still be under way.
-    private CompletableFuture<List<DueCall>> confirmed(List<DueCall> calls) {
-        return calls.isEmpty()
-                ? CompletableFuture.completedFuture(calls)
-                : access.read(Caller.of(User.ROOT), this::calls);
+    private <T> T read(Function<TransactionReader, T> read) {
+        return context.read(TransactionsModule.MACHINE, keys -> read.apply(new TransactionReader(keys)));
+    }
+
+    private <T> CompletableFuture<T> readLatest(Function<TransactionReader, T> read) {
+        return context.<StoreView>ask(context.member()::awaitLinearizable).thenApply(_ -> read(read));
     }
 
     private List<DueCall> calls(TransactionReader reader) {
         BiPredicate<String, CallKey> isLeftOut =
                 (participant, call) -> !participant.startsWith(BranchTarget.SCHEME) || underWay.contains(call);
-        return reader.due(clock.millis() + AHEAD_MILLIS, CALLS_MAX, isLeftOut).stream()
+        return reader.due(context.nowMillis() + AHEAD_MILLIS, CALLS_MAX, isLeftOut).stream()
                 .filter(due -> due.attempt() > 1 && participants.canFinish(due) && isUnreachable(reader, due))
                 .toList();
     }
@@ -81,10 +84,10 @@ public final class CallsForLeader implements Runnable {
     private void call(DueCall due) {
         var key = new CallKey(due.transaction(), due.branch());
         underWay.add(key);
-        participants
-                .call(due)
-                .completeOnTimeout(
-                        CallOutcomes.failed("no response"), due.call().timeoutMillis(), TimeUnit.MILLISECONDS)
+        var noResponse = CallOutcomes.failed("no response");
+        context.await(participants
+                        .call(due)
+                        .completeOnTimeout(noResponse, due.call().timeoutMillis(), TimeUnit.MILLISECONDS))
                 // Failures too: operators need the reason, and the next attempt has to wait for its delay.
                 .thenCompose(outcome -> report(due, outcome))
                 .whenComplete((_, _) -> underWay.remove(key));
@@ -92,13 +95,11 @@ public final class CallsForLeader implements Runnable {
 
     /// The log ignores the report of an earlier attempt, and the leader goes on counting its own while the
     /// application works. If it counts one between this read and the write, the call is made again.
-    CompletableFuture<Long> report(DueCall due, CallOutcome outcome) {
-        var root = Caller.of(User.ROOT);
-        return access.read(root, reader -> currentAttempt(reader, due))
-                .thenCompose(attempt -> access.write(
-                        root,
-                        new TransactionOperation.ReportCall(
-                                due.transaction(), due.branch(), due.direction(), attempt, outcome)));
+    CompletableFuture<?> report(DueCall due, CallOutcome outcome) {
+        return readLatest(reader -> new TransactionOperation.ReportCall(
+                        due.transaction(), due.branch(), due.direction(), currentAttempt(reader, due), outcome))
+                .thenCompose(
+                        report -> context.write(TransactionsModule.MACHINE, TransactionRequest.of(List.of(report))));
     }
 
     private static int currentAttempt(TransactionReader reader, DueCall due) {

@@ -86,11 +86,6 @@ public final class Participants implements ParticipantCaller {
     }
 
     @Override
-    public String scheme() {
-        return BranchTarget.SCHEME;
-    }
-
-    @Override
     public CompletableFuture<CallOutcome> call(DueCall due) {
         if (due.tried() == TryState.FAILED) {
             return CompletableFuture.completedFuture(

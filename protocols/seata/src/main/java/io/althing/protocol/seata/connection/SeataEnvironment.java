@@ -15,7 +15,7 @@ public record SeataEnvironment(
         return new SeataEnvironment(
                 new SeataAuthenticator(context, user),
                 new Requests(context),
-                new Participants(new TransactionAccess(context, context.member().clusterClock())),
+                new Participants(new TransactionAccess(context)),
                 new LongAdder());
     }
 }

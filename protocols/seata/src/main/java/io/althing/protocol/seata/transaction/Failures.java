@@ -1,6 +1,6 @@
 package io.althing.protocol.seata.transaction;
 
-import io.althing.feature.transactions.state.TransactionResponse.Reason;
+import io.althing.feature.transactions.state.TransactionRefusal;
 import io.althing.platform.grpc.GrpcErrors;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -25,7 +25,7 @@ final class Failures {
                 || code == Status.Code.RESOURCE_EXHAUSTED && reason(failure).isEmpty();
     }
 
-    static boolean is(Reason reason, Throwable failure) {
+    static boolean is(TransactionRefusal reason, Throwable failure) {
         return reason(failure).equals(reason.name());
     }
 
@@ -38,7 +38,7 @@ final class Failures {
             R response, Throwable failure, TransactionExceptionCode otherwise) {
         response.setResultCode(ResultCode.Failed);
         response.setTransactionExceptionCode(code(reason(failure), otherwise));
-        response.setMsg(String.valueOf(cause(failure).getMessage()));
+        response.setMsg(String.valueOf(cause(failure).getMessage()).replace("INVALID_ARGUMENT: althing: ", ""));
         return response;
     }
 

@@ -1,7 +1,7 @@
 package io.althing.protocol.seata.transaction;
 
 import io.althing.feature.transactions.state.TransactionOperation;
-import io.althing.feature.transactions.state.TransactionResponse.Reason;
+import io.althing.feature.transactions.state.TransactionRefusal;
 import io.althing.feature.transactions.state.model.RetryPolicy;
 import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.feature.transactions.state.model.TransactionKind;
@@ -104,13 +104,13 @@ final class GlobalRequests {
     CompletableFuture<GlobalReportResponse> report(Client client, GlobalReportRequest request) {
         var response = new GlobalReportResponse();
         return write(client, () -> Sagas.report(request.getXid(), request.getGlobalStatus()), deadlineNanos())
-                .exceptionallyCompose(failure -> unless(Reason.WRONG_KIND, failure))
+                .exceptionallyCompose(failure -> unless(TransactionRefusal.WRONG_KIND, failure))
                 .thenCompose(_ -> status(client, request))
                 .handle((status, failure) ->
                         failure == null ? ended(response, status.getGlobalStatus()) : undecided(response, failure));
     }
 
-    private static CompletableFuture<Long> unless(Reason reason, Throwable failure) {
+    private static CompletableFuture<Long> unless(TransactionRefusal reason, Throwable failure) {
         return Failures.is(reason, failure)
                 ? CompletableFuture.completedFuture(0L)
                 : CompletableFuture.failedFuture(failure);
@@ -124,7 +124,7 @@ final class GlobalRequests {
     private CompletableFuture<Long> decide(Client client, String xid, boolean isCommit) {
         String reason = isCommit ? "" : "the application rolled it back";
         return write(client, () -> new TransactionOperation.Decide(xid, isCommit, reason), deadlineNanos())
-                .exceptionallyCompose(failure -> unless(Reason.DECIDED, failure));
+                .exceptionallyCompose(failure -> unless(TransactionRefusal.DECIDED, failure));
     }
 
     /// Clients take every response for a success, so there is none while the cluster has no leader.

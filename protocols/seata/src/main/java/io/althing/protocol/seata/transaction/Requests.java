@@ -2,7 +2,6 @@ package io.althing.protocol.seata.transaction;
 
 import io.althing.feature.transactions.service.TransactionAccess;
 import io.althing.platform.ProtocolContext;
-import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import org.apache.seata.core.protocol.AbstractMessage;
 import org.apache.seata.core.protocol.AbstractResultMessage;
@@ -21,7 +20,7 @@ public final class Requests {
     private final BranchRequests branches;
 
     public Requests(ProtocolContext context) {
-        var log = new ClientTransactions(new TransactionAccess(context, InstantSource.system()));
+        var log = new ClientTransactions(new TransactionAccess(context));
         this.global = new GlobalRequests(context, log);
         this.branches = new BranchRequests(context.member(), log);
     }

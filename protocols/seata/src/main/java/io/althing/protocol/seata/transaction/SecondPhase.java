@@ -2,17 +2,20 @@ package io.althing.protocol.seata.transaction;
 
 import io.althing.feature.transactions.service.TransactionAccess;
 import io.althing.feature.transactions.state.TransactionReader;
-import io.althing.feature.transactions.state.TransactionsModule;
 import io.althing.feature.transactions.state.model.Branch;
 import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.controller.ControllerContext;
+import io.althing.platform.read.Consistency;
+import io.althing.platform.read.ReadPermission;
 import io.althing.platform.waiting.WaitingCall;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.apache.seata.core.model.BranchType;
 import org.apache.seata.core.model.GlobalStatus;
 
@@ -41,7 +44,7 @@ final class SecondPhase {
     /// Fails with UNAVAILABLE if this member cannot read the transaction: the client must not take
     /// that for an outcome.
     CompletableFuture<GlobalStatus> await(String xid) {
-        return access.readOwnState(reader -> progress(reader, xid))
+        return access.read(ControllerContext.MEMBER, Consistency.SERIALIZABLE, reader -> progress(reader, xid))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(Status.UNAVAILABLE
                         .withDescription("the transaction cannot be read")
                         .withCause(failure)
@@ -51,42 +54,23 @@ final class SecondPhase {
                         : follow(xid, first.status()));
     }
 
-    /// @param known the status to respond with if there is no later one
-    private CompletableFuture<GlobalStatus> follow(String xid, GlobalStatus known) {
+    /// @param first the status to respond with if there is no later one
+    private CompletableFuture<GlobalStatus> follow(String xid, GlobalStatus first) {
         var result = new CompletableFuture<GlobalStatus>();
-        WaitingCall<GlobalStatus> call = context.waitingCalls().of(observer(result, known), metrics, () -> {});
-        call.setTimeout(
-                WAIT_MILLIS_MAX,
-                () -> access.readOwnState(reader -> progress(reader, xid))
-                        .whenComplete((last, failure) -> call.onNext(failure == null ? last.status() : known)));
-        var isQueued = new AtomicBoolean();
-        Runnable check = () -> {
-            // A transaction can have many branches, and changes with each.
-            if (isQueued.compareAndSet(false, true)) {
-                respondIfFinal(call, xid, isQueued);
+        var known = new AtomicReference<>(first);
+        WaitingCall<GlobalStatus> call = context.waitingCalls().of(observer(result, known::get), metrics, () -> {});
+        call.setTimeout(WAIT_MILLIS_MAX, () -> call.onNext(known.get()));
+        access.follow(call, ControllerContext.MEMBER, ReadPermission.ROOT, xid, log -> progress(log, xid), progress -> {
+            known.set(progress.status());
+            if (progress.isFinal()) {
+                call.onNext(progress.status());
             }
-        };
-        var hub = context.member().store().watches(TransactionsModule.NUMBER);
-        call.follow(hub, TransactionReader.changesOf(xid), 0, _ -> check.run());
-        // It may have changed before the watch began.
-        check.run();
+        });
         return result;
     }
 
-    /// @param isQueued false from the moment on when this reads
-    private void respondIfFinal(WaitingCall<GlobalStatus> call, String xid, AtomicBoolean isQueued) {
-        access.readOwnState(reader -> {
-                    isQueued.set(false);
-                    return progress(reader, xid);
-                })
-                .thenAccept(progress -> {
-                    if (progress.isFinal()) {
-                        call.onNext(progress.status());
-                    }
-                });
-    }
-
-    private static StreamObserver<GlobalStatus> observer(CompletableFuture<GlobalStatus> result, GlobalStatus known) {
+    private static StreamObserver<GlobalStatus> observer(
+            CompletableFuture<GlobalStatus> result, Supplier<GlobalStatus> known) {
         return new StreamObserver<>() {
             @Override
             public void onNext(GlobalStatus status) {
@@ -96,7 +80,7 @@ final class SecondPhase {
             /// The member stops.
             @Override
             public void onError(Throwable cause) {
-                result.complete(known);
+                result.complete(known.get());
             }
 
             @Override

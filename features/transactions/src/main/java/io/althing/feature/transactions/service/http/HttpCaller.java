@@ -23,17 +23,9 @@ public final class HttpCaller implements ParticipantCaller {
     private static final int CONFLICT = 409;
 
     private final HttpConnections connections;
-    private final boolean isEncrypted;
 
-    /// @param isEncrypted for `https://` rather than `http://`
-    public HttpCaller(HttpConnections connections, boolean isEncrypted) {
+    public HttpCaller(HttpConnections connections) {
         this.connections = connections;
-        this.isEncrypted = isEncrypted;
-    }
-
-    @Override
-    public String scheme() {
-        return isEncrypted ? "https://" : "http://";
     }
 
     @Override

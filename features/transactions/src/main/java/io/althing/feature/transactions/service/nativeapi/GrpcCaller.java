@@ -44,11 +44,6 @@ public final class GrpcCaller implements ParticipantCaller, AutoCloseable {
     }
 
     @Override
-    public String scheme() {
-        return isEncrypted ? "grpcs://" : "grpc://";
-    }
-
-    @Override
     public CompletableFuture<CallOutcome> call(DueCall dueCall) {
         var uri = URI.create(dueCall.call().target());
         if (uri.getHost() == null || uri.getPort() < 0) {

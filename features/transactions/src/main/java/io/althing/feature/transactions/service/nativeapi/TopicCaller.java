@@ -32,11 +32,6 @@ final class TopicCaller implements ParticipantCaller {
     }
 
     @Override
-    public String scheme() {
-        return BranchCall.TOPIC;
-    }
-
-    @Override
     public CompletableFuture<CallOutcome> call(DueCall due) {
         if (due.direction() != DueCall.Direction.FORWARD) {
             return CompletableFuture.completedFuture(

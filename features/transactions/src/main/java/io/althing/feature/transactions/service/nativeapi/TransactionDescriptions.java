@@ -9,7 +9,6 @@ import io.althing.feature.transactions.service.TransactionAccess;
 import io.althing.feature.transactions.state.TransactionReader;
 import io.althing.feature.transactions.state.model.Branch;
 import io.althing.feature.transactions.state.model.RetryPolicy;
-import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.store.auth.Caller;
 import java.util.ArrayList;
@@ -20,9 +19,6 @@ import java.util.concurrent.atomic.AtomicLong;
 final class TransactionDescriptions {
     private static final int LIST_DEFAULT = 100;
     private static final int LIST_MAX = 1_000;
-
-    /// How many transactions a request looks at: the caller may be allowed to read few of them.
-    private static final int SCAN_MAX = 10_000;
 
     private static final int LOCKS_SHOWN = 100;
 
@@ -106,23 +102,14 @@ final class TransactionDescriptions {
     ListTransactionsResponse list(ListTransactionsRequest request) {
         int limit = request.getLimit() <= 0 ? LIST_DEFAULT : Math.min(request.getLimit(), LIST_MAX);
         var state = TransactionMessages.state(request.getState());
-        var response = ListTransactionsResponse.newBuilder().setRevision(reader.revision());
-        String last = request.getPage();
-        for (int scanned = 0; scanned < SCAN_MAX; scanned += limit) {
-            List<Transaction> page = reader.list(state, request.getOnlyStuck(), last, limit);
-            for (Transaction each : page) {
-                if (response.getTransactionsCount() == limit) {
-                    return response.setNextPage(last).build();
-                }
-                last = each.id();
-                if (access.mayRead(caller, each)) {
-                    response.addTransactions(TransactionMessages.summary(each));
-                }
-            }
-            if (page.size() < limit) {
-                return response.build();
-            }
-        }
-        return response.setNextPage(last).build();
+        var listed = reader.list(
+                state, request.getOnlyStuck(), request.getPage(), limit, each -> access.mayRead(caller, each));
+        return ListTransactionsResponse.newBuilder()
+                .setRevision(reader.revision())
+                .addAllTransactions(listed.transactions().stream()
+                        .map(TransactionMessages::summary)
+                        .toList())
+                .setNextPage(listed.token())
+                .build();
     }
 }

@@ -117,8 +117,8 @@ final class TransactionMessages {
             throw new IllegalArgumentException("the target \"" + target
                     + "\" must begin with http://, https://, grpc://, grpcs://, worker: or topic:");
         }
-        if (target.startsWith(Workers.SCHEME)) {
-            Names.check("participant", target.substring(Workers.SCHEME.length()));
+        if (target.startsWith(BranchCall.WORKER)) {
+            Names.check("participant", target.substring(BranchCall.WORKER.length()));
         } else if (target.startsWith(BranchCall.TOPIC)) {
             MessagingNames.check("topic", target.substring(BranchCall.TOPIC.length()));
         } else {

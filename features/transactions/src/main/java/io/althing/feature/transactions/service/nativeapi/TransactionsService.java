@@ -17,15 +17,16 @@ import io.althing.api.v1.TransactionDescription;
 import io.althing.api.v1.TransactionsGrpc;
 import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.transactions.service.ParticipantAddresses;
+import io.althing.feature.transactions.service.ParticipantCallers;
 import io.althing.feature.transactions.service.TransactionAccess;
-import io.althing.feature.transactions.service.TransactionCoordinator;
 import io.althing.feature.transactions.service.http.HttpCaller;
 import io.althing.feature.transactions.service.http.HttpConnections;
 import io.althing.feature.transactions.state.TransactionOperation;
 import io.althing.feature.transactions.state.TransactionReader;
-import io.althing.feature.transactions.state.TransactionsModule;
 import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.feature.transactions.state.model.BranchSpec;
+import io.althing.feature.transactions.state.model.Names;
+import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.TargetNetworks;
@@ -35,12 +36,9 @@ import io.althing.platform.grpc.RequiredField;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
-import io.althing.platform.waiting.WaitingCall;
 import io.althing.store.auth.Caller;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -57,7 +55,7 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
 
     private final ProtocolContext context;
     private final TransactionAccess access;
-    private final TransactionCoordinator coordinator;
+    private final ParticipantCallers callers;
     private final Workers workers;
     private final TopicTargets topics;
     private final ParticipantAddresses addresses;
@@ -67,23 +65,24 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
     /// Makes participants available to the coordinator: those of HTTP and gRPC, and connected programs.
     ///
     /// @param participantNetworks where HTTP and gRPC participants may be
-    /// @param keepEnded how long transactions that are over can be read
-    public TransactionsService(ProtocolContext context, TargetNetworks participantNetworks, Duration keepEnded) {
+    public TransactionsService(ProtocolContext context, TargetNetworks participantNetworks) {
         this.context = context;
-        this.access = new TransactionAccess(context, InstantSource.system());
+        this.access = new TransactionAccess(context);
         this.workers = new Workers(context);
         this.topics = new TopicTargets(MessagingAccess.of(context));
         context.waitingCalls().register("transaction", waitingCallMetrics);
-        this.addresses = new ParticipantAddresses(participantNetworks);
+        this.addresses = new ParticipantAddresses(participantNetworks, context.blockingExecutor());
         var http = new HttpConnections(addresses);
         var grpc = new GrpcCaller(addresses, false);
         var encryptedGrpc = new GrpcCaller(addresses, true);
-        this.connections = List.of(http::close, grpc::close, encryptedGrpc::close, addresses::close);
-        this.coordinator = TransactionCoordinator.of(context);
-        coordinator.keepEnded(keepEnded);
-        List.of(new HttpCaller(http, false), new HttpCaller(http, true), grpc, encryptedGrpc, workers)
-                .forEach(coordinator::register);
-        coordinator.register(new TopicCaller(MessagingAccess.of(context)));
+        this.connections = List.of(http::close, grpc::close, encryptedGrpc::close);
+        this.callers = ParticipantCallers.of(context);
+        callers.register("http://", new HttpCaller(http));
+        callers.register("https://", new HttpCaller(http));
+        callers.register("grpc://", grpc);
+        callers.register("grpcs://", encryptedGrpc);
+        callers.register(BranchCall.WORKER, workers);
+        callers.register(BranchCall.TOPIC, new TopicCaller(MessagingAccess.of(context)));
     }
 
     private static <T> void respond(StreamObserver<T> call, Function<Caller, CompletableFuture<T>> request) {
@@ -145,7 +144,7 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
             RequiredField.check(
                     request.hasDone(), "done", "true if the try has succeeded, or to false if it was refused");
             return new TransactionOperation.ReportTry(
-                    request.getId(), request.getBranch(), request.getDone(), request.getAnswer());
+                    request.getId(), request.getBranch(), request.getDone(), Names.remark(request.getAnswer()));
         });
     }
 
@@ -153,10 +152,9 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
     public void decide(DecideTransactionRequest request, StreamObserver<TransactionChangeResponse> call) {
         respond(call, caller -> {
             RequiredField.check(request.hasCommit(), "commit", "true to commit, or to false to roll back");
-            var decide = new TransactionOperation.Decide(request.getId(), request.getCommit(), request.getReason());
-            return response(
-                    request.getId(),
-                    request.getByHand() ? access.writeByHand(caller, decide) : access.write(caller, decide));
+            var decide = new TransactionOperation.Decide(
+                    request.getId(), request.getCommit(), Names.remark(request.getReason()));
+            return response(request.getId(), access.write(caller, request.getByHand(), decide));
         });
     }
 
@@ -171,7 +169,8 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
             if (request.getReason().isBlank()) {
                 throw new IllegalArgumentException("say in `reason` what was done by hand: the audit log records it");
             }
-            return new TransactionOperation.Resolve(request.getId(), request.getBranch(), request.getReason());
+            return new TransactionOperation.Resolve(
+                    request.getId(), request.getBranch(), Names.remark(request.getReason()));
         });
     }
 
@@ -213,32 +212,21 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
             }
         });
         waiting.setTimeout(Math.min(request.getWaitMillis(), WAIT_MILLIS_MAX), respond);
-        access.read(caller, reader -> access.find(reader, caller, id).state().isOver() ? -1 : reader.revision())
-                .whenComplete((revision, failure) -> {
-                    if (failure != null || revision < 0) {
-                        respond.run();
-                    } else {
-                        await(waiting, id, revision, respond);
-                    }
-                });
+        access.read(caller, reader -> access.find(reader, caller, id)).whenComplete((found, failure) -> {
+            if (failure != null || found.state().isOver()) {
+                respond.run();
+                return;
+            }
+            access.follow(waiting, caller, TransactionAccess.toRead(found), id, log -> isOver(log.find(id)), isOver -> {
+                if (isOver) {
+                    respond.run();
+                }
+            });
+        });
     }
 
-    /// @param over responds
-    private void await(WaitingCall<TransactionDescription> waiting, String id, long revision, Runnable over) {
-        var hub = context.member().store().watches(TransactionsModule.NUMBER);
-        waiting.follow(
-                hub,
-                TransactionReader.changesOf(id),
-                revision + 1,
-                _ -> access.readOwnState(reader -> {
-                            var transaction = reader.find(id);
-                            return transaction == null || transaction.state().isOver();
-                        })
-                        .thenAccept(isOver -> {
-                            if (isOver) {
-                                over.run();
-                            }
-                        }));
+    private static boolean isOver(@Nullable Transaction transaction) {
+        return transaction == null || transaction.state().isOver();
     }
 
     @Override
@@ -249,14 +237,17 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
 
     @Override
     public void writeMetrics(PrometheusText out) {
-        coordinator.writeMetrics(out);
+        var totals = access.state().readNow(keys -> new TransactionReader(keys).totals());
+        out.gauge("althing_transactions", "Transactions across services, by state.")
+                .sample(totals.active(), "state", "active")
+                .sample(totals.committing(), "state", "committing")
+                .sample(totals.rollingBack(), "state", "rolling_back")
+                .sample(totals.over(), "state", "over");
+        out.gauge("althing_transactions_stuck_branches", "Branches whose calls keep failing.")
+                .sample(totals.stuckBranches());
+        callers.writeMetrics(out);
         out.gauge("althing_transactions_workers", "Programs that are connected to this member as participants.")
                 .sample(workers.count());
-    }
-
-    /// Ends the streams of programs before a stop: they continue at another member.
-    public void drain() {
-        workers.drain();
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.althing.api.v1.ParticipateResponse;
 import io.althing.feature.transactions.service.CallOutcomes;
 import io.althing.feature.transactions.service.nativeapi.Workers.WorkerCall;
 import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.read.Subscription;
 import io.althing.store.auth.Caller;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -13,6 +14,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// One call of `Transactions.Participate`: a program that executes calls. A call counts against its
 /// concurrency until it responds, even after the timeout: it is still busy.
@@ -31,6 +33,7 @@ final class WorkerStream implements StreamObserver<ParticipateRequest> {
 
     // Guarded by this, as all fields below.
     private final Map<Long, WorkerCall> running = new HashMap<>();
+    private @Nullable Subscription admission;
     private long lastCall;
     private int concurrency = CONCURRENCY;
     private boolean isIdle;
@@ -91,9 +94,9 @@ final class WorkerStream implements StreamObserver<ParticipateRequest> {
     public void onNext(ParticipateRequest request) {
         try {
             if (name.isEmpty()) {
-                workers.check(caller, request.getParticipant());
+                var admitted = workers.admit(caller, request.getParticipant(), this::fail);
                 name = request.getParticipant();
-                confirm();
+                confirm(admitted);
             }
         } catch (IllegalArgumentException | StatusRuntimeException e) {
             fail(GrpcErrors.of(e));
@@ -108,8 +111,11 @@ final class WorkerStream implements StreamObserver<ParticipateRequest> {
         workers.ready(this);
     }
 
-    private synchronized void confirm() {
-        if (!isOver) {
+    private synchronized void confirm(Subscription admitted) {
+        admission = admitted;
+        if (isOver) {
+            admitted.close();
+        } else {
             out.onNext(ParticipateResponse.getDefaultInstance());
         }
     }
@@ -152,6 +158,9 @@ final class WorkerStream implements StreamObserver<ParticipateRequest> {
             isOver = true;
             lost = List.copyOf(running.values());
             running.clear();
+            if (admission != null) {
+                admission.close();
+            }
         }
         workers.remove(this);
         lost.forEach(

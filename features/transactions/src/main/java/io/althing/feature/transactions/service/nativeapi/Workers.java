@@ -5,14 +5,19 @@ import io.althing.api.v1.ParticipateResponse;
 import io.althing.feature.transactions.service.CallOutcomes;
 import io.althing.feature.transactions.service.ParticipantCaller;
 import io.althing.feature.transactions.state.TransactionReader;
+import io.althing.feature.transactions.state.TransactionsModule;
+import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.feature.transactions.state.model.CallOutcome;
 import io.althing.feature.transactions.state.model.DueCall;
 import io.althing.feature.transactions.state.model.Names;
-import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.read.Consistency;
+import io.althing.platform.read.Observed;
+import io.althing.platform.read.Observer;
+import io.althing.platform.read.ReadPermission;
+import io.althing.platform.read.Subscription;
 import io.althing.store.auth.Caller;
-import io.althing.store.data.KeyRange;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -29,32 +34,29 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /// The programs that are connected by `Participate`, and the calls that wait for one. Any thread.
 ///
 /// No outcome is completed while the lock is held: its receiver may make the next call.
 public final class Workers implements ParticipantCaller, AutoCloseable {
-    static final String SCHEME = "worker:";
+    /// A stream gets an empty response if it has had none for one or two of these times.
+    private static final int PROGRESS_SECONDS = 2;
 
-    /// A program reconnects to the new leader this long after a change, at the latest.
-    private static final int TICK_MILLIS = 250;
-
-    private static final int TICKS_PER_PROGRESS = 8;
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final ProtocolContext context;
-    private final Member member;
     private final ScheduledFuture<?> ticks;
+    private volatile boolean isCoordinating;
 
-    // Guarded by this, as all fields below.
+    // Guarded by this, as the next field.
     private final Set<WorkerStream> streams = new HashSet<>();
     private final Map<String, Deque<WorkerCall>> waiting = new HashMap<>();
-    private int tick;
 
     /// A call for a program.
     record WorkerCall(DueCall due, long beganNanos, CompletableFuture<CallOutcome> outcome) {
         String worker() {
-            return due.call().target().substring(SCHEME.length());
+            return due.call().target().substring(BranchCall.WORKER.length());
         }
 
         int remainingMillis() {
@@ -65,14 +67,12 @@ public final class Workers implements ParticipantCaller, AutoCloseable {
 
     public Workers(ProtocolContext context) {
         this.context = context;
-        this.member = context.member();
-        this.ticks =
-                context.timers().scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    @Override
-    public String scheme() {
-        return SCHEME;
+        this.ticks = context.timers()
+                .scheduleWithFixedDelay(
+                        () -> all().forEach(WorkerStream::sendProgress),
+                        PROGRESS_SECONDS,
+                        PROGRESS_SECONDS,
+                        TimeUnit.SECONDS);
     }
 
     @Override
@@ -137,19 +137,29 @@ public final class Workers implements ParticipantCaller, AutoCloseable {
 
     /// Checks that a program may connect here.
     ///
-    /// @throws StatusRuntimeException if not
-    void check(Caller caller, String name) {
-        Names.check("participant", name);
-        var key = TransactionReader.workerKey(name);
-        GrpcErrors.throwIfFailed(member.store().authorizer().checkWrite(caller, KeyRange.single(key)));
-        if (!isLeader()) {
+    /// @param onEnd is called when it loses the permission, and before this member stops
+    /// @throws StatusRuntimeException if it may not
+    Subscription admit(Caller caller, String name, Consumer<StatusRuntimeException> onEnd) {
+        var permission = ReadPermission.toWrite(TransactionReader.workerKey(Names.check("participant", name)));
+        var access = context.access(TransactionsModule.MACHINE);
+        access.require(caller, permission);
+        if (!isCoordinating) {
             throw notLeader();
         }
+        return access.observe(
+                caller, permission, Consistency.SERIALIZABLE, _ -> Observed.of(name), Observer.of(_ -> {}, onEnd));
     }
 
-    private boolean isLeader() {
-        var status = member.status();
-        return status.leaderId() == status.memberId();
+    /// At the end of a term, programs connect to the next leader, which makes the waiting calls again.
+    @Override
+    public void setCoordinating(boolean isCoordinating) {
+        synchronized (this) {
+            this.isCoordinating = isCoordinating;
+            waiting.clear();
+        }
+        if (!isCoordinating) {
+            all().forEach(each -> each.fail(notLeader()));
+        }
     }
 
     private static StatusRuntimeException notLeader() {
@@ -160,11 +170,15 @@ public final class Workers implements ParticipantCaller, AutoCloseable {
     }
 
     /// A program has connected, or can take another call.
-    synchronized void ready(WorkerStream stream) {
-        if (!stream.isOver()) {
-            streams.add(stream);
-            deliver(stream.name());
+    void ready(WorkerStream stream) {
+        synchronized (this) {
+            if (isCoordinating && !stream.isOver()) {
+                streams.add(stream);
+                deliver(stream.name());
+                return;
+            }
         }
+        stream.fail(notLeader());
     }
 
     synchronized void remove(WorkerStream stream) {
@@ -175,34 +189,13 @@ public final class Workers implements ParticipantCaller, AutoCloseable {
         return List.copyOf(streams);
     }
 
-    private void tick() {
-        var connected = all();
-        if (connected.isEmpty()) {
-            return;
-        }
-        if (!isLeader()) {
-            connected.forEach(each -> each.fail(notLeader()));
-            return;
-        }
-        tick++;
-        if (tick % TICKS_PER_PROGRESS == 0) {
-            connected.forEach(WorkerStream::sendProgress);
-        }
-    }
-
-    /// How many programs are connected to this member.
+    /// Returns how many programs are connected to this member.
     public synchronized int count() {
         return streams.size();
-    }
-
-    /// Ends the streams before a stop: programs connect to the next leader.
-    public void drain() {
-        all().forEach(each -> each.fail(GrpcErrors.serverStopped()));
     }
 
     @Override
     public void close() {
         ticks.cancel(false);
-        drain();
     }
 }

@@ -1,5 +1,6 @@
 package io.althing.feature.transactions.state.model;
 
+import io.althing.platform.encoding.Validated;
 /// A call that the coordinator makes. It can arrive several times, so participants need a barrier.
 ///
 /// @param target the participant, at most 1,024 characters: `http://` or `https://` and a URL,
@@ -10,7 +11,8 @@ package io.althing.feature.transactions.state.model;
 /// @param timeoutMillis after which the call counts as failed, 1 to 600,000
 /// @param orderKey of the message that a topic gets, at most 128 characters; empty for none, and for
 ///     other targets
-public record BranchCall(String target, String action, int timeoutMillis, String orderKey) {
+
+public record BranchCall(String target, String action, int timeoutMillis, String orderKey) implements Validated {
     public static final int TIMEOUT_MILLIS_MAX = 600_000;
 
     public static final int TARGET_LENGTH_MAX = 1_024;
@@ -23,8 +25,8 @@ public record BranchCall(String target, String action, int timeoutMillis, String
 
     private static final String SCHEME_END = "://";
 
-    /// @throws IllegalArgumentException if a parameter is outside its limits
-    public BranchCall {
+    @Override
+    public void validate() {
         if (target.isEmpty()
                 || target.length() > TARGET_LENGTH_MAX
                 || target.chars().anyMatch(Character::isISOControl)) {

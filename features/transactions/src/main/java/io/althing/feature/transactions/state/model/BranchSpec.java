@@ -1,5 +1,6 @@
 package io.althing.feature.transactions.state.model;
 
+import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Bytes;
 import java.util.List;
 import java.util.TreeSet;
@@ -24,7 +25,8 @@ public record BranchSpec(
         @Nullable BranchCall forward,
         @Nullable BranchCall backward,
         Bytes input,
-        List<String> locks) {
+        List<String> locks)
+        implements Validated {
     public static final int INPUT_BYTES_MAX = 65_536;
 
     /// How many steps a step can directly follow, and how many can directly follow it.
@@ -34,10 +36,13 @@ public record BranchSpec(
 
     public static final int LOCK_LENGTH_MAX = 1_024;
 
-    /// @throws IllegalArgumentException if a parameter is outside its limits
     public BranchSpec {
         after = List.copyOf(after);
         locks = List.copyOf(locks);
+    }
+
+    @Override
+    public void validate() {
         Names.check("branch", name);
         if (after.size() > LINKS_MAX || new TreeSet<>(after).size() < after.size()) {
             throw new IllegalArgumentException("branch \"" + name + "\" must follow at most " + LINKS_MAX

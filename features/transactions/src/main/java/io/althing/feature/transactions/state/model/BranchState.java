@@ -1,8 +1,6 @@
 package io.althing.feature.transactions.state.model;
 
 /// Where a branch is.
-///
-/// Ordinals are on disk: constants are only ever added at the end.
 public enum BranchState {
     /// Its forward call has not succeeded yet.
     PENDING,

@@ -1,16 +1,14 @@
 package io.althing.feature.transactions.state.model;
 
+import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Bytes;
 
 /// What came of a call.
 ///
-/// @param answer what the participant said, for people; longer ones than [#ANSWER_LENGTH_MAX] are cut
+/// @param answer what the participant said, for people; see [Names#remark]
 /// @param result for later steps, at most [BranchSpec#INPUT_BYTES_MAX] bytes; empty if the call did not
 ///     succeed
-public record CallOutcome(Kind kind, String answer, Bytes result) {
-    public static final int ANSWER_LENGTH_MAX = 1_024;
-
-    /// Ordinals are on disk: constants are only ever added at the end.
+public record CallOutcome(Kind kind, String answer, Bytes result) implements Validated {
     public enum Kind {
         /// Done, or it was done before. For a check: the sender has committed.
         SUCCEEDED,
@@ -21,9 +19,9 @@ public record CallOutcome(Kind kind, String answer, Bytes result) {
         FAILED
     }
 
-    /// @throws IllegalArgumentException if the result is too long
-    public CallOutcome {
-        answer = Names.cut(answer, ANSWER_LENGTH_MAX);
+    @Override
+    public void validate() {
+        Names.checkRemark(answer);
         if (result.length() > BranchSpec.INPUT_BYTES_MAX) {
             throw new IllegalArgumentException("a result has " + result.length() + " bytes, and at most "
                     + BranchSpec.INPUT_BYTES_MAX + " are possible");

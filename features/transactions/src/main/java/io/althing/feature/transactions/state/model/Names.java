@@ -4,22 +4,34 @@ package io.althing.feature.transactions.state.model;
 public final class Names {
     public static final int LENGTH_MAX = 128;
 
+    private static final int REMARK_LENGTH_MAX = 1_024;
+
     private Names() {}
 
-    /// Whether a text can be a name: 1 to 128 characters, none of them a control character.
-    public static boolean isName(String text) {
-        return !text.isEmpty() && text.length() <= LENGTH_MAX && text.chars().noneMatch(Character::isISOControl);
-    }
-
+    /// Checks that a text has 1 to 128 characters, none of them a control character.
+    ///
     /// @param what is named, for the error
     /// @return the name
     /// @throws IllegalArgumentException if it cannot be one
     public static String check(String what, String name) {
-        if (!isName(name)) {
+        if (name.isEmpty() || name.length() > LENGTH_MAX || name.chars().anyMatch(Character::isISOControl)) {
             throw new IllegalArgumentException("the name of the " + what + " must have 1 to " + LENGTH_MAX
                     + " characters, without control characters, not \"" + name + "\"");
         }
         return name;
+    }
+
+    /// Shortens an answer or a reason to the 1,024 characters that an operation can carry.
+    public static String remark(String text) {
+        return cut(text, REMARK_LENGTH_MAX);
+    }
+
+    /// @throws IllegalArgumentException if the text is longer than a result of [#remark]
+    public static void checkRemark(String text) {
+        if (text.length() > REMARK_LENGTH_MAX) {
+            throw new IllegalArgumentException(
+                    "an answer or a reason has at most " + REMARK_LENGTH_MAX + " characters");
+        }
     }
 
     /// Shortens a text for people.

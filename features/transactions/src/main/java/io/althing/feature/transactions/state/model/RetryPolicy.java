@@ -1,5 +1,6 @@
 package io.althing.feature.transactions.state.model;
 
+import io.althing.platform.encoding.Validated;
 /// When a failed call is made again: first after `firstDelayMillis`, then after twice the time of
 /// the last, up to `maxDelayMillis`. Calls are repeated until they succeed.
 ///
@@ -8,13 +9,15 @@ package io.althing.feature.transactions.state.model;
 /// @param stuckAfter a branch counts as stuck after this many failed calls, at least 1; operators see
 ///     it first
 /// @param forwardAttempts after this many failed calls of a step, a saga is rolled back; 0 for never
-public record RetryPolicy(int firstDelayMillis, int maxDelayMillis, int stuckAfter, int forwardAttempts) {
+
+public record RetryPolicy(int firstDelayMillis, int maxDelayMillis, int stuckAfter, int forwardAttempts)
+        implements Validated {
     public static final int DELAY_MILLIS_MAX = 86_400_000;
 
     public static final RetryPolicy DEFAULT = new RetryPolicy(500, 60_000, 10, 0);
 
-    /// @throws IllegalArgumentException if a parameter is outside its limits
-    public RetryPolicy {
+    @Override
+    public void validate() {
         if (firstDelayMillis < 1
                 || maxDelayMillis < firstDelayMillis
                 || maxDelayMillis > DELAY_MILLIS_MAX

@@ -1,8 +1,6 @@
 package io.althing.feature.transactions.state.model;
 
 /// How a transaction reaches its end. All kinds share their states and their calls.
-///
-/// Ordinals are on disk: constants are only ever added at the end.
 public enum TransactionKind {
     /// The coordinator runs the steps. If one is refused, it runs the compensations of the others, in
     /// reverse order.

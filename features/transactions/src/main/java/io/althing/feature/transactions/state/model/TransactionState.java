@@ -2,8 +2,6 @@ package io.althing.feature.transactions.state.model;
 
 /// Where a transaction is. A single log entry changes [#ACTIVE] to [#COMMITTING] or
 /// [#ROLLING_BACK].
-///
-/// Ordinals are on disk: constants are only ever added at the end.
 public enum TransactionState {
     /// The application works, and can add branches. A saga has this state only until it is submitted.
     ACTIVE,

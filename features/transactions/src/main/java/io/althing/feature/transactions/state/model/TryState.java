@@ -2,8 +2,6 @@ package io.althing.feature.transactions.state.model;
 
 /// What the coordinator knows of the work that a branch has done before the decision: `try` of TCC,
 /// `prepare` of XA, or the step of a saga. Participants get it with each backward call.
-///
-/// Ordinals are on disk: constants are only ever added at the end.
 public enum TryState {
     /// It may have taken effect, or may still do so.
     UNKNOWN,

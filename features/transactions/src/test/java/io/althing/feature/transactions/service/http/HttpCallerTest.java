@@ -36,9 +36,10 @@ class HttpCallerTest {
     private static final int SECONDS_MAX = 60;
     private static final String DONE = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
 
-    private final ParticipantAddresses addresses = new ParticipantAddresses(TargetNetworks.parse("127.0.0.1"));
+    private final ParticipantAddresses addresses =
+            new ParticipantAddresses(TargetNetworks.parse("127.0.0.1"), Thread::startVirtualThread);
     private final HttpConnections connections = new HttpConnections(addresses);
-    private final HttpCaller caller = new HttpCaller(connections, false);
+    private final HttpCaller caller = new HttpCaller(connections);
     private final ServerSocket server;
 
     HttpCallerTest() throws IOException {
@@ -49,7 +50,6 @@ class HttpCallerTest {
     void close() throws IOException {
         server.close();
         connections.close();
-        addresses.close();
     }
 
     private CallOutcome call(String branch) throws Exception {
@@ -167,11 +167,10 @@ class HttpCallerTest {
         https.start();
         String url = "https://127.0.0.1:" + https.getAddress().getPort() + "/";
         try (var trusting = new HttpConnections(addresses)) {
-            assertThat(call(new HttpCaller(connections, true), url, "a").answer())
-                    .contains("certification path");
+            assertThat(call(new HttpCaller(connections), url, "a").answer()).contains("certification path");
             System.setProperty("javax.net.ssl.trustStore", file.toString());
             System.setProperty("javax.net.ssl.trustStorePassword", "secret");
-            assertThat(call(new HttpCaller(trusting, true), url, "a").kind()).isEqualTo(CallOutcome.Kind.SUCCEEDED);
+            assertThat(call(new HttpCaller(trusting), url, "a").kind()).isEqualTo(CallOutcome.Kind.SUCCEEDED);
         } finally {
             System.clearProperty("javax.net.ssl.trustStore");
             System.clearProperty("javax.net.ssl.trustStorePassword");

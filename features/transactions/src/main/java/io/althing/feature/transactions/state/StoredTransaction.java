@@ -1,0 +1,12 @@
+package io.althing.feature.transactions.state;
+
+import io.althing.feature.transactions.state.model.Transaction;
+
+/// The row of a transaction. [TransactionEntry] describes the other fields.
+///
+/// @param timerMillis when [TransactionOperation.RunDue] has something to do; 0 for never
+record StoredTransaction(Transaction transaction, int called, int open, int next, long checkMillis, long timerMillis) {
+    boolean isCheckStuck() {
+        return checkMillis != 0 && transaction.checks() >= transaction.retry().stuckAfter();
+    }
+}

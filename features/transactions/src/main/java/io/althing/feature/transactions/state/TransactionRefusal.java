@@ -1,0 +1,60 @@
+package io.althing.feature.transactions.state;
+
+import io.althing.feature.transactions.state.model.BranchSpec;
+import io.althing.platform.state.Refusal;
+import io.althing.platform.state.Refusal.Kind;
+import io.althing.platform.state.RefusalException;
+
+/// Why a [TransactionRequest] is refused. Clients see the names of the constants.
+public enum TransactionRefusal implements Refusal.Reason {
+    NO_SUCH_TRANSACTION(Kind.NOT_FOUND, "there is no transaction NAME: it was not begun, or ended long ago"),
+    NO_SUCH_BRANCH(Kind.NOT_FOUND, "the transaction has no branch NAME"),
+    EXISTS(Kind.ALREADY_EXISTS, "NAME exists with other content: choose another name, or send the same content again"),
+    DECIDED("the transaction NAME was already decided, perhaps because its time was up: read its state"),
+    OVER("NAME is over: there is nothing left to do"),
+    NOT_DUE("NAME has no call to make yet: the transaction is not decided, or other branches come first"),
+    WRONG_ORDER(
+            Kind.INVALID_ARGUMENT,
+            "`after` names NAME, but no earlier step has that name: correct it, or add that step first"),
+    WRONG_KIND(Kind.INVALID_ARGUMENT, "a transaction of this kind cannot have NAME"),
+    LOCKED("another transaction has locked the row NAME"),
+    /// To wait for the lock is in vain.
+    LOCKED_BY_ROLLBACK("a transaction that is being rolled back has locked the row NAME"),
+    /// Also for a step with more than [BranchSpec#LINKS_MAX] steps directly after it.
+    TOO_MANY(
+            Kind.RESOURCE_EXHAUSTED,
+            "a transaction can have " + TransactionsModule.BRANCHES_MAX + " branches, and a request "
+                    + TransactionRequest.OPERATIONS_MAX + " operations"),
+    TRY_UNKNOWN("the transaction cannot be committed, because it is unknown whether branch NAME has reserved or"
+            + " prepared: the program that added it has not reported that (ReportTry), and may have failed."
+            + " Roll back, and begin a new transaction"),
+
+    // Answers of the barrier.
+    ALREADY_DONE("NAME was done before: respond as then"),
+    NOTHING_TO_UNDO("NAME was never done: there is nothing to undo"),
+    TOO_LATE("NAME was undone before: do not do it now"),
+    NOT_TRIED("branch NAME has no successful try in the barrier, so there is nothing to confirm: do its work by"
+            + " hand, then use `ctl tx resolve`");
+
+    private final Kind kind;
+    private final String message;
+
+    TransactionRefusal(String message) {
+        this(Kind.FAILED_PRECONDITION, message);
+    }
+
+    TransactionRefusal(Kind kind, String message) {
+        this.kind = kind;
+        this.message = message;
+    }
+
+    @Override
+    public Kind kind() {
+        return kind;
+    }
+
+    /// @param name of the transaction, branch or lock that is the cause
+    public RefusalException of(String name) {
+        return because(message.replace("NAME", name));
+    }
+}

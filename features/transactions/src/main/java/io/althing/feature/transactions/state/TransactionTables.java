@@ -1,0 +1,96 @@
+package io.althing.feature.transactions.state;
+
+import io.althing.feature.transactions.state.model.BranchCall;
+import io.althing.feature.transactions.state.model.BranchSpec;
+import io.althing.feature.transactions.state.model.CallKey;
+import io.althing.feature.transactions.state.model.TransactionState;
+import io.althing.platform.state.Empty;
+import io.althing.platform.state.Table;
+import io.althing.platform.state.Timer;
+import io.althing.store.data.Bytes;
+import java.util.List;
+
+/// The tables of [TransactionsModule].
+final class TransactionTables {
+    /// @param number the branch's place in the order of registration, from 1
+    record BranchId(String transaction, int number) {}
+
+    record ByState(TransactionState state, String transaction) {}
+
+    record Timed(long dueMillis, String transaction) implements Timer {}
+
+    /// @param participant see [BranchCall#participant]
+    record Call(String participant, long dueMillis, CallKey key) {}
+
+    record BarrierEntry(BranchId branch, String action) {}
+
+    static final Table<ByState, Empty> BY_STATE = Table.ofKeys(1, "by state", ByState.class);
+
+    /// Transactions that are over, by the time of their end.
+    static final Table<Timed, Empty> ENDED = Table.ofKeys(2, "ended", Timed.class);
+
+    /// When a transaction is rolled back or continued.
+    static final Table<Timed, Empty> TIMERS = Table.ofKeys(3, "timers", Timed.class);
+
+    /// The next call of each branch, and the question to the sender of a message.
+    static final Table<Call, Empty> CALLS = Table.ofKeys(4, "calls", Call.class);
+
+    /// Those of [#CALLS] that keep failing.
+    static final Table<CallKey, Empty> STUCK_CALLS = Table.ofKeys(5, "stuck calls", CallKey.class);
+
+    /// Transactions that have such calls.
+    static final Table<String, Empty> STUCK = Table.ofKeys(6, "stuck", String.class);
+
+    static final Table<String, StoredTransaction> TRANSACTIONS = Table.of(
+                    7, "transactions", String.class, StoredTransaction.class)
+            .indexedBy(
+                    BY_STATE, (id, row) -> List.of(new ByState(row.transaction().state(), id)))
+            .indexedBy(ENDED, (id, row) -> timed(row.transaction().endedMillis(), id))
+            .indexedBy(TIMERS, (id, row) -> timed(row.timerMillis(), id))
+            .indexedBy(CALLS, TransactionTables::check)
+            .indexedBy(STUCK_CALLS, (id, row) -> row.isCheckStuck() ? List.of(new CallKey(id, "")) : List.of())
+            .indexedBy(STUCK, (id, row) -> row.transaction().stuck() > 0 ? List.of(id) : List.of());
+
+    /// The numbers of branches, by name.
+    static final Table<CallKey, Integer> NUMBERS = Table.of(8, "branch numbers", CallKey.class, Integer.class);
+
+    /// Branches as their applications added them. They can be large, so calls do not write them again.
+    static final Table<BranchId, BranchSpec> SPECS = Table.of(9, "branch specs", BranchId.class, BranchSpec.class);
+
+    static final Table<BranchId, StoredBranch> BRANCHES = Table.of(10, "branches", BranchId.class, StoredBranch.class)
+            .indexedBy(CALLS, TransactionTables::call)
+            .indexedBy(
+                    STUCK_CALLS,
+                    (id, row) -> row.isStuck() ? List.of(new CallKey(id.transaction(), row.name())) : List.of());
+
+    /// The results of the steps of sagas, unless they are empty.
+    static final Table<BranchId, Bytes> RESULTS = Table.of(11, "results", BranchId.class, Bytes.class);
+
+    /// The actions for which participants have entered the barrier.
+    static final Table<BarrierEntry, Empty> BARRIER = Table.ofKeys(12, "barrier", BarrierEntry.class);
+
+    /// The transaction that has each row lock, or had it last.
+    static final Table<String, String> LOCKS = Table.of(13, "row locks", String.class, String.class);
+
+    static final List<Table<?, ?>> ALL = List.of(TRANSACTIONS, NUMBERS, SPECS, BRANCHES, RESULTS, BARRIER, LOCKS);
+
+    private TransactionTables() {}
+
+    private static List<Timed> timed(long millis, String id) {
+        return millis == 0 ? List.of() : List.of(new Timed(millis, id));
+    }
+
+    private static List<Call> check(String id, StoredTransaction row) {
+        var check = row.transaction().check();
+        return row.checkMillis() == 0 || check == null
+                ? List.of()
+                : List.of(new Call(check.participant(), row.checkMillis(), new CallKey(id, "")));
+    }
+
+    private static List<Call> call(BranchId id, StoredBranch row) {
+        String participant = row.stage() == BranchEntry.Stage.BACKWARD ? row.backwardTo() : row.forwardTo();
+        return row.dueMillis() == 0
+                ? List.of()
+                : List.of(new Call(participant, row.dueMillis(), new CallKey(id.transaction(), row.name())));
+    }
+}
