@@ -57,7 +57,7 @@ is_build_current() {
     [ -f "$jar" ] && [ -f "$built_stamp" ] || return 1
     [ -z "$(cd "$root" && find pom.xml api core platform features protocols formats backup server clients/agent clients/java clients/cli clients/console \
         -type d \( -name target -o -name node_modules -o -path '*/src/test' \) -prune -o -newer "$built_stamp" \
-        \( -name pom.xml -o -name package-lock.json -o -name vite.config.ts -o -path '*/src/main/*' \) -print 2>/dev/null)" ]
+        \( -name pom.xml -o -name package-lock.json -o -name vite.config.ts -o -name generate-api.mjs -o -path '*/src/main/*' \) -print 2>/dev/null)" ]
 }
 
 # Builds a module and its dependencies with Maven: package MODULE [more arguments for Maven]. The output goes to a

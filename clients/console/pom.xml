@@ -12,6 +12,8 @@
 
   <properties>
     <skipTests>false</skipTests>
+    <!-- Files outside this module that its tests read. -->
+    <tests.read>api/src/main/proto</tests.read>
   </properties>
 
   <build>
@@ -37,7 +39,8 @@
                 <uptodate property="libraries.current" srcfile="package-lock.json"
                           targetfile="node_modules/.package-lock.json"/>
                 <uptodate property="bundle.current" targetfile="${project.build.directory}/web/index.html">
-                  <srcfiles dir="${project.basedir}" includes="src/main/**,package-lock.json,vite.config.ts,tsconfig.json"/>
+                  <srcfiles dir="${project.basedir}" includes="src/main/**,package-lock.json,*.mjs,vite.config.ts,tsconfig.json"/>
+                  <srcfiles dir="${project.basedir}/../../api/src/main/proto"/>
                 </uptodate>
                 <condition property="npm" value="npm.cmd" else="npm">
                   <os family="windows"/>
@@ -72,7 +75,8 @@ The web console is built with Node.js 20.19 or newer and its npm, and npm is not
               <skip>${skipTests}</skip>
               <target xmlns:unless="ant:unless">
                 <uptodate property="tests.current" targetfile="${project.build.directory}/tests/passed">
-                  <srcfiles dir="${project.basedir}" includes="src/**,package-lock.json,*.ts,tsconfig.json"/>
+                  <srcfiles dir="${project.basedir}" includes="src/**,package-lock.json,*.mjs,*.ts,tsconfig.json"/>
+                  <srcfiles dir="${project.basedir}/../../api/src/main/proto"/>
                 </uptodate>
                 <condition property="npm" value="npm.cmd" else="npm">
                   <os family="windows"/>

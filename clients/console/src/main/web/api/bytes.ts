@@ -151,3 +151,8 @@ export function keyBytes(text: string): Uint8Array {
   }
   return Uint8Array.from(parts);
 }
+
+/** Returns bytes as text if they are one, else in hexadecimal. */
+export function textOrHex(bytes: Uint8Array): string {
+  return asText(bytes) ?? toHex(bytes);
+}

@@ -1,3 +1,4 @@
+import { api } from '#api';
 import { ask, askText, Refusal } from './gateway';
 
 /** A connection to another member. */
@@ -92,7 +93,7 @@ const FAILED_PRECONDITION = 9;
 /** Sent to this page's member. If some members run an older version, only the leader accepts it. */
 export async function transferLeadership(to: string): Promise<void> {
   try {
-    await ask('/althing/v1/members/move-leader', { member: decimal(to) });
+    await api.members.moveLeader({ member: decimal(to) });
   } catch (error) {
     if (!(error instanceof Refusal && error.code === FAILED_PRECONDITION && /upgrade/.test(error.message))) throw error;
     await ask('/v3/maintenance/transfer-leadership', { targetID: decimal(to) });

@@ -1,4 +1,5 @@
 import { signal } from '@preact/signals';
+import { toBase64 } from './bytes';
 
 /**
  * Requests to the JSON API of the member that served the page. The token is sent in a header and stored
@@ -50,13 +51,23 @@ function headers(): Record<string, string> {
   return token ? { ...base, authorization: token } : base;
 }
 
+/** A message of the native API as a request: any field may be left out. */
+export type Request<T> = T extends Uint8Array ? T
+  : T extends readonly (infer Element)[] ? readonly Request<Element>[]
+  : T extends object ? { readonly [Field in keyof T]?: Request<T[Field]> }
+  : T;
+
+function inBase64(_name: string, value: unknown): unknown {
+  return value instanceof Uint8Array ? toBase64(value) : value;
+}
+
 async function send(path: string, body: unknown, signal: AbortSignal): Promise<Response> {
   let response: Response;
   try {
     response = await fetch(path, {
       method: 'POST',
       headers: headers(),
-      body: typeof body === 'string' ? body : JSON.stringify(body),
+      body: typeof body === 'string' ? body : JSON.stringify(body, inBase64),
       signal,
       credentials: 'omit',
       cache: 'no-store',

@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import { audit, exported, type AuditFilter, type AuditRecord } from '../api/audit';
+import { api, type AuditFilter, type AuditRecord } from '#api';
 import { visible } from '../api/bytes';
 import { Refusal, reason, user } from '../api/gateway';
 import { nameOf } from '../api/cluster';
@@ -15,6 +15,20 @@ const GROUPS = ['', 'user.', 'role.', 'auth.', 'member.', 'leader.', 'alarm.', '
 function millis(local: string): number {
   const parsed = new Date(local).getTime();
   return Number.isNaN(parsed) ? 0 : parsed;
+}
+
+function memberOf(record: AuditRecord): string {
+  return BigInt(record.member).toString(16);
+}
+
+/** Returns all matching entries as JSON lines, the oldest first. */
+async function exported(filter: AuditFilter): Promise<string> {
+  let lines = '';
+  const add = (each: AuditRecord): void => {
+    lines += `${JSON.stringify({ ...each, place: String(each.place), member: memberOf(each) })}\n`;
+  };
+  await api.audit.export({ filter }, add, AbortSignal.timeout(60_000));
+  return lines;
 }
 
 function memberName(id: string): string {
@@ -58,7 +72,7 @@ function Rows(props: { records: readonly AuditRecord[] }) {
               <td class="mono">{each.action}</td>
               <td class="key-name"><bdi>{visible(each.subject)}</bdi></td>
               <td class="key-name"><bdi>{visible(each.detail)}</bdi></td>
-              <td class="quiet">{memberName(each.member)}</td>
+              <td class="quiet">{memberName(memberOf(each))}</td>
             </tr>
           ))}
         </tbody>
@@ -84,10 +98,10 @@ export function Audit() {
   }
   async function load(known: readonly AuditRecord[], isOver: () => boolean): Promise<void> {
     try {
-      const page = await audit(filter, STEP, known.at(-1)?.place ?? '0');
+      const page = await api.audit.list({ filter, limit: STEP, before: known.at(-1)?.place ?? 0 });
       if (isOver()) return;
       setRecords([...known, ...page.records]);
-      setMore(page.hasMore);
+      setMore(page.more);
       setFailure('');
     } catch (error) {
       if (!isOver()) failed(error);

@@ -1,12 +1,19 @@
 import { useState } from 'preact/hooks';
+import { api, type ListedNamespace } from '#api';
 import { visible } from '../api/bytes';
-import { namespaceOf, namespaces, pathOf, type ListedNamespace } from '../api/configs';
 import { parameters, replace } from '../app/route';
-import { usePages } from '../coordination/usePages';
+import { usePages, type Page } from '../coordination/usePages';
 import { count, t } from '../text';
 import { NamespaceView } from './NamespaceView';
+import { namespaceOf, pathOf } from './path';
 
 const STEP = 100;
+
+/** Returns the namespaces whose path contains a text. A page can have fewer than `limit`. */
+async function namespaces(part: string, limit: number, page: string): Promise<Page<ListedNamespace>> {
+  const found = await api.configs.list({ limit, page });
+  return { items: found.namespaces.filter((each) => pathOf(each.namespace).includes(part)), next: found.nextPage };
+}
 
 function Row(props: { of: ListedNamespace; isChosen: boolean; choose: () => void }) {
   const { of } = props;

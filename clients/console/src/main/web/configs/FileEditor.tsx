@@ -1,7 +1,8 @@
 import { useState } from 'preact/hooks';
 import {
-  publish, saveDraft, startCanary, type Description, type File, type Merged, type Namespace,
-} from '../api/configs';
+  api, readConfigFile, type ConfigChangeResponse, type ConfigNamespace, type NamespaceDescription,
+  type SaveDraftResponse,
+} from '#api';
 import { reason } from '../api/gateway';
 import { t } from '../text';
 
@@ -9,19 +10,20 @@ const PERCENT = 10;
 
 /** Edits the file of a namespace, and releases it or saves it as a draft. */
 export function FileEditor(props: {
-  namespace: Namespace;
-  description: Description;
+  namespace: ConfigNamespace;
+  description: NamespaceDescription;
   done: () => void;
   cancel: () => void;
 }) {
+  const { namespace } = props;
   // Later releases do not replace what is being edited.
   const [begin] = useState(props.description);
-  const before: File = begin.draft?.file ?? begin.release?.file ?? { format: 'PROPERTIES', text: '', labels: {} };
+  const before = begin.draft?.file ?? begin.release?.file ?? readConfigFile();
   const [original, setOriginal] = useState(before.text);
   const [text, setText] = useState(before.text);
   const [why, setWhy] = useState('');
   const [percent, setPercent] = useState(PERCENT);
-  const [merged, setMerged] = useState<Merged | null>(null);
+  const [merged, setMerged] = useState<SaveDraftResponse | null>(null);
   const [failure, setFailure] = useState('');
   // A text area ends all lines with \n.
   const hasCrLf = before.text.includes('\r\n') && !/(^|[^\r])\n/.test(before.text);
@@ -29,15 +31,21 @@ export function FileEditor(props: {
   // The release that the text was made from: a draft lacks later ones until it is merged with them.
   const base = begin.draft && original !== begin.release?.file.text ? begin.draft.base : begin.release?.release ?? 0;
 
-  async function run(request: Promise<Merged | null | void>): Promise<void> {
+  const saveDraft = () => api.configs.saveDraft({ namespace, file, original, reason: why });
+  const publish = () => api.configs.publish({ configs: [{ namespace, file, ifRelease: base }], reason: why });
+  const startCanary = () =>
+    api.configs.startCanary({ namespace, file, rule: { percent }, haltAfterFailures: 1, reason: why });
+
+  async function run(request: Promise<SaveDraftResponse | ConfigChangeResponse>): Promise<void> {
     setFailure('');
     try {
       const result = await request;
-      if (!result) {
+      // A draft is not saved if another editor has changed it meanwhile: the response has both changes then.
+      if (!('merged' in result) || result.draft > 0) {
         props.done();
         return;
       }
-      setText(result.text);
+      setText(result.merged);
       setOriginal(result.current);
       setMerged(result);
     } catch (error) {
@@ -65,10 +73,10 @@ export function FileEditor(props: {
       {failure && <p class="failure" role="alert">{failure}</p>}
       <div class="buttons">
         <button type="button" onClick={props.cancel}>{t('cancel')}</button>
-        <button type="button" onClick={() => void run(saveDraft(props.namespace, file, original, why))}>
+        <button type="button" onClick={() => void run(saveDraft())}>
           {t('configs.saveDraft')}
         </button>
-        <button type="button" onClick={() => void run(publish(props.namespace, file, base, why))}>
+        <button type="button" onClick={() => void run(publish())}>
           {t('configs.publish')}
         </button>
       </div>
@@ -83,7 +91,7 @@ export function FileEditor(props: {
             onInput={(event) => setPercent(event.currentTarget.valueAsNumber)}
           />
         </label>
-        <button type="button" onClick={() => void run(startCanary(props.namespace, file, percent, why))}>
+        <button type="button" onClick={() => void run(startCanary())}>
           {t('configs.startCanary')}
         </button>
       </div>

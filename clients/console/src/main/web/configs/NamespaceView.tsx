@@ -1,26 +1,51 @@
 import { useEffect, useState } from 'preact/hooks';
-import { visible } from '../api/bytes';
 import {
-  describe, endCanary, pathOf, type Canary, type ClientState, type Description, type Namespace, type Status,
-} from '../api/configs';
+  api, type CanaryRule, type ConfigCanary, type ConfigNamespace, type ConfigReport, type ConfigStatus,
+  type NamespaceDescription, type NamespaceSettings,
+} from '#api';
+import { visible } from '../api/bytes';
 import { reason } from '../api/gateway';
 import { t } from '../text';
 import { DraftView } from './DraftView';
 import { FileEditor } from './FileEditor';
 import { NoteLine } from './NoteLine';
+import { pathOf } from './path';
 import { ReleaseHistory } from './ReleaseHistory';
 
 const FOLLOW_MILLIS = 1_000;
 const SHOWN = 200;
 
-const COLOURS: Record<Status, string> = { SENT: 'quiet', APPLIED: 'good', REFUSED: 'bad', UNHEALTHY: 'bad' };
+const COLOURS: Record<ConfigStatus, string> = { SENT: 'quiet', APPLIED: 'good', REFUSED: 'bad', UNHEALTHY: 'bad' };
 
-function CanaryLine(props: { of: Canary; end: (promote: boolean) => void }) {
+function ruleText({ ips, labels, zones, percent }: CanaryRule): string {
+  const share = percent > 0 ? [`${percent} %${zones.length > 0 ? ` (${zones.join(', ')})` : ''}`] : [];
+  return [...ips, ...labels, ...share].join(', ');
+}
+
+/** The settings that differ from their defaults. */
+function Settings({ of }: { of: NamespaceSettings }) {
+  const lines = [
+    of.description,
+    of.public && t('configs.public'),
+    of.parent && t('configs.parent', { path: pathOf(of.parent) }),
+    of.releasesKept > 0 && t('configs.kept', { count: of.releasesKept }),
+    of.schema && t('configs.schema'),
+  ];
+  return <>{lines.map((line, i) => line && <p key={i} class="quiet"><bdi>{visible(line)}</bdi></p>)}</>;
+}
+
+function CanaryLine(props: { of: ConfigCanary; end: (promote: boolean) => void }) {
   const { of } = props;
-  const clients = visible(of.clients);
+  const clients = visible(ruleText(of.rule));
   return (
     <div data-canary={of.name}>
-      <p>{t('configs.canaryOf', { name: visible(of.name), release: of.release?.release ?? 0, clients })}</p>
+      <p>{t('configs.canaryOf', { name: visible(of.name), release: of.release.release, clients })}</p>
+      {!of.haltReason && of.haltAfterFailures > 0 && (
+        <p class="quiet">{t('configs.haltsAfter', { count: of.haltAfterFailures })}</p>
+      )}
+      {!of.haltReason && of.promoteAtMillis > 0 && (
+        <p class="warn">{t('configs.scheduled', { time: new Date(of.promoteAtMillis).toISOString() })}</p>
+      )}
       {of.haltReason && <p class="bad">{t('configs.halted', { reason: visible(of.haltReason) })}</p>}
       <div class="actions">
         <button type="button" onClick={() => props.end(true)}>{t('configs.promote')}</button>
@@ -31,7 +56,7 @@ function CanaryLine(props: { of: Canary; end: (promote: boolean) => void }) {
 }
 
 /** Which client has which release, and why some have refused it. */
-function Clients(props: { of: readonly ClientState[] }) {
+function Clients(props: { of: readonly ConfigReport[] }) {
   if (props.of.length === 0) return <p class="quiet">{t('configs.noClients')}</p>;
   return (
     <div class="wide-table" data-test="config-clients">
@@ -46,9 +71,12 @@ function Clients(props: { of: readonly ClientState[] }) {
         </thead>
         <tbody>
           {props.of.slice(0, SHOWN).map((each) => (
-            <tr key={`${each.id} ${each.ip}`}>
-              <td class="mono"><bdi>{visible(each.id) || t('unknown')}</bdi></td>
-              <td class="mono">{visible(each.ip)}</td>
+            <tr key={`${each.client.id} ${each.client.ip}`}>
+              <td class="mono">
+                <bdi>{visible(each.client.id) || t('unknown')}</bdi>{' '}
+                <small class="quiet">{visible([each.client.zone, ...each.client.labels].join(' '))}</small>
+              </td>
+              <td class="mono">{visible(each.client.ip)}</td>
               <td class="number">{each.release}</td>
               <td>
                 <span class={COLOURS[each.status]}>{t(`config.${each.status}`)}</span>
@@ -63,15 +91,15 @@ function Clients(props: { of: readonly ClientState[] }) {
 }
 
 /** One namespace, updated live: its release, canaries, draft, clients and history. */
-export function NamespaceView(props: { namespace: Namespace }) {
+export function NamespaceView(props: { namespace: ConfigNamespace }) {
   const { namespace } = props;
-  const [found, setFound] = useState<Description | null>(null);
+  const [found, setFound] = useState<NamespaceDescription | null>(null);
   const [failure, setFailure] = useState('');
   const [isEdited, setEdited] = useState(false);
 
   async function load(isOver: () => boolean): Promise<void> {
     try {
-      const fresh = await describe(namespace);
+      const fresh = await api.configs.describe({ namespace });
       if (isOver()) return;
       setFound(fresh);
       setFailure('');
@@ -80,7 +108,7 @@ export function NamespaceView(props: { namespace: Namespace }) {
     }
   }
   /** Runs a change, and shows its result. */
-  function change(request: Promise<void>): void {
+  function change(request: Promise<unknown>): void {
     void request.then(() => load(() => false)).catch((error: unknown) => setFailure(reason(error)));
   }
   useEffect(() => {
@@ -102,6 +130,7 @@ export function NamespaceView(props: { namespace: Namespace }) {
     <section class="panel" data-test="namespace">
       <h2><bdi class="mono key-name">{visible(pathOf(namespace))}</bdi></h2>
       {failure && <p class="failure" role="alert">{failure}</p>}
+      {found && <Settings of={found.settings} />}
       {found && !release && <p class="quiet">{t('configs.noRelease')}</p>}
       {release && (
         <>
@@ -133,11 +162,11 @@ export function NamespaceView(props: { namespace: Namespace }) {
         <CanaryLine
           key={each.name}
           of={each}
-          end={(promote) => change(endCanary(namespace, each.name, promote))}
+          end={(promote) => change(api.configs.endCanary({ namespace, name: each.name, promote }))}
         />
       ))}
       {found && <h3>{t('configs.clients')}</h3>}
-      {found && <Clients of={found.clients} />}
+      {found && <Clients of={found.reports} />}
       {release && <ReleaseHistory namespace={namespace} current={release} change={change} />}
     </section>
   );

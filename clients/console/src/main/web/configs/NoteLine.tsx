@@ -1,10 +1,10 @@
+import type { ConfigNote } from '#api';
 import { visible } from '../api/bytes';
-import type { Note } from '../api/configs';
 import { Age } from '../parts/Age';
 import { t } from '../text';
 
 /** When, by whom and why something was changed. */
-export function NoteLine(props: { of: Note }) {
+export function NoteLine(props: { of: ConfigNote }) {
   const { of } = props;
   return (
     <small class="quiet">

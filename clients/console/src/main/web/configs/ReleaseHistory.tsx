@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import { history, rollback, type Namespace, type Release } from '../api/configs';
+import { api, type ConfigNamespace, type ConfigRelease } from '#api';
 import { reason } from '../api/gateway';
 import { DiffView } from '../keys/DiffView';
 import { t } from '../text';
@@ -9,23 +9,24 @@ const SHOWN = 20;
 
 /** The last releases. Each can be compared with the one before it, and released again. */
 export function ReleaseHistory(props: {
-  namespace: Namespace;
-  current: Release;
-  change: (request: Promise<void>) => void;
+  namespace: ConfigNamespace;
+  current: ConfigRelease;
+  change: (request: Promise<unknown>) => void;
 }) {
   const { namespace, current } = props;
-  const [releases, setReleases] = useState<readonly Release[]>([]);
+  const [releases, setReleases] = useState<readonly ConfigRelease[]>([]);
   const [compared, setCompared] = useState(0);
   const [failure, setFailure] = useState('');
   useEffect(() => {
     let over = false;
-    history(namespace, SHOWN + 1)
-      .then((found) => !over && setReleases(found))
+    api.configs.history({ namespace, limit: SHOWN + 1 })
+      .then((found) => !over && setReleases(found.releases))
       .catch((error: unknown) => !over && setFailure(reason(error)));
     return () => {
       over = true;
     };
   }, [current.release]);
+  const rollBack = (release: number): void => props.change(api.configs.rollback({ configs: [{ namespace, release }] }));
   return (
     <div data-test="releases">
       <h3>{t('configs.history')}</h3>
@@ -37,7 +38,7 @@ export function ReleaseHistory(props: {
             {t('configs.compare')}
           </button>{' '}
           {each.release !== current.release && each.kind !== 'CANARY' && each.kind !== 'REMOVAL' && (
-            <button type="button" class="link" onClick={() => props.change(rollback(namespace, each.release))}>
+            <button type="button" class="link" onClick={() => rollBack(each.release)}>
               {t('configs.rollback')}
             </button>
           )}

@@ -1,27 +1,27 @@
 import { useState } from 'preact/hooks';
+import { api, ResourceKind, type ListedResource } from '#api';
 import { visible } from '../api/bytes';
-import { resources, KINDS, type Kind, type Resource } from '../api/coordination';
 import { parameters, replace } from '../app/route';
 import { count, t } from '../text';
 import { ClaimantLabel, StartTime } from './Holders';
 import { Counters } from './Counters';
 import { Detail } from './Detail';
-import { Sessions } from './Sessions';
-import { usePages } from './usePages';
+import { Sessions, type Named } from './Sessions';
+import { paged, usePages } from './usePages';
 
 const STEP = 100;
 
 /** The choices of the filter: all kinds, or one. */
-const CHOICES: readonly (Kind | null)[] = [null, ...KINDS];
+const CHOICES: readonly (ResourceKind | null)[] = [null, ...ResourceKind];
 
-function isSame(a: Pick<Resource, 'kind' | 'name'>, b: Pick<Resource, 'kind' | 'name'> | null): boolean {
+function isSame(a: Named, b: Named | null): boolean {
   return a.kind === b?.kind && a.name === b.name;
 }
 
-function Row(props: { of: Resource; isChosen: boolean; choose: () => void }) {
+function Row(props: { of: ListedResource; isChosen: boolean; choose: () => void }) {
   const { of } = props;
-  const holder = of.holders[0];
-  const waiter = of.waiting[0];
+  const holder = of.state.holders[0];
+  const waiter = of.state.waiting[0];
   return (
     <tr class={props.isChosen ? 'chosen' : ''} data-resource={of.name}>
       <td>{t(`kind.${of.kind}`)}</td>
@@ -31,23 +31,27 @@ function Row(props: { of: Resource; isChosen: boolean; choose: () => void }) {
         </button>
       </td>
       <td>
-        {holder ? <ClaimantLabel claimant={holder} /> : <span class="quiet">{t('locks.free')}</span>}
-        {of.holdersTotal > 1 && (
-          <small class="quiet"> {t('locks.others', { count: count(of.holdersTotal - 1) })}</small>
+        {holder ? <ClaimantLabel of={holder} /> : <span class="quiet">{t('locks.free')}</span>}
+        {of.state.holdersTotal > 1 && (
+          <small class="quiet"> {t('locks.others', { count: count(of.state.holdersTotal - 1) })}</small>
         )}
       </td>
       <td class="number">{holder ? holder.token : '–'}</td>
       <td>{holder ? <StartTime millis={holder.sinceMillis} /> : '–'}</td>
-      <td class={`number ${of.waitingTotal > 0 ? 'warn' : ''}`}>{count(of.waitingTotal)}</td>
+      <td class={`number ${of.state.waitingTotal > 0 ? 'warn' : ''}`}>{count(of.state.waitingTotal)}</td>
       <td>{waiter ? <StartTime millis={waiter.sinceMillis} /> : '–'}</td>
     </tr>
   );
 }
 
-function Resources(props: { chosen: Pick<Resource, 'kind' | 'name'> | null; choose: (of: Resource | null) => void }) {
-  const [kind, setKind] = useState<Kind | null>(null);
+function Resources(props: { chosen: Named | null; choose: (of: ListedResource | null) => void }) {
+  const [kind, setKind] = useState<ResourceKind | null>(null);
   const [prefix, setPrefix] = useState(parameters.peek().get('prefix') ?? '');
-  const found = usePages((limit, page) => resources(kind, prefix, limit, page), `${kind} ${prefix}`, STEP);
+  const found = usePages(
+    (limit, page) => paged(api.locks.list({ kinds: kind ? [kind] : [], prefix, limit, page }), 'resources'),
+    `${kind} ${prefix}`,
+    STEP,
+  );
   return (
     <section class="panel" data-test="resources">
       <h2>{t('locks.title')}</h2>
@@ -104,16 +108,16 @@ function Resources(props: { chosen: Pick<Resource, 'kind' | 'name'> | null; choo
 }
 
 /** Returns the resource in the address of the page. */
-function named(): Pick<Resource, 'kind' | 'name'> | null {
-  const kind = KINDS.find((each) => each === parameters.peek().get('kind'));
+function named(): Named | null {
+  const kind = ResourceKind.find((each) => each === parameters.peek().get('kind'));
   const name = parameters.peek().get('name');
   return kind && name ? { kind, name } : null;
 }
 
 /** Locks with their holders and waiting clients, sessions and counters. */
 export function Coordination() {
-  const [chosen, setChosen] = useState<Pick<Resource, 'kind' | 'name'> | null>(named);
-  function choose(of: Pick<Resource, 'kind' | 'name'> | null): void {
+  const [chosen, setChosen] = useState<Named | null>(named);
+  function choose(of: Named | null): void {
     setChosen(of);
     replace('coordination', of ? { kind: of.kind, name: of.name } : {});
   }

@@ -1,13 +1,13 @@
+import { api } from '#api';
 import { visible } from '../api/bytes';
-import { counters } from '../api/coordination';
 import { t } from '../text';
-import { usePages } from './usePages';
+import { paged, usePages } from './usePages';
 
 const STEP = 50;
 
 /** The shared counters, with their names and numbers. */
 export function Counters() {
-  const found = usePages((limit, page) => counters('', limit, page), 'counters', STEP);
+  const found = usePages((limit, page) => paged(api.counters.list({ limit, page }), 'counters'), 'counters', STEP);
   return (
     <section class="panel" data-test="counters">
       <h2>{t('counters.title')}</h2>

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
-import { asText, fromBase64, toHex, visible } from '../api/bytes';
-import { forceRelease, look, type Holder, type Kind, type Resource } from '../api/coordination';
+import { api, type Holder, type ResourceKind, type ResourceState } from '#api';
+import { textOrHex, visible } from '../api/bytes';
 import { reason } from '../api/gateway';
 import { Confirm } from '../parts/Dialog';
 import { useRefresh } from '../parts/useRefresh';
@@ -11,7 +11,7 @@ const SHOWN = 100;
 const FOLLOW_MILLIS = 1_000;
 const VALUE_CHARS = 200;
 
-function How(props: { of: Resource; holder: Holder }) {
+function How(props: { of: ResourceState; holder: Holder }) {
   const { of, holder } = props;
   const parts: string[] = [];
   if (holder.alone > 0) parts.push(t('locks.alone', { count: count(holder.alone) }));
@@ -20,15 +20,13 @@ function How(props: { of: Resource; holder: Holder }) {
   return <span>{parts.join(', ')}</span>;
 }
 
-function decoded(base64: string): string {
-  const bytes = fromBase64(base64);
-  const text = asText(bytes) ?? toHex(bytes);
+function decoded(bytes: Uint8Array): string {
+  const text = textOrHex(bytes);
   return visible(text.length > VALUE_CHARS ? `${text.slice(0, VALUE_CHARS)}…` : text);
 }
 
-function Holders(props: { of: Resource; take: (holder: Holder) => void }) {
-  const { of } = props;
-  const isElection = of.kind === 'ELECTION';
+function Holders(props: { of: ResourceState; isElection: boolean; take: (holder: Holder) => void }) {
+  const { of, isElection } = props;
   if (of.holders.length === 0) return <p class="quiet">{t('locks.free')}</p>;
   return (
     <div class="wide-table">
@@ -44,8 +42,8 @@ function Holders(props: { of: Resource; take: (holder: Holder) => void }) {
         </thead>
         <tbody>
           {of.holders.map((holder) => (
-            <tr key={`${holder.session} ${holder.owner}`}>
-              <td><ClaimantLabel claimant={holder} /></td>
+            <tr key={`${holder.claimant.session} ${holder.claimant.owner}`}>
+              <td><ClaimantLabel of={holder} /></td>
               <td class="number">{holder.token}</td>
               <td><StartTime millis={holder.sinceMillis} /></td>
               <td>{isElection ? <bdi class="mono">{decoded(holder.value)}</bdi> : <How of={of} holder={holder} />}</td>
@@ -60,11 +58,11 @@ function Holders(props: { of: Resource; take: (holder: Holder) => void }) {
   );
 }
 
-function Queue(props: { of: Resource }) {
+function Queue(props: { of: ResourceState; isElection: boolean }) {
   const { of } = props;
   return (
     <>
-      <h3>{t(of.kind === 'ELECTION' ? 'locks.candidates' : 'locks.queue', { count: count(of.waitingTotal) })}</h3>
+      <h3>{t(props.isElection ? 'locks.candidates' : 'locks.queue', { count: count(of.waitingTotal) })}</h3>
       {of.waiting.length > 0 && (
         <table data-test="queue">
           <thead>
@@ -78,9 +76,9 @@ function Queue(props: { of: Resource }) {
           </thead>
           <tbody>
             {of.waiting.map((waiter, i) => (
-              <tr key={`${waiter.session} ${waiter.owner}`}>
+              <tr key={`${waiter.claimant.session} ${waiter.claimant.owner}`}>
                 <td class="number">{i + 1}</td>
-                <td><ClaimantLabel claimant={waiter} /></td>
+                <td><ClaimantLabel of={waiter} /></td>
                 <td><Elapsed millis={waiter.sinceMillis} /></td>
                 <td class="number">{waiter.permits === 0 ? t('locks.wantsAll') : count(waiter.permits)}</td>
                 <td class="number">{count(waiter.priority)}</td>
@@ -97,14 +95,16 @@ function Queue(props: { of: Resource }) {
 }
 
 /** A resource with its holders and waiting clients, updated live. */
-export function Detail(props: { kind: Kind; name: string }) {
-  const [state, setState] = useState<Resource | null>(null);
+export function Detail(props: { kind: ResourceKind; name: string }) {
+  const { kind, name } = props;
+  const isElection = kind === 'ELECTION';
+  const [state, setState] = useState<ResourceState | null>(null);
   const [failure, setFailure] = useState('');
   const [selected, setSelected] = useState<Holder | null>(null);
 
   async function load(isOver: () => boolean): Promise<void> {
     try {
-      const fresh = await look(props.kind, props.name, SHOWN);
+      const fresh = await api.locks.look({ kind, name, limit: SHOWN });
       if (isOver()) return;
       setState(fresh);
       setFailure('');
@@ -112,29 +112,29 @@ export function Detail(props: { kind: Kind; name: string }) {
       if (!isOver()) setFailure(reason(error));
     }
   }
-  useRefresh(load, FOLLOW_MILLIS, [props.kind, props.name]);
+  useRefresh(load, FOLLOW_MILLIS, [kind, name]);
 
   return (
     <section class="panel" data-test="detail">
       <h2>
-        {t(`kind.${props.kind}`)} <bdi class="mono key-name" data-test="name">{visible(props.name)}</bdi>
+        {t(`kind.${kind}`)} <bdi class="mono key-name" data-test="name">{visible(name)}</bdi>
         {state && state.permits > 0 && <span class="quiet">{t('locks.of', { count: count(state.permits) })}</span>}
       </h2>
       {failure && <p class="failure" role="alert">{failure}</p>}
-      {state && <Holders of={state} take={setSelected} />}
-      {state && <Queue of={state} />}
+      {state && <Holders of={state} isElection={isElection} take={setSelected} />}
+      {state && <Queue of={state} isElection={isElection} />}
       {state && selected && (
         <Confirm
-          title={t('force.title', { kind: t(`kind.${state.kind}`), name: visible(state.name) })}
+          title={t('force.title', { kind: t(`kind.${kind}`), name: visible(name) })}
           body={t('force.body', {
-            holder: visible(`${selected.label} ${selected.owner}`.trim()),
+            holder: visible(`${selected.label} ${selected.claimant.owner}`.trim()),
             token: selected.token,
             next: t(state.waitingTotal > 0 ? 'force.next' : 'force.noWaiter'),
           })}
           action={t('force.action')}
-          word={visible(state.name)}
+          word={visible(name)}
           run={async () => {
-            await forceRelease(state, selected);
+            await api.locks.forceRelease({ kind, name, claimant: selected.claimant, token: selected.token });
             await load(() => false);
           }}
           close={() => setSelected(null)}

@@ -1,12 +1,12 @@
+import type { Holder, Waiter } from '#api';
 import { visible } from '../api/bytes';
-import type { Claimant } from '../api/coordination';
 import { leaseName } from '../api/leases';
 import { second, Age } from '../parts/Age';
 import { duration, t } from '../text';
 
 /** A client: the label of its session, the owner, and the session. All of them are untrusted text. */
-export function ClaimantLabel(props: { claimant: Claimant & { readonly label?: string } }) {
-  const { label, owner, session } = props.claimant;
+export function ClaimantLabel(props: { of: Holder | Waiter }) {
+  const { label, claimant: { owner, session } } = props.of;
   return (
     <span>
       {label && <bdi class="label">{visible(label)}</bdi>} <bdi class="mono">{visible(owner)}</bdi>{' '}

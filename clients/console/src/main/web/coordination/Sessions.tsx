@@ -1,17 +1,20 @@
 import { useEffect, useState } from 'preact/hooks';
+import { api, type SessionClaim } from '#api';
 import { visible } from '../api/bytes';
-import { sessions, type Resource, type SessionClaim } from '../api/coordination';
 import { leaseName, leaseOf, remaining, type Lease } from '../api/leases';
 import { second } from '../parts/Age';
 import { count, duration, t } from '../text';
 import { StartTime } from './Holders';
-import { usePages } from './usePages';
+import { paged, usePages } from './usePages';
 
 const STEP = 50;
 const ASK_MILLIS = 5_000;
 const CLAIMS_SHOWN = 5;
 
-function Claims(props: { of: readonly SessionClaim[]; choose: (of: Pick<Resource, 'kind' | 'name'>) => void }) {
+/** Identifies a lock, semaphore, election or barrier. */
+export type Named = Pick<SessionClaim, 'kind' | 'name'>;
+
+function Claims(props: { of: readonly SessionClaim[]; choose: (of: Named) => void }) {
   return (
     <>
       {props.of.slice(0, CLAIMS_SHOWN).map((each) => (
@@ -51,9 +54,9 @@ function useLives(ids: readonly string[]): ReadonlyMap<string, Lease> {
 }
 
 /** The sessions, with what each holds and waits for. */
-export function Sessions(props: { choose: (of: Pick<Resource, 'kind' | 'name'>) => void }) {
-  const found = usePages(sessions, 'sessions', STEP);
-  const lives = useLives((found.items ?? []).map((each) => each.id));
+export function Sessions(props: { choose: (of: Named) => void }) {
+  const found = usePages((limit, page) => paged(api.sessions.list({ limit, page }), 'sessions'), 'sessions', STEP);
+  const lives = useLives((found.items ?? []).map((each) => each.session));
   return (
     <section class="panel" data-test="sessions">
       <h2>{t('sessions.title')}</h2>
@@ -73,13 +76,14 @@ export function Sessions(props: { choose: (of: Pick<Resource, 'kind' | 'name'>) 
             </thead>
             <tbody>
               {found.items.map((each) => {
-                const lease = lives.get(each.id);
+                const lease = lives.get(each.session);
                 return (
-                  <tr key={each.id} data-session={leaseName(each.id)}>
+                  <tr key={each.session} data-session={leaseName(each.session)}>
                     <td>
                       <bdi class="label">{visible(each.label) || '–'}</bdi>
+                      {each.user && <bdi class="quiet"> {t('configs.by', { user: visible(each.user) })}</bdi>}
                       <br />
-                      <small class="quiet mono">{leaseName(each.id)}</small>
+                      <small class="quiet mono">{leaseName(each.session)}</small>
                     </td>
                     <td>
                       {lease && lease.remainingSeconds >= 0

@@ -1,9 +1,23 @@
 import { useState } from 'preact/hooks';
-import type { Page } from '../api/coordination';
 import { reason } from '../api/gateway';
 import { useRefresh } from '../parts/useRefresh';
 
 const FOLLOW_MILLIS = 2_000;
+
+export interface Page<T> {
+  readonly items: readonly T[];
+  /** Empty on the last page. */
+  readonly next: string;
+}
+
+/** Returns the page in a response of the native API, whose items are in the field `list`. */
+export async function paged<Response extends { readonly nextPage: string }, List extends keyof Response>(
+  response: Promise<Response>,
+  list: List,
+): Promise<{ items: Response[List]; next: string }> {
+  const found = await response;
+  return { items: found[list], next: found.nextPage };
+}
 
 /** A list that is loaded in pages and refreshed periodically while the tab is visible. */
 export interface Pages<T> {

@@ -1,5 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
-import { activityOf, type Activity, type HotKey, type SlowRequest } from '../api/activity';
+import type { HotKey, LookActivityResponse as Activity, SlowRequest } from '#api';
+import { activityOf } from '../api/activity';
 import { keyText, toBase64, visible } from '../api/bytes';
 import { Refusal, reason, user } from '../api/gateway';
 import { address } from '../app/route';
@@ -12,9 +13,9 @@ const SLOW_SHOWN = 50;
 
 function where(slow: SlowRequest): string {
   const parts: string[] = [];
-  if (slow.queued > 0) parts.push(t('slow.queued', { time: duration(slow.queued) }));
-  if (slow.committed > 0) parts.push(t('slow.committed', { time: duration(slow.committed) }));
-  if (slow.applied > 0) parts.push(t('slow.applied', { time: duration(slow.applied) }));
+  if (slow.queuedMicros > 0) parts.push(t('slow.queued', { time: duration(slow.queuedMicros / 1e6) }));
+  if (slow.committedMicros > 0) parts.push(t('slow.committed', { time: duration(slow.committedMicros / 1e6) }));
+  if (slow.appliedMicros > 0) parts.push(t('slow.applied', { time: duration(slow.appliedMicros / 1e6) }));
   return parts.join(' · ');
 }
 
@@ -46,7 +47,7 @@ function Slow(props: { activity: Activity }) {
                   </td>
                   <td class="mono key-name"><bdi>{keyText(each.key)}{each.isPrefix ? '…' : ''}</bdi></td>
                   <td><bdi>{visible(each.user) || '–'}</bdi></td>
-                  <td class="number">{duration(each.seconds)}</td>
+                  <td class="number">{duration(each.tookMicros / 1e6)}</td>
                   <td class="quiet">{where(each)}</td>
                 </tr>
               ))}

@@ -1,9 +1,9 @@
 import { useEffect, useState } from 'preact/hooks';
+import { api, type Znode, type ZnodeAcl } from '#api';
 import { visible } from '../api/bytes';
 import { reason } from '../api/gateway';
-import { children, getZnode, zooKeeperSessions, type Znode } from '../api/znodes';
 import { address, parameters } from '../app/route';
-import { usePages } from '../coordination/usePages';
+import { paged, usePages } from '../coordination/usePages';
 import { count, duration, t } from '../text';
 import { ValueView } from './ValueView';
 
@@ -39,7 +39,11 @@ function PathLinks(props: { path: string }) {
 }
 
 function Children(props: { path: string }) {
-  const found = usePages((limit, page) => children(props.path, limit, page), props.path, STEP);
+  const found = usePages(
+    (limit, page) => paged(api.znodes.list({ path: props.path, limit, page, statOnly: true }), 'nodes'),
+    props.path,
+    STEP,
+  );
   return (
     <section class="panel" data-test="znodes">
       <PathLinks path={props.path} />
@@ -77,8 +81,14 @@ function Children(props: { path: string }) {
   );
 }
 
+/** Formats an entry with the letters of ZooKeeper's command line: create, delete, read, write, admin. */
+function aclText({ scheme, id, permissions }: ZnodeAcl): string {
+  const letters = [[4, 'c'], [8, 'd'], [1, 'r'], [2, 'w'], [16, 'a']] as const;
+  return `${scheme}:${id}:${letters.map(([bit, letter]) => ((permissions & bit) === 0 ? '' : letter)).join('')}`;
+}
+
 /** The names are those of ZooKeeper's command line. */
-function rows({ acl, stat }: Znode): readonly (readonly [string, string])[] {
+function rows({ acl, stat, ttlMillis }: Znode): readonly (readonly [string, string])[] {
   return [
     ['cZxid', hexadecimal(stat.czxid)],
     ['ctime', new Date(stat.ctime).toISOString()],
@@ -91,7 +101,8 @@ function rows({ acl, stat }: Znode): readonly (readonly [string, string])[] {
     ['ephemeralOwner', hexadecimal(stat.ephemeralOwner)],
     ['dataLength', String(stat.dataLength)],
     ['numChildren', String(stat.numChildren)],
-    ['ACL', acl.join(', ')],
+    ['ACL', acl.map(aclText).join(', ')],
+    ...(ttlMillis > 0 ? [['TTL', duration(ttlMillis / 1_000)] as const] : []),
   ];
 }
 
@@ -100,7 +111,7 @@ function Entry(props: { path: string }) {
   const [failure, setFailure] = useState('');
   useEffect(() => {
     let over = false;
-    getZnode(props.path)
+    api.znodes.get({ path: props.path })
       .then((found) => !over && setNode(found))
       .catch((error: unknown) => !over && setFailure(reason(error)));
     return () => {
@@ -128,7 +139,9 @@ function Entry(props: { path: string }) {
 }
 
 function Sessions() {
-  const found = usePages(zooKeeperSessions, 'sessions', STEP);
+  const found = usePages(
+    (limit, page) => paged(api.znodes.listSessions({ limit, page }), 'sessions'), 'sessions', STEP,
+  );
   return (
     <section class="panel" data-test="zookeeper-sessions">
       <h2>{t('znodes.sessions')}</h2>

@@ -1,17 +1,19 @@
 import { useState } from 'preact/hooks';
+import { api, type InstanceHealth, type ListedNode } from '#api';
 import { visible } from '../api/bytes';
-import { agents, type Agent, type Health } from '../api/services';
 import { useRefresh } from '../parts/useRefresh';
 import { count, t } from '../text';
 
 const FOLLOW_MILLIS = 2_000;
+/** Agents set this label on their nodes. */
+const LABEL = 'althing-agent';
 const SHOWN = 100;
 const RADIUS = 100;
-const COLOURS: Record<Health, string> = { PASSING: 'good', WARNING: 'warn', CRITICAL: 'bad' };
-const RANK: Record<Health, number> = { CRITICAL: 0, WARNING: 1, PASSING: 2 };
+const COLOURS: Record<InstanceHealth, string> = { PASSING: 'good', WARNING: 'warn', CRITICAL: 'bad' };
+const RANK: Record<InstanceHealth, number> = { CRITICAL: 0, WARNING: 1, PASSING: 2 };
 
 /** The agents on a circle, ordered by name. */
-function Ring(props: { of: readonly Agent[] }) {
+function Ring(props: { of: readonly ListedNode[] }) {
   const dot = Math.max(1, Math.min(7, (2 * RADIUS) / props.of.length));
   return (
     <svg class="agents" viewBox="-112 -112 224 224" role="img" aria-label={t('agents.ring')}>
@@ -37,11 +39,11 @@ function Ring(props: { of: readonly Agent[] }) {
 
 /** The agents that run beside applications, those with problems first. Shows nothing if there are none. */
 export function Agents() {
-  const [all, setAll] = useState<readonly Agent[]>([]);
+  const [all, setAll] = useState<readonly ListedNode[]>([]);
   async function load(isOver: () => boolean): Promise<void> {
     // The list of services shows why the member does not respond.
-    const fresh = await agents().catch(() => null);
-    if (fresh && !isOver()) setAll(fresh);
+    const fresh = await api.services.listNodes({ label: LABEL }).catch(() => null);
+    if (fresh && !isOver()) setAll(fresh.nodes);
   }
   useRefresh(load, FOLLOW_MILLIS, []);
   if (all.length === 0) return null;

@@ -1,5 +1,5 @@
+import { api, type Datacenter } from '#api';
 import { visible } from '../api/bytes';
-import { datacenters, type Datacenter } from '../api/services';
 import { usePages } from '../coordination/usePages';
 import { count, duration, t } from '../text';
 
@@ -18,7 +18,7 @@ function Row(props: { of: Datacenter }) {
         {of.problem && <div><small>{visible(of.problem)}</small></div>}
       </td>
       <td class="number">{of.hasCopy && duration(of.ageMillis / 1_000)}</td>
-      <td class="number">{of.hasCopy && duration(of.roundTripMillis / 1_000)}</td>
+      <td class="number">{of.hasCopy && duration(of.roundTripMicros / 1e6)}</td>
       <td class="number">{count(of.services)}</td>
       <td class="number">{count(of.instances)}</td>
     </tr>
@@ -27,7 +27,7 @@ function Row(props: { of: Datacenter }) {
 
 /** The data centres that this cluster follows. Shows nothing if there are none. */
 export function Datacenters() {
-  const found = usePages(datacenters, '', 1);
+  const found = usePages(async () => ({ items: (await api.datacenters.list({})).others, next: '' }), '', 1);
   if (!found.items?.length) return null;
   return (
     <section class="panel" data-test="datacenters">

@@ -1,9 +1,10 @@
 import { useState } from 'preact/hooks';
+import {
+  api, type FailingCheck, type Instance, type InstanceHealth, type InstanceId, type InstanceState,
+  type ListInstancesResponse, type ServiceInstance,
+} from '#api';
 import { visible } from '../api/bytes';
 import { reason } from '../api/gateway';
-import {
-  deregister, report, setState, type FailingCheck, type Health, type Instance, type Report, type State,
-} from '../api/services';
 import { Confirm } from '../parts/Dialog';
 import { useRefresh } from '../parts/useRefresh';
 import { count, t } from '../text';
@@ -12,18 +13,26 @@ import { Subscribers } from './Subscribers';
 const FOLLOW_MILLIS = 1_000;
 const STEP = 200;
 
-const COLOURS: Record<State | Health, string> = {
+const COLOURS: Record<InstanceState | InstanceHealth, string> = {
   UP: 'good', STARTING: 'quiet', DRAINING: 'warn', DOWN: 'bad', PASSING: 'good', WARNING: 'warn', CRITICAL: 'bad',
 };
 
 /** An action on an instance that needs a confirmation. */
 interface Planned {
   readonly action: 'drain' | 'remove';
-  readonly on: Instance;
+  readonly on: InstanceId;
 }
 
-function nameOf(instance: Instance): string {
-  return `${instance.node} ${instance.id}`;
+function setState(id: InstanceId, state: InstanceState): Promise<unknown> {
+  return api.services.setState({ id, state });
+}
+
+function run({ action, on }: Planned): Promise<unknown> {
+  return action === 'drain' ? setState(on, 'DRAINING') : api.services.deregister({ id: on });
+}
+
+function failingOf(all: readonly FailingCheck[], { node, name }: InstanceId): FailingCheck[] {
+  return all.filter((check) => check.node === node && (check.instance === '' || check.instance === name));
 }
 
 function addressOf({ host, port }: Instance): string {
@@ -48,31 +57,32 @@ function Reasons(props: { of: readonly FailingCheck[] }) {
 }
 
 function Row(props: {
-  of: Instance;
+  of: ServiceInstance;
   failing: readonly FailingCheck[];
   plan: (action: Planned['action']) => void;
   open: () => void;
 }) {
-  const { of } = props;
+  const { instance: of, state, health, lease } = props.of;
   const labels = Object.entries(of.labels).map(([name, value]) => `${name}=${value}`);
   return (
-    <tr data-instance={of.id}>
+    <tr data-instance={of.id.name}>
       <td>
-        <bdi class="mono">{visible(of.id)}</bdi>
+        <bdi class="mono">{visible(of.id.name)}</bdi>
         <br />
-        <small class="quiet">{t('services.onNode', { node: visible(of.node) })}</small>
+        <small class="quiet">{t('services.onNode', { node: visible(of.id.node) })}</small>
+        {lease === '0' && <small class="quiet">, {t('services.permanent')}</small>}
       </td>
       <td class="mono">{visible(addressOf(of))}</td>
-      <td class={COLOURS[of.state]}>{t(`instance.${of.state}`)}</td>
+      <td class={COLOURS[state]}>{t(`instance.${state}`)}</td>
       <td>
-        <span class={COLOURS[of.health]}>{t(`instance.${of.health}`)}</span>
+        <span class={COLOURS[health]}>{t(`instance.${health}`)}</span>
         <Reasons of={props.failing} />
       </td>
-      <td class="number">{count(of.weight)}</td>
+      <td class="number">{count((health === 'WARNING' ? of.warningWeight : of.weight) ?? 1)}</td>
       <td><small>{visible([...of.tags, ...labels].join(', '))}</small></td>
       <td>
         <div class="actions">
-          {of.state === 'UP' ? (
+          {state === 'UP' ? (
             <button type="button" onClick={() => props.plan('drain')}>{t('services.drain')}</button>
           ) : (
             <button type="button" onClick={props.open}>{t('services.up')}</button>
@@ -86,14 +96,14 @@ function Row(props: {
 
 /** The instances of a service, updated live. */
 export function Instances(props: { service: string }) {
-  const [found, setFound] = useState<Report | null>(null);
+  const [found, setFound] = useState<ListInstancesResponse | null>(null);
   const [failure, setFailure] = useState('');
   const [shown, setShown] = useState(STEP);
   const [planned, setPlanned] = useState<Planned | null>(null);
 
   async function load(isOver: () => boolean): Promise<void> {
     try {
-      const fresh = await report(props.service);
+      const fresh = await api.services.listInstances({ service: props.service });
       if (isOver()) return;
       setFound(fresh);
       setFailure('');
@@ -101,7 +111,7 @@ export function Instances(props: { service: string }) {
       if (!isOver()) setFailure(reason(error));
     }
   }
-  async function change(request: Promise<void>): Promise<void> {
+  async function change(request: Promise<unknown>): Promise<void> {
     await request;
     await load(() => false);
   }
@@ -127,17 +137,18 @@ export function Instances(props: { service: string }) {
               </tr>
             </thead>
             <tbody>
-              {found.instances.slice(0, shown).map((each) => (
-                <Row
-                  key={nameOf(each)}
-                  of={each}
-                  failing={found.failing.filter(
-                    (check) => check.node === each.node && (check.instance === '' || check.instance === each.id),
-                  )}
-                  plan={(action) => setPlanned({ action, on: each })}
-                  open={() => void change(setState(each, 'UP')).catch((error: unknown) => setFailure(reason(error)))}
-                />
-              ))}
+              {found.instances.slice(0, shown).map((each) => {
+                const { id } = each.instance;
+                return (
+                  <Row
+                    key={`${id.node} ${id.name}`}
+                    of={each}
+                    failing={failingOf(found.failing, id)}
+                    plan={(action) => setPlanned({ action, on: id })}
+                    open={() => void change(setState(id, 'UP')).catch((error: unknown) => setFailure(reason(error)))}
+                  />
+                );
+              })}
             </tbody>
           </table>
         </div>
@@ -148,10 +159,10 @@ export function Instances(props: { service: string }) {
       <Subscribers service={props.service} />
       {planned && (
         <Confirm
-          title={t(`${planned.action}Instance.title`, { name: visible(planned.on.id) })}
+          title={t(`${planned.action}Instance.title`, { name: visible(planned.on.name) })}
           body={t(`${planned.action}Instance.body`)}
           action={t(`services.${planned.action}`)}
-          run={() => change(planned.action === 'drain' ? setState(planned.on, 'DRAINING') : deregister(planned.on))}
+          run={() => change(run(planned))}
           close={() => setPlanned(null)}
         />
       )}

@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks';
+import { api, type ListedService } from '#api';
 import { visible } from '../api/bytes';
-import { services, type Service } from '../api/services';
 import { parameters, replace } from '../app/route';
-import { usePages } from '../coordination/usePages';
+import { usePages, type Page } from '../coordination/usePages';
 import { count, t } from '../text';
 import { Agents } from './Agents';
 import { Datacenters } from './Datacenters';
@@ -10,7 +10,13 @@ import { Instances } from './Instances';
 
 const STEP = 100;
 
-function Row(props: { of: Service; isChosen: boolean; choose: () => void }) {
+/** Returns the services whose name contains a text. The member returns all at once; `limit` bounds what is shown. */
+async function services(part: string, limit: number): Promise<Page<ListedService>> {
+  const found = (await api.services.list({})).services.filter((each) => each.name.includes(part));
+  return { items: found.slice(0, limit), next: found.length > limit ? 'more' : '' };
+}
+
+function Row(props: { of: ListedService; isChosen: boolean; choose: () => void }) {
   const { of } = props;
   const colour = of.available === of.instances ? 'good' : of.available > 0 ? 'warn' : 'bad';
   return (

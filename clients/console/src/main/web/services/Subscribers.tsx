@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
-import { activityOf, type Subscriber } from '../api/activity';
+import type { ServiceSubscriber } from '#api';
+import { activityOf } from '../api/activity';
 import { visible } from '../api/bytes';
 import { nameOf } from '../api/cluster';
 import { Refusal, user } from '../api/gateway';
@@ -11,7 +12,7 @@ import { count, t } from '../text';
 const FOLLOW_MILLIS = 3_000;
 const SHOWN = 200;
 
-interface Found extends Subscriber {
+interface Found extends ServiceSubscriber {
   /** The name of the member at which it subscribes. */
   readonly member: string;
 }

@@ -49,6 +49,12 @@ export const configsEn = {
   'config.APPLIED': 'applied',
   'config.REFUSED': 'refused',
   'config.UNHEALTHY': 'unhealthy',
+  'configs.scheduled': 'It is released for all clients at {time}.',
+  'configs.haltsAfter': 'It is halted when {count} client(s) fail.',
+  'configs.public': 'Other applications inherit from this namespace.',
+  'configs.parent': 'It inherits from {path}.',
+  'configs.kept': 'The history keeps at least {count} release(s).',
+  'configs.schema': 'Files must comply with a schema.',
 };
 
 export const configsZh: Record<keyof typeof configsEn, string> = {
@@ -98,4 +104,10 @@ export const configsZh: Record<keyof typeof configsEn, string> = {
   'config.APPLIED': '已应用',
   'config.REFUSED': '已拒绝',
   'config.UNHEALTHY': '异常',
+  'configs.scheduled': '将于 {time} 面向所有客户端发布。',
+  'configs.haltsAfter': '{count} 个客户端失败后停止。',
+  'configs.public': '其他应用继承此命名空间。',
+  'configs.parent': '继承自 {path}。',
+  'configs.kept': '历史至少保留 {count} 个发布。',
+  'configs.schema': '文件必须符合 Schema。',
 };

@@ -51,6 +51,7 @@ export const servicesEn = {
   'removeInstance.body':
     'Clients stop calling it at once; running calls may fail. Drain it first to avoid that. A program that is ' +
     'still connected registers itself again.',
+  'services.permanent': 'stays without heartbeats',
 };
 
 export const servicesZh: Record<keyof typeof servicesEn, string> = {
@@ -102,4 +103,5 @@ export const servicesZh: Record<keyof typeof servicesEn, string> = {
   'removeInstance.title': '从注册表移除 {name}？',
   'removeInstance.body':
     '客户端立即停止调用它，正在进行的调用可能失败；先排空可避免。仍然连接的程序会重新注册。',
+  'services.permanent': '无需心跳',
 };

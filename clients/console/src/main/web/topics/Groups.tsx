@@ -1,21 +1,37 @@
 import { useState } from 'preact/hooks';
+import { api, type GroupDescription, type SubscriptionDescription } from '#api';
 import { visible } from '../api/bytes';
-import { groups, replay, type Group } from '../api/topics';
-import { usePages } from '../coordination/usePages';
+import { paged, usePages } from '../coordination/usePages';
 import { Confirm } from '../parts/Dialog';
-import { count, t } from '../text';
+import { count, duration, t } from '../text';
 
 const STEP = 100;
 
-function Row(props: { of: Group; replay: () => void }) {
+/** Returns the number of messages that no consumer has yet. */
+export function waiting(of: SubscriptionDescription): number {
+  return of.waiting + of.retries + of.blocked;
+}
+
+/** Delivers the dead letters of a group to it again. */
+async function replay(topic: string, group: string): Promise<void> {
+  let fromOffset = 0;
+  while (fromOffset >= 0) {
+    fromOffset = (await api.messaging.replayDeadLetters({ topic, group, fromOffset })).nextOffset;
+  }
+}
+
+function Row(props: { of: GroupDescription; replay: () => void }) {
   const { of } = props;
+  const { name, ordered, maxAttempts, firstDelayMillis, maxDelayMillis } = of.group;
   return (
-    <tr data-group={of.name}>
+    <tr data-group={name}>
       <td class="mono">
-        <bdi>{visible(of.name)}</bdi>{of.isOrdered && <small class="quiet"> {t('topics.ordered')}</small>}
+        <bdi>{visible(name)}</bdi>{ordered && <small class="quiet"> {t('topics.ordered')}</small>}
       </td>
+      <td class="number">{count(maxAttempts)}</td>
+      <td>{duration(firstDelayMillis / 1_000)} – {duration(maxDelayMillis / 1_000)}</td>
       <td class="mono">{of.topics.map((each) => <div key={each.topic}><bdi>{visible(each.topic)}</bdi></div>)}</td>
-      <td class="number">{of.topics.map((each) => <div key={each.topic}>{count(each.waiting)}</div>)}</td>
+      <td class="number">{of.topics.map((each) => <div key={each.topic}>{count(waiting(each))}</div>)}</td>
       <td class="number">{of.topics.map((each) => <div key={each.topic}>{count(each.delivered)}</div>)}</td>
       <td class="number">{of.topics.map((each) => <div key={each.topic}>{count(each.consumers)}</div>)}</td>
       <td class={`number ${of.deadLetters > 0 ? 'bad' : ''}`}>{count(of.deadLetters)}</td>
@@ -28,11 +44,11 @@ function Row(props: { of: Group; replay: () => void }) {
 
 /** Consumer groups: what they have left of their topics, and what none of their consumers could process. */
 export function Groups() {
-  const found = usePages(groups, 'groups', STEP);
-  const [replayed, setReplayed] = useState<Group | null>(null);
+  const found = usePages((limit, page) => paged(api.messaging.listGroups({ limit, page }), 'groups'), 'groups', STEP);
+  const [replayed, setReplayed] = useState<GroupDescription | null>(null);
 
-  async function run(of: Group): Promise<void> {
-    for (const each of of.topics) await replay(each.topic, of.name);
+  async function run(of: GroupDescription): Promise<void> {
+    for (const each of of.topics) await replay(each.topic, of.group.name);
     await found.reload();
   }
   return (
@@ -46,6 +62,8 @@ export function Groups() {
             <thead>
               <tr>
                 <th>{t('topics.group')}</th>
+                <th class="number">{t('topics.attempts')}</th>
+                <th>{t('topics.delays')}</th>
                 <th>{t('topics.topic')}</th>
                 <th class="number">{t('topics.waiting')}</th>
                 <th class="number">{t('topics.delivered')}</th>
@@ -55,7 +73,7 @@ export function Groups() {
               </tr>
             </thead>
             <tbody>
-              {found.items.map((each) => <Row key={each.name} of={each} replay={() => setReplayed(each)} />)}
+              {found.items.map((each) => <Row key={each.group.name} of={each} replay={() => setReplayed(each)} />)}
             </tbody>
           </table>
         </div>
@@ -64,7 +82,7 @@ export function Groups() {
       {replayed && (
         <Confirm
           title={t('topics.replay')}
-          body={t('topics.replayBody', { group: visible(replayed.name) })}
+          body={t('topics.replayBody', { group: visible(replayed.group.name) })}
           action={t('topics.replay')}
           run={() => run(replayed)}
           close={() => setReplayed(null)}

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
-import { visible } from '../api/bytes';
+import { api, type ReceivedMessage, type Topic, type TopicMessage } from '#api';
+import { textOrHex, visible } from '../api/bytes';
 import { reason } from '../api/gateway';
-import { messages, type Message, type Topic } from '../api/topics';
 import { Age } from '../parts/Age';
 import { useRefresh } from '../parts/useRefresh';
 import { count, t } from '../text';
@@ -10,9 +10,9 @@ const STEP = 20;
 const FOLLOW_MILLIS = 2_000;
 const BODY_LENGTH = 500;
 
-function details(of: Message): string {
+function details(of: TopicMessage): string {
   const properties = Object.entries(of.properties).map(([name, value]) => `${name}=${value}`);
-  return [of.orderKey, of.tag, ...properties].filter((each) => each !== '').join(', ');
+  return [of.orderKey, of.tag, of.id, ...of.keys, ...properties].filter((each) => each !== '').join(', ');
 }
 
 /** The messages of a topic. Reading them takes them from no consumer. */
@@ -20,14 +20,14 @@ export function Messages(props: { of: Topic }) {
   const { of } = props;
   const [queue, setQueue] = useState(0);
   const [offset, setOffset] = useState(0);
-  const [found, setFound] = useState<readonly Message[] | null>(null);
+  const [found, setFound] = useState<readonly ReceivedMessage[] | null>(null);
   const [failure, setFailure] = useState('');
 
   async function load(isOver: () => boolean): Promise<void> {
     try {
-      const fresh = await messages(of.name, queue, offset, STEP);
+      const fresh = await api.messaging.fetch({ topic: of.name, queue, offset, maxMessages: STEP });
       if (isOver()) return;
-      setFound(fresh);
+      setFound(fresh.messages);
       setFailure('');
     } catch (error) {
       if (!isOver()) setFailure(reason(error));
@@ -55,7 +55,7 @@ export function Messages(props: { of: Topic }) {
         <button
           type="button"
           disabled={found === null || found.length < STEP}
-          onClick={() => last && setOffset(last.offset + 1)}
+          onClick={() => last && setOffset(last.position.offset + 1)}
         >
           {t('topics.later')}
         </button>
@@ -75,11 +75,11 @@ export function Messages(props: { of: Topic }) {
             </thead>
             <tbody>
               {found.map((each) => (
-                <tr key={each.offset}>
-                  <td class="number">{count(each.offset)}</td>
+                <tr key={each.position.offset}>
+                  <td class="number">{count(each.position.offset)}</td>
                   <td><Age millis={each.storedMillis} /></td>
-                  <td><bdi>{visible(details(each))}</bdi></td>
-                  <td class="mono"><bdi>{visible(each.body.slice(0, BODY_LENGTH))}</bdi></td>
+                  <td><bdi>{visible(details(each.message))}</bdi></td>
+                  <td class="mono"><bdi>{visible(textOrHex(each.message.body).slice(0, BODY_LENGTH))}</bdi></td>
                 </tr>
               ))}
             </tbody>

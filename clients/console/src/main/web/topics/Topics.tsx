@@ -1,17 +1,22 @@
 import { useState } from 'preact/hooks';
+import { api, type Topic, type TopicDescription } from '#api';
 import { visible } from '../api/bytes';
-import { create, topics, type Topic } from '../api/topics';
 import { parameters, replace } from '../app/route';
-import { usePages } from '../coordination/usePages';
+import { paged, usePages } from '../coordination/usePages';
 import { InputDialog } from '../parts/InputDialog';
-import { count, size, t, type Text } from '../text';
-import { Groups } from './Groups';
+import { count, duration, size, t } from '../text';
+import { Groups, waiting } from './Groups';
 import { Messages } from './Messages';
 
 const STEP = 100;
 
-function Row(props: { of: Topic; isChosen: boolean; choose: () => void }) {
-  const { of } = props;
+function quota(of: Topic): string {
+  const messages = of.quotaMessages > 0 ? [t('topics.quotaMessages', { count: count(of.quotaMessages) })] : [];
+  return [...messages, ...(of.quotaBytes > 0 ? [size(of.quotaBytes)] : [])].join(', ') || '–';
+}
+
+function Row(props: { of: TopicDescription; isChosen: boolean; choose: () => void }) {
+  const { topic: of, queues, groups } = props.of;
   return (
     <tr class={props.isChosen ? 'chosen' : ''} data-topic={of.name}>
       <td class="mono">
@@ -19,14 +24,16 @@ function Row(props: { of: Topic; isChosen: boolean; choose: () => void }) {
           <bdi>{visible(of.name)}</bdi>
         </button>
       </td>
-      <td>{t(`topic.${of.type}` as Text)}</td>
+      <td>{t(`topic.${of.type}`)}</td>
       <td class="number">{count(of.queues)}</td>
-      <td class="number">{count(of.messages)}</td>
-      <td class="number">{size(of.bytes)}</td>
+      <td class="number">{count(queues.reduce((sum, each) => sum + each.nextOffset - each.firstOffset, 0))}</td>
+      <td class="number">{size(queues.reduce((sum, each) => sum + each.sizeBytes, 0))}</td>
+      <td>{duration(of.retentionMillis / 1_000)}, {size(of.retentionBytes)}</td>
+      <td>{quota(of)}</td>
       <td>
-        {of.groups.map((each) => (
+        {groups.map((each) => (
           <div key={each.group}>
-            <bdi class="mono">{visible(each.group)}</bdi> <span class="quiet">{count(each.waiting)}</span>
+            <bdi class="mono">{visible(each.group)}</bdi> <span class="quiet">{count(waiting(each))}</span>
           </div>
         ))}
       </td>
@@ -38,17 +45,17 @@ function Row(props: { of: Topic; isChosen: boolean; choose: () => void }) {
 export function Topics() {
   const [chosen, setChosen] = useState(parameters.peek().get('name') ?? '');
   const [isAdding, setAdding] = useState(false);
-  const found = usePages(topics, 'topics', STEP);
+  const found = usePages((limit, page) => paged(api.messaging.listTopics({ limit, page }), 'topics'), 'topics', STEP);
   function choose(name: string): void {
     setChosen(name);
     replace('topics', name ? { name } : {});
   }
   async function add(name: string): Promise<void> {
-    await create(name);
+    await api.messaging.saveTopic({ topic: { name }, onlyNew: true });
     await found.reload();
     choose(name);
   }
-  const topic = found.items?.find((each) => each.name === chosen);
+  const topic = found.items?.find((each) => each.topic.name === chosen)?.topic;
   return (
     <>
       <section class="panel" data-test="topics">
@@ -68,16 +75,18 @@ export function Topics() {
                   <th class="number">{t('topics.queues')}</th>
                   <th class="number">{t('topics.messages')}</th>
                   <th class="number">{t('topics.size')}</th>
+                  <th>{t('topics.retention')}</th>
+                  <th>{t('topics.quota')}</th>
                   <th>{t('topics.groups')} ({t('topics.waiting')})</th>
                 </tr>
               </thead>
               <tbody>
                 {found.items.map((each) => (
                   <Row
-                    key={each.name}
+                    key={each.topic.name}
                     of={each}
-                    isChosen={each.name === chosen}
-                    choose={() => choose(each.name === chosen ? '' : each.name)}
+                    isChosen={each.topic.name === chosen}
+                    choose={() => choose(each.topic.name === chosen ? '' : each.topic.name)}
                   />
                 ))}
               </tbody>

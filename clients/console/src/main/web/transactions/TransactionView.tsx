@@ -1,7 +1,9 @@
 import { useState } from 'preact/hooks';
-import { visible } from '../api/bytes';
+import {
+  api, type BranchDescription, type BranchState, type TransactionDescription, type TransactionSummary,
+} from '#api';
+import { textOrHex, visible } from '../api/bytes';
 import { reason } from '../api/gateway';
-import { decide, describe, resolve, retry, type Branch, type BranchState, type Transaction } from '../api/transactions';
 import { Age, second } from '../parts/Age';
 import { InputDialog } from '../parts/InputDialog';
 import { useRefresh } from '../parts/useRefresh';
@@ -10,44 +12,50 @@ import { count, duration, t } from '../text';
 const FOLLOW_MILLIS = 1_000;
 
 const COLOURS: Record<BranchState, string> = {
-  PENDING: '', DONE: 'good', REFUSED: 'bad', UNDONE: 'warn', SKIPPED: 'quiet', RESOLVED: 'warn',
+  BRANCH_PENDING: '', BRANCH_DONE: 'good', BRANCH_REFUSED: 'bad', BRANCH_UNDONE: 'warn', BRANCH_SKIPPED: 'quiet',
+  BRANCH_RESOLVED: 'warn',
 };
 
 /** What an operator is about to do. */
 type Action = 'commit' | 'rollback' | { readonly branch: string };
 
-function isOver(of: Transaction): boolean {
+function isOver(of: TransactionSummary): boolean {
   return of.endedMillis > 0;
 }
 
-function NextCall(props: { of: Branch }) {
+function NextCall(props: { of: BranchDescription }) {
   const { dueMillis } = props.of;
   if (dueMillis === 0) return <>–</>;
   const seconds = (dueMillis - second.value) / 1_000;
   return <>{seconds > 0 ? t('transactions.in', { time: duration(seconds) }) : t('transactions.now')}</>;
 }
 
-function BranchRow(props: { of: Branch; isBackward: boolean; finish: () => void }) {
+function BranchRow(props: { of: BranchDescription; isBackward: boolean; finish: () => void }) {
   const { of } = props;
+  const { spec } = of;
+  const call = props.isBackward && spec.backward.target ? spec.backward : spec.forward;
   return (
-    <tr data-branch={of.name}>
+    <tr data-branch={spec.name}>
       <td class="mono">
-        <bdi>{visible(of.name)}</bdi>
-        {of.after.length > 0 && (
-          <small class="quiet"> {t('transactions.after', { names: of.after.map(visible).join(', ') })}</small>
+        <bdi>{visible(spec.name)}</bdi>
+        {spec.after.length > 0 && (
+          <small class="quiet"> {t('transactions.after', { names: spec.after.map(visible).join(', ') })}</small>
         )}
       </td>
       <td>
-        <span class={of.isStuck ? 'bad' : COLOURS[of.state]}>
-          {t(`branch.${of.state}`)}{of.isStuck && `, ${t('transactions.stuck')}`}
+        <span class={of.stuck ? 'bad' : COLOURS[of.state]}>
+          {t(`branch.${of.state}`)}{of.stuck && `, ${t('transactions.stuck')}`}
         </span>
       </td>
-      <td class="mono"><bdi>{visible(props.isBackward && of.backward ? of.backward : of.forward) || '–'}</bdi></td>
+      <td class="mono">
+        <bdi>{visible(call.target) || '–'}</bdi>
+        {call.action && <small class="quiet"> {visible(call.action)}</small>}
+      </td>
       <td class="number">{count(of.failures)}</td>
       <td><NextCall of={of} /></td>
       <td>
         <bdi>{visible(of.answer)}</bdi>
-        {of.result && <div class="quiet mono"><bdi>{visible(of.result.slice(0, 200))}</bdi></div>}
+        <div class="quiet mono"><bdi>{visible(textOrHex(of.result).slice(0, 200))}</bdi></div>
         {of.locks.length > 0 && (
           <div class="quiet">{t('transactions.locks', { names: of.locks.map(visible).join(', ') })}</div>
         )}
@@ -62,7 +70,7 @@ function BranchRow(props: { of: Branch; isBackward: boolean; finish: () => void 
 }
 
 /** When it began, what was decided, and when it ended. */
-function Course(props: { of: Transaction }) {
+function Course(props: { of: TransactionSummary }) {
   const { of } = props;
   return (
     <ol data-test="course">
@@ -70,7 +78,9 @@ function Course(props: { of: Transaction }) {
         {t('transactions.began')} <Age millis={of.beganMillis} />{' '}
         {of.user && <bdi>{t('configs.by', { user: visible(of.user) })}</bdi>}
       </li>
-      {of.checks > 0 && <li>{t('transactions.checked', { target: visible(of.check), count: count(of.checks) })}</li>}
+      {of.checks > 0 && (
+        <li>{t('transactions.checked', { target: visible(of.check.target), count: count(of.checks) })}</li>
+      )}
       <li>
         {t(`transaction.${of.state}`)}{' '}
         {of.reason && <bdi>({visible(of.reason)})</bdi>}{' '}
@@ -86,13 +96,13 @@ function Course(props: { of: Transaction }) {
 /** One transaction with its branches, updated live, and what an operator can do. */
 export function TransactionView(props: { id: string }) {
   const { id } = props;
-  const [found, setFound] = useState<{ of: Transaction; branches: readonly Branch[] } | null>(null);
+  const [found, setFound] = useState<TransactionDescription | null>(null);
   const [failure, setFailure] = useState('');
   const [action, setAction] = useState<Action | null>(null);
 
   async function load(isStopped: () => boolean): Promise<void> {
     try {
-      const fresh = await describe(id);
+      const fresh = await api.transactions.get({ id });
       if (isStopped()) return;
       setFound(fresh);
       setFailure('');
@@ -104,25 +114,38 @@ export function TransactionView(props: { id: string }) {
 
   async function run(why: string): Promise<void> {
     if (action === null) return;
-    await (typeof action === 'string' ? decide(id, action === 'commit', why) : resolve(id, action.branch, why));
+    await (typeof action === 'string'
+      ? api.transactions.decide({ id, commit: action === 'commit', reason: why, byHand: true })
+      : api.transactions.resolve({ id, branch: action.branch, reason: why }));
     await load(() => false);
   }
 
-  const of = found?.of;
-  const canRollBack = of && (of.state === 'ACTIVE' || (of.state === 'COMMITTING' && of.kind.endsWith('SAGA')));
+  function retry(): void {
+    api.transactions.retry({ id }).catch((error: unknown) => setFailure(reason(error)));
+  }
+
+  const of = found?.summary;
+  const canRollBack = of && (of.state === 'ACTIVE' || (of.state === 'COMMITTING' && of.kind?.endsWith('SAGA')));
   const title = t(typeof action === 'string' ? `transactions.${action}` : 'transactions.resolve');
   return (
     <section class="panel" data-test="transaction">
       <h2>
-        {of && t(`transaction.${of.kind}`)} <bdi class="mono key-name">{visible(id)}</bdi>
+        {of?.kind && t(`transaction.${of.kind}`)} <bdi class="mono key-name">{visible(id)}</bdi>
       </h2>
       {failure && <p class="failure" role="alert">{failure}</p>}
       {of && <Course of={of} />}
       {of && !isOver(of) && (
+        <p class="quiet">
+          {t('transactions.policy', {
+            first: duration(of.retry.firstDelayMillis / 1_000),
+            most: duration(of.retry.maxDelayMillis / 1_000),
+            count: count(of.retry.stuckAfter),
+          })}
+        </p>
+      )}
+      {of && !isOver(of) && (
         <div class="actions">
-          <button type="button" onClick={() => void retry(id).catch((error: unknown) => setFailure(reason(error)))}>
-            {t('transactions.retry')}
-          </button>
+          <button type="button" onClick={retry}>{t('transactions.retry')}</button>
           {of.state === 'ACTIVE' && (
             <button type="button" class="danger" onClick={() => setAction('commit')}>{t('transactions.commit')}</button>
           )}
@@ -150,10 +173,10 @@ export function TransactionView(props: { id: string }) {
             <tbody>
               {found.branches.map((each) => (
                 <BranchRow
-                  key={each.name}
+                  key={each.spec.name}
                   of={each}
-                  isBackward={found.of.state === 'ROLLING_BACK' || found.of.state === 'ROLLED_BACK'}
-                  finish={() => setAction({ branch: each.name })}
+                  isBackward={found.summary.state === 'ROLLING_BACK' || found.summary.state === 'ROLLED_BACK'}
+                  finish={() => setAction({ branch: each.spec.name })}
                 />
               ))}
             </tbody>

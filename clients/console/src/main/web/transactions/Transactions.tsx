@@ -1,19 +1,20 @@
 import { useState } from 'preact/hooks';
+import { api, TransactionState, type TransactionSummary } from '#api';
 import { visible } from '../api/bytes';
-import { STATES, transactions, type State, type Transaction } from '../api/transactions';
 import { parameters, replace } from '../app/route';
-import { usePages } from '../coordination/usePages';
+import { paged, usePages } from '../coordination/usePages';
 import { Age } from '../parts/Age';
 import { count, t } from '../text';
 import { TransactionView } from './TransactionView';
 
 const STEP = 100;
+const ANY_STATE = 'TRANSACTION_STATE_UNSPECIFIED';
 
 /** What the list shows: all transactions, those that are stuck, or those in one state. */
-type Choice = State | 'all' | 'stuck';
-const CHOICES: readonly Choice[] = ['all', 'stuck', ...STATES];
+const CHOICES = ['all', 'stuck', ...TransactionState.filter((each) => each !== ANY_STATE)] as const;
+type Choice = (typeof CHOICES)[number];
 
-function Row(props: { of: Transaction; isChosen: boolean; choose: () => void }) {
+function Row(props: { of: TransactionSummary; isChosen: boolean; choose: () => void }) {
   const { of } = props;
   return (
     <tr class={props.isChosen ? 'chosen' : ''} data-transaction={of.id}>
@@ -22,7 +23,7 @@ function Row(props: { of: Transaction; isChosen: boolean; choose: () => void }) 
           <bdi>{visible(of.id)}</bdi>
         </button>
       </td>
-      <td>{t(`transaction.${of.kind}`)}</td>
+      <td>{t(`transaction.${of.kind ?? 'SAGA'}`)}</td>
       <td>{t(`transaction.${of.state}`)}</td>
       <td><bdi>{visible(of.application)}</bdi></td>
       <td><Age millis={of.beganMillis} /></td>
@@ -36,9 +37,12 @@ function Row(props: { of: Transaction; isChosen: boolean; choose: () => void }) 
 export function Transactions() {
   const [chosen, setChosen] = useState(parameters.peek().get('id') ?? '');
   const [choice, setChoice] = useState<Choice>('all');
-  const state = choice === 'all' || choice === 'stuck' ? null : choice;
+  const state = choice === 'all' || choice === 'stuck' ? ANY_STATE : choice;
+  const onlyStuck = choice === 'stuck';
   const found = usePages(
-    (limit, page) => transactions(state, choice === 'stuck', limit, page), choice, STEP,
+    (limit, page) => paged(api.transactions.list({ state, onlyStuck, limit, page }), 'transactions'),
+    choice,
+    STEP,
   );
   function choose(id: string): void {
     setChosen(id);
