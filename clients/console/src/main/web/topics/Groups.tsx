@@ -12,7 +12,7 @@ export function waiting(of: SubscriptionDescription): number {
   return of.waiting + of.retries + of.blocked;
 }
 
-/** Delivers the dead letters of a group to it again. */
+/** Delivers all dead letters of a group to it again. */
 async function replay(topic: string, group: string): Promise<void> {
   let fromOffset = 0;
   while (fromOffset >= 0) {

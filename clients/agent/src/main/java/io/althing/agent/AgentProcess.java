@@ -62,7 +62,8 @@ public final class AgentProcess implements AutoCloseable {
         this.http = listen("--http", options.http(), address -> HttpServer.create(address, 0));
         http.createContext(
                 "/",
-                new HttpApi(servers, cache, new OwnAgent(options, gossip, sockets, cache), scripts, options.node()));
+                new AgentHttpApi(
+                        servers, cache, new OwnAgent(options, gossip, sockets, cache), scripts, options.node()));
         http.setExecutor(requests);
         var directory =
                 new CachedDirectory(cache, options.token(), options.dns().getAddress());

@@ -53,7 +53,7 @@ public final class Settings {
         if (!file.isEmpty()) {
             settings = new Settings(settings.configErrors);
             settings.isFromFile = true;
-            settings.fromFile(file, ConfigFile.read(Path.of(file)));
+            settings.fromFile(file, SettingsFile.read(Path.of(file)));
         }
         settings.checkEtcdOnly();
         return settings;

@@ -252,7 +252,7 @@ class EtcdFlagCompatibilityTest {
 
     @Test
     void nestedSettingsOfTlsAreTheFlagsOfThatName() throws UsageException {
-        assertThat(ConfigFile.parse("f", """
+        assertThat(SettingsFile.parse("f", """
             client-transport-security: {cert-file: a, client-cert-auth: true, allowed-hostname: [x, y]}
             peer-transport-security: {cert-file: b, client-cert-auth: true, allowed-cn: c}
             cipher-suites: [one, two]
@@ -285,7 +285,7 @@ class EtcdFlagCompatibilityTest {
         assertThat(discovery).isNotNull();
         assertThat(discovery.token()).isEqualTo("t");
         assertThat(discovery.endpoints()).containsExactly("http://10.0.0.1:2379", "http://10.0.0.2:2379");
-        assertThat(ConfigFile.parse("f", "discovery-config: {client: {auth: {username: ann, password: secret}}}"))
+        assertThat(SettingsFile.parse("f", "discovery-config: {client: {auth: {username: ann, password: secret}}}"))
                 .isEqualTo(Map.of("discovery-user", "ann", "discovery-password", "secret"));
     }
 
@@ -309,7 +309,7 @@ class EtcdFlagCompatibilityTest {
                 "a: &x [1]\\nb: !!java.net.URL [http://x] | is not valid YAML",
             })
     void aFileOfAnotherShapeIsRefused(String text, String message) {
-        assertThatThrownBy(() -> ConfigFile.parse("f", text.replace("\\n", "\n")))
+        assertThatThrownBy(() -> SettingsFile.parse("f", text.replace("\\n", "\n")))
                 .isInstanceOf(UsageException.class)
                 .hasMessageContaining(message);
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import io.althing.client.config.ConfigFile;
 import io.althing.client.config.ConfigName;
-import io.althing.testkit.Leadership;
+import io.althing.testkit.LeaderChoice;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;
 import java.io.FileNotFoundException;
@@ -56,7 +56,7 @@ class LeaderWithoutProtocolsTest {
 
     @BeforeEach
     void moveLeader() {
-        Leadership.move(cluster, LEADER);
+        LeaderChoice.move(cluster, LEADER);
     }
 
     private static URI uri(String protocol, String path) {

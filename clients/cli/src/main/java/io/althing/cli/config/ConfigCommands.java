@@ -10,10 +10,10 @@ public final class ConfigCommands {
 
     public static CommandLine of(Terminal terminal) {
         return CommandGroup.of(
-                new PublishCommand(terminal),
+                new PublishConfigCommand(terminal),
                 new ReleaseCommands.Get(terminal),
-                new ListCommand(terminal),
-                new ShowCommand(terminal),
+                new ListNamespacesCommand(terminal),
+                new ShowNamespaceCommand(terminal),
                 new ReleaseCommands.History(terminal),
                 new DiffCommand(terminal),
                 new ReleaseCommands.Rollback(terminal),

@@ -29,7 +29,7 @@ final class FolderCommands {
     }
 
     static final class Export extends ClusterCommand {
-        private ListCommand.Filter filter = new ListCommand.Filter();
+        private ListNamespacesCommand.Filter filter = new ListNamespacesCommand.Filter();
         private Path folder = Path.of("");
 
         Export(Terminal terminal) {

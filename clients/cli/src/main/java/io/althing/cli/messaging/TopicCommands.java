@@ -50,7 +50,7 @@ public final class TopicCommands {
                 new RetentionCommand(terminal),
                 new ListTopics(terminal),
                 new Delete(terminal),
-                new PublishCommand(terminal),
+                new PublishMessageCommand(terminal),
                 new Read(terminal));
     }
 

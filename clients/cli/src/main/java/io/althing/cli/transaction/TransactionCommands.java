@@ -11,8 +11,8 @@ public final class TransactionCommands {
 
     public static CommandLine of(Terminal terminal) {
         return CommandGroup.of(
-                new ListCommand(terminal),
-                new ShowCommand(terminal),
+                new ListTransactionsCommand(terminal),
+                new ShowTransactionCommand(terminal),
                 new ManualCommands.Retry(terminal),
                 new ManualCommands.Resolve(terminal),
                 new ManualCommands.Commit(terminal),

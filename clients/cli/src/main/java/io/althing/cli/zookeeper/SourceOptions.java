@@ -40,7 +40,7 @@ final class SourceOptions implements HasArguments {
         if ((data == null) == hosts.isEmpty()) {
             throw CommandFailure.misused("give either DATA_DIR or --from");
         }
-        return data == null ? connect(timeout) : DataDirectory.read(data, logs == null ? data : logs);
+        return data == null ? connect(timeout) : ZooKeeperDataDirectory.read(data, logs == null ? data : logs);
     }
 
     Ensemble connect(Duration timeout) throws IOException {

@@ -34,7 +34,7 @@ public final class ZooKeeperCommands {
                 new ZnodeWriteCommands.Rm(terminal),
                 new ZnodeWriteCommands.Rmr(terminal),
                 new Sessions(terminal),
-                new ImportCommand(terminal),
+                new ImportZnodesCommand(terminal),
                 new MirrorCommand(terminal),
                 new VerifyCommand(terminal));
     }

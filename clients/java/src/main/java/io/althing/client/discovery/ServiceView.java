@@ -55,7 +55,7 @@ public final class ServiceView implements AutoCloseable {
     private final AtomicBoolean isConfirmationDue = new AtomicBoolean();
     private final AtomicBoolean isSaveDue = new AtomicBoolean();
     private final Consumer<ServiceView> onClose;
-    private final @Nullable SnapshotFile snapshotFile;
+    private final @Nullable InstancesFile snapshotFile;
 
     /// @param wire all instances, whatever their state
     /// @param sinceNanos since when they have been available; others are missing
@@ -93,11 +93,11 @@ public final class ServiceView implements AutoCloseable {
         this.table = PickTable.of(List.of(), options, confirmedNanos);
         this.stream = new ReconnectingStream<>(rpc, ServicesGrpc.getSubscribeMethod(), new Changes());
         Path folder = options.snapshots();
-        this.snapshotFile = folder == null ? null : new SnapshotFile(folder, service);
+        this.snapshotFile = folder == null ? null : new InstancesFile(folder, service);
     }
 
     ServiceView start() {
-        SnapshotFile.Saved saved = snapshotFile == null ? null : snapshotFile.read();
+        InstancesFile.Saved saved = snapshotFile == null ? null : snapshotFile.read();
         if (saved != null) {
             long savedNanos = System.nanoTime() - saved.age().toNanos();
             apply(saved.instances(), savedNanos);

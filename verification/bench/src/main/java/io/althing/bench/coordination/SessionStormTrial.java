@@ -8,7 +8,7 @@ import io.althing.bench.system.SystemApi;
 import io.althing.bench.trial.Measurement;
 import io.althing.bench.trial.Scale;
 import io.althing.bench.trial.Trial;
-import io.althing.bench.zookeeper.ZooKeeperSession;
+import io.althing.bench.zookeeper.LoadSession;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;
@@ -57,12 +57,12 @@ public final class SessionStormTrial implements Trial {
     /// One run of the trial.
     private static final class Storm {
         private final BenchCluster benchCluster;
-        private final ZooKeeperSession[] sessions;
+        private final LoadSession[] sessions;
         private final int underWay;
 
         Storm(BenchCluster benchCluster, Scale scale) {
             this.benchCluster = benchCluster;
-            this.sessions = new ZooKeeperSession[scale.sessions()];
+            this.sessions = new LoadSession[scale.sessions()];
             this.underWay = scale.loadProfile().outstanding();
         }
 
@@ -70,7 +70,7 @@ public final class SessionStormTrial implements Trial {
             ProcessUsage before = benchCluster.usage();
             double openSeconds = forEach("opening sessions", this::open);
             double createSeconds = forEach("creating ephemeral nodes", this::create);
-            for (ZooKeeperSession session : sessions) {
+            for (LoadSession session : sessions) {
                 session.disconnect();
             }
             double againSeconds = forEach("continuing sessions", this::reconnect);
@@ -96,11 +96,11 @@ public final class SessionStormTrial implements Trial {
         }
 
         private CompletionStage<?> open(int number) {
-            return ZooKeeperSession.open(member(number), _ -> {}).thenAccept(session -> sessions[number] = session);
+            return LoadSession.open(member(number), _ -> {}).thenAccept(session -> sessions[number] = session);
         }
 
         private CompletionStage<?> reconnect(int number) {
-            return ZooKeeperSession.open(member(number + 1), sessions[number].identity(), _ -> {})
+            return LoadSession.open(member(number + 1), sessions[number].identity(), _ -> {})
                     .thenAccept(session -> sessions[number] = session);
         }
 

@@ -2,7 +2,7 @@ package io.althing.bench.system;
 
 import io.althing.bench.load.BenchConnection;
 import io.althing.bench.load.BenchOperation;
-import io.althing.bench.zookeeper.ZooKeeperSession;
+import io.althing.bench.zookeeper.LoadSession;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;
@@ -33,7 +33,7 @@ final class ZooKeeperConnection implements BenchConnection {
     private static final int CONNECT_SECONDS = 3;
     private static final List<ACL> ACCESS = ZooDefs.Ids.OPEN_ACL_UNSAFE;
 
-    private final ZooKeeperSession session;
+    private final LoadSession session;
     private final int number;
     private final byte[] value;
     private final AtomicLong created = new AtomicLong();
@@ -46,9 +46,9 @@ final class ZooKeeperConnection implements BenchConnection {
     }
 
     /// A member that has just started may accept a connection and never respond.
-    private static ZooKeeperSession open(String endpoint) throws IOException {
+    private static LoadSession open(String endpoint) throws IOException {
         try {
-            return ZooKeeperSession.open(endpoint, _ -> {}).get(CONNECT_SECONDS, TimeUnit.SECONDS);
+            return LoadSession.open(endpoint, _ -> {}).get(CONNECT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException("no session from " + endpoint, e);
         } catch (InterruptedException e) {

@@ -10,7 +10,7 @@ import io.althing.bench.system.SystemApi;
 import io.althing.bench.trial.Measurement;
 import io.althing.bench.trial.Scale;
 import io.althing.bench.trial.Trial;
-import io.althing.bench.zookeeper.ZooKeeperSession;
+import io.althing.bench.zookeeper.LoadSession;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;
@@ -77,7 +77,7 @@ public final class NodeWatchTrial implements Trial {
     private static final class WatchRounds {
         private final LoadProfile loadProfile;
         private final String prefix;
-        private final ZooKeeperSession[] sessions;
+        private final LoadSession[] sessions;
         private final int[] missing;
         private final long[] sentNanos;
         private final int watchesPerNode;
@@ -96,7 +96,7 @@ public final class NodeWatchTrial implements Trial {
                 throws IOException {
             this.loadProfile = loadProfile;
             this.prefix = prefix;
-            this.sessions = new ZooKeeperSession[sessionCount];
+            this.sessions = new LoadSession[sessionCount];
             this.missing = new int[nodes];
             this.sentNanos = new long[nodes];
             this.watchesPerNode = nodes == 1 ? sessionCount : 1;
@@ -109,7 +109,7 @@ public final class NodeWatchTrial implements Trial {
                     sessionCount,
                     underWay,
                     SETUP_SECONDS,
-                    i -> ZooKeeperSession.open(members.get(i % members.size()), this::event)
+                    i -> LoadSession.open(members.get(i % members.size()), this::event)
                             .thenAccept(session -> sessions[i] = session));
             ClosedLoop.run("creating nodes", nodes, underWay, SETUP_SECONDS, this::create);
             ClosedLoop.run("adding watches", Math.max(nodes, sessionCount), underWay, SETUP_SECONDS, this::watch);
@@ -131,7 +131,7 @@ public final class NodeWatchTrial implements Trial {
                             new AddWatchRequest(prefix + number % missing.length, AddWatchMode.PERSISTENT.getMode()));
         }
 
-        private ZooKeeperSession session(int number) {
+        private LoadSession session(int number) {
             return sessions[number % sessions.length];
         }
 

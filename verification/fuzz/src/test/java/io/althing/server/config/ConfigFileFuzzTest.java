@@ -19,7 +19,7 @@ class ConfigFileFuzzTest {
     @FuzzTest
     void aFileIsTakenOrRefusedInOneLine(byte[] input) {
         try {
-            Map<String, String> values = ConfigFile.parse("f", new String(input, StandardCharsets.UTF_8));
+            Map<String, String> values = SettingsFile.parse("f", new String(input, StandardCharsets.UTF_8));
             List<String> flags = new ArrayList<>();
             values.forEach((name, value) -> flags.add("--" + name + "=" + value));
             flags.removeIf(flag -> flag.startsWith("--config-file="));

@@ -10,7 +10,7 @@ import io.althing.store.command.AuthChange;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.testkit.FreePorts;
-import io.althing.testkit.Leadership;
+import io.althing.testkit.LeaderChoice;
 import io.althing.testkit.TestCluster;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ final class NacosCluster implements AutoCloseable {
     /// One member serves Nacos' clients, and another one leads that has the protocol off.
     static NacosCluster withLeaderWithoutProtocol() throws IOException {
         var cluster = new NacosCluster(1, 1);
-        Leadership.move(cluster.members, 1);
+        LeaderChoice.move(cluster.members, 1);
         return cluster;
     }
 

@@ -8,7 +8,7 @@ import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import io.althing.store.command.Command;
-import io.althing.testkit.Leadership;
+import io.althing.testkit.LeaderChoice;
 import io.althing.testkit.TestCluster;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +58,7 @@ public final class ClusterCommands implements UnaryOperator<String> {
                     withoutProtocol = (cluster.leader() + 1) % cluster.size();
                     cluster.stop(withoutProtocol);
                     cluster.restart(withoutProtocol);
-                    Leadership.move(cluster, withoutProtocol);
+                    LeaderChoice.move(cluster, withoutProtocol);
                     yield "";
                 }
                 case "restart" -> {

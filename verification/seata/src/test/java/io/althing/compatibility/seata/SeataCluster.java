@@ -1,7 +1,7 @@
 package io.althing.compatibility.seata;
 
 import io.althing.client.transaction.TransactionSummary.State;
-import io.althing.testkit.Leadership;
+import io.althing.testkit.LeaderChoice;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;
 import java.time.Duration;
@@ -21,7 +21,7 @@ final class SeataCluster implements AutoCloseable {
     /// Two members, of which only the follower, the first one, serves Seata's clients.
     static TestCluster withLeaderWithoutProtocol() {
         var members = TestCluster.start(2, member -> member == 0 ? FLAGS : List.of());
-        Leadership.move(members, 1);
+        LeaderChoice.move(members, 1);
         return members;
     }
 

@@ -3,7 +3,7 @@ package io.althing.zookeeper.failover;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.testkit.Leadership;
+import io.althing.testkit.LeaderChoice;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;
@@ -51,7 +51,7 @@ class EnsembleTest {
 
     @Test
     void aLeaderWithoutTheProtocolDeletesEmptyContainersAndExpiredNodes() throws Exception {
-        Leadership.move(cluster, WITHOUT_PROTOCOL);
+        LeaderChoice.move(cluster, WITHOUT_PROTOCOL);
         var deleted = new CountDownLatch(2);
         var acl = ZooDefs.Ids.OPEN_ACL_UNSAFE;
         try (var client = new Client("127.0.0.1:" + cluster.protocolPort(0, "zookeeper"), 30_000, _ -> {})) {
@@ -73,7 +73,7 @@ class EnsembleTest {
     /// Solr compares the leader's count with the followers that respond, and shows red if they differ.
     @Test
     void theLeaderCountsOnlyFollowersThatAreAlive() {
-        Leadership.move(cluster, 0);
+        LeaderChoice.move(cluster, 0);
         Polling.await("two followers", LIMIT, () -> "2".equals(figures(0).get("zk_synced_followers")));
         assertThat(figures(0)).containsEntry("zk_server_state", "leader").containsEntry("zk_learners", "2");
         assertThat(figures(1)).containsEntry("zk_server_state", "follower").doesNotContainKey("zk_synced_followers");

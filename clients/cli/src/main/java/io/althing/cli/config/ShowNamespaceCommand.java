@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Shows which client has which release.
-final class ShowCommand extends NamespaceCommand {
-    ShowCommand(Terminal terminal) {
+final class ShowNamespaceCommand extends NamespaceCommand {
+    ShowNamespaceCommand(Terminal terminal) {
         super(terminal);
     }
 

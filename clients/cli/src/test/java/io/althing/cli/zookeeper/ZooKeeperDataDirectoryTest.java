@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Reads what a real ZooKeeper server wrote, and compares it with what that server tells its clients.
 @Timeout(60)
-class DataDirectoryTest {
+class ZooKeeperDataDirectoryTest {
     private @TempDir Path directory;
     private RealZooKeeper zooKeeper;
 
@@ -40,9 +40,9 @@ class DataDirectoryTest {
         zooKeeper.close();
     }
 
-    private DataDirectory copy() throws IOException {
+    private ZooKeeperDataDirectory copy() throws IOException {
         Path copy = zooKeeper.copyFiles(directory.resolve("copy"));
-        return DataDirectory.read(copy, copy);
+        return ZooKeeperDataDirectory.read(copy, copy);
     }
 
     private List<String> differences(ZnodeSource read) throws IOException {
@@ -55,7 +55,7 @@ class DataDirectoryTest {
 
     @Test
     void aKilledServerHasItsChangesInTheLog() throws Exception {
-        DataDirectory read = copy();
+        ZooKeeperDataDirectory read = copy();
         assertThat(differences(read)).isEmpty();
         assertThat(read.children("/app"))
                 .extracting(Znode::path)
@@ -89,7 +89,7 @@ class DataDirectoryTest {
         Path copy = zooKeeper.copyFiles(directory.resolve("copy"));
         // Only the newest snapshot can be the source.
         Files.delete(RealZooKeeper.files(copy, "snapshot").getFirst());
-        assertThat(differences(DataDirectory.read(copy, copy))).isEmpty();
+        assertThat(differences(ZooKeeperDataDirectory.read(copy, copy))).isEmpty();
     }
 
     @Test
@@ -100,7 +100,7 @@ class DataDirectoryTest {
                 new RandomAccessFile(RealZooKeeper.files(copy, "log").getLast().toFile(), "rw")) {
             log.setLength(endOfData(log) - 20);
         }
-        assertThat(differences(DataDirectory.read(copy, copy)))
+        assertThat(differences(ZooKeeperDataDirectory.read(copy, copy)))
                 .containsExactly("/: [created children (2, 3), pzxid (0x7, 0x17)]", "/last: [only in the cluster]");
     }
 
@@ -123,7 +123,7 @@ class DataDirectoryTest {
             log.seek(endOfData(log) / 2);
             log.write("damage".getBytes());
         }
-        assertThatThrownBy(() -> DataDirectory.read(copy, copy))
+        assertThatThrownBy(() -> ZooKeeperDataDirectory.read(copy, copy))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("is damaged after zxid 0x");
     }
@@ -131,8 +131,10 @@ class DataDirectoryTest {
     @Test
     void aDirectoryWithoutASnapshotIsRefused() throws IOException {
         Path empty = Files.createDirectory(directory.resolve("empty"));
-        assertThatThrownBy(() -> DataDirectory.read(empty, empty)).hasMessageContaining("there is no snapshot in");
+        assertThatThrownBy(() -> ZooKeeperDataDirectory.read(empty, empty))
+                .hasMessageContaining("there is no snapshot in");
         Path missing = directory.resolve("missing");
-        assertThatThrownBy(() -> DataDirectory.read(missing, missing)).hasMessageContaining("there is no directory");
+        assertThatThrownBy(() -> ZooKeeperDataDirectory.read(missing, missing))
+                .hasMessageContaining("there is no directory");
     }
 }

@@ -15,11 +15,11 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 /// of their flags: those of protocols, under the name of the protocol, and those that etcd nests
 /// (`client-transport-security`, `peer-transport-security`, `discovery-config`). Lists are joined
 /// by commas.
-final class ConfigFile {
+final class SettingsFile {
     private static final long BYTES_MAX = 1 << 20;
     private static final int ALIASES_MAX = 10;
 
-    private ConfigFile() {}
+    private SettingsFile() {}
 
     /// Returns flags and their values in the order of the file.
     ///

@@ -7,10 +7,10 @@ import io.althing.client.Althing;
 import java.io.IOException;
 
 /// Copies a tree once.
-final class ImportCommand extends MigrationCommand {
+final class ImportZnodesCommand extends MigrationCommand {
     private final ReplaceOption replaceOption = new ReplaceOption();
 
-    ImportCommand(Terminal terminal) {
+    ImportZnodesCommand(Terminal terminal) {
         super(terminal);
     }
 

@@ -21,14 +21,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Lists transactions.
-final class ListCommand extends ClusterCommand {
+final class ListTransactionsCommand extends ClusterCommand {
     private static final int PAGE = 100;
 
     private boolean isStuck;
     private String state = "";
     private int limit = PAGE;
 
-    ListCommand(Terminal terminal) {
+    ListTransactionsCommand(Terminal terminal) {
         super(terminal);
     }
 

@@ -22,7 +22,7 @@ import org.apache.zookeeper.txn.TxnHeader;
 /// The tree in the data directory of a ZooKeeper server, read with ZooKeeper's own classes: its
 /// newest valid snapshot, and the transactions after it. Writes nothing there. The tree has to fit
 /// into memory, as it does in ZooKeeper.
-final class DataDirectory implements ZnodeSource {
+final class ZooKeeperDataDirectory implements ZnodeSource {
     /// Both ZooKeeper's default folder in a data directory, and the version of its files.
     private static final String FILES = "version-2";
 
@@ -38,7 +38,7 @@ final class DataDirectory implements ZnodeSource {
     private final long zxid;
 
     /// @param zxid of the last transaction
-    private DataDirectory(Path directory, DataTree tree, long zxid) {
+    private ZooKeeperDataDirectory(Path directory, DataTree tree, long zxid) {
         this.directory = directory;
         this.tree = tree;
         this.zxid = zxid;
@@ -47,7 +47,7 @@ final class DataDirectory implements ZnodeSource {
     /// @param data the data directory, with or without `version-2`
     /// @param logs the directory of transaction logs; the same by default
     /// @throws IOException if a directory cannot be read, or has damaged files; the message says which
-    static DataDirectory read(Path data, Path logs) throws IOException {
+    static ZooKeeperDataDirectory read(Path data, Path logs) throws IOException {
         Path snapshots = files(data);
         DataTree tree = new DataTree();
         Map<Long, Integer> sessions = new ConcurrentHashMap<>();
@@ -55,7 +55,7 @@ final class DataDirectory implements ZnodeSource {
         if (snapshotZxid < 0) {
             throw new IOException("there is no snapshot in " + snapshots);
         }
-        return new DataDirectory(data, tree, applyLogs(tree, files(logs), snapshotZxid));
+        return new ZooKeeperDataDirectory(data, tree, applyLogs(tree, files(logs), snapshotZxid));
     }
 
     private static Path files(Path directory) throws IOException {

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Lists namespaces.
-final class ListCommand extends ClusterCommand {
+final class ListNamespacesCommand extends ClusterCommand {
     /// Which namespaces a command is about.
     static final class Filter implements HasArguments {
         private String organisation = "";
@@ -52,7 +52,7 @@ final class ListCommand extends ClusterCommand {
 
     private final Filter filter = new Filter();
 
-    ListCommand(Terminal terminal) {
+    ListNamespacesCommand(Terminal terminal) {
         super(terminal);
     }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Consul's API for applications on this machine. Reads of the catalog and of health come from the
 /// cache, everything else from a member. Each request has a thread of its own, which may block.
-final class HttpApi implements HttpHandler {
+final class AgentHttpApi implements HttpHandler {
     private static final int BODY_BYTES_MAX = 2 << 20;
     private static final Duration FIRST = Duration.ofSeconds(10);
 
@@ -27,7 +27,7 @@ final class HttpApi implements HttpHandler {
     private final ScriptCommands scripts;
     private final String node;
 
-    HttpApi(Servers servers, QueryCache cache, OwnAgent ownAgent, ScriptCommands scripts, String node) {
+    AgentHttpApi(Servers servers, QueryCache cache, OwnAgent ownAgent, ScriptCommands scripts, String node) {
         this.servers = servers;
         this.cache = cache;
         this.ownAgent = ownAgent;

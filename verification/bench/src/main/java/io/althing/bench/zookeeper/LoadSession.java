@@ -38,7 +38,7 @@ import org.apache.zookeeper.proto.WatcherEvent;
 
 /// One connection of a session. ZooKeeper's client has two threads per session; here one thread
 /// serves all sessions, so that the load leaves most of the CPU to the servers.
-public final class ZooKeeperSession extends SimpleChannelInboundHandler<ByteBuf> implements AutoCloseable {
+public final class LoadSession extends SimpleChannelInboundHandler<ByteBuf> implements AutoCloseable {
     private static final EventLoopGroup LOOP = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final int PING_MILLIS = TIMEOUT_MILLIS / 3;
@@ -53,7 +53,7 @@ public final class ZooKeeperSession extends SimpleChannelInboundHandler<ByteBuf>
     }
 
     private final Consumer<WatcherEvent> events;
-    private final CompletableFuture<ZooKeeperSession> opened;
+    private final CompletableFuture<LoadSession> opened;
     /// For the event loop only.
     private final Deque<IntConsumer> responses = new ArrayDeque<>();
 
@@ -62,11 +62,8 @@ public final class ZooKeeperSession extends SimpleChannelInboundHandler<ByteBuf>
     private int xid;
 
     /// On the event loop, so that the constructor ends before anything is received.
-    private ZooKeeperSession(
-            String endpoint,
-            Identity identity,
-            Consumer<WatcherEvent> events,
-            CompletableFuture<ZooKeeperSession> opened) {
+    private LoadSession(
+            String endpoint, Identity identity, Consumer<WatcherEvent> events, CompletableFuture<LoadSession> opened) {
         super(ByteBuf.class);
         this.events = events;
         this.opened = opened;
@@ -83,7 +80,7 @@ public final class ZooKeeperSession extends SimpleChannelInboundHandler<ByteBuf>
                                 .addLast(
                                         new FlushConsolidationHandler(),
                                         new LengthFieldBasedFrameDecoder(FRAME_BYTES_MAX, 0, 4, 0, 4),
-                                        ZooKeeperSession.this);
+                                        LoadSession.this);
                     }
                 })
                 .connect(new InetSocketAddress(address[0], Integer.parseInt(address[1])))
@@ -101,17 +98,17 @@ public final class ZooKeeperSession extends SimpleChannelInboundHandler<ByteBuf>
     ///
     /// @param endpoint `host:port`
     /// @param events receives the events of watches, on the thread of all sessions
-    public static CompletableFuture<ZooKeeperSession> open(String endpoint, Consumer<WatcherEvent> events) {
+    public static CompletableFuture<LoadSession> open(String endpoint, Consumer<WatcherEvent> events) {
         return open(endpoint, Identity.NEW, events);
     }
 
     /// Continues a session.
     ///
     /// @return fails if the session has expired
-    public static CompletableFuture<ZooKeeperSession> open(
+    public static CompletableFuture<LoadSession> open(
             String endpoint, Identity identity, Consumer<WatcherEvent> events) {
-        CompletableFuture<ZooKeeperSession> opened = new CompletableFuture<>();
-        LOOP.execute(() -> new ZooKeeperSession(endpoint, identity, events, opened));
+        CompletableFuture<LoadSession> opened = new CompletableFuture<>();
+        LOOP.execute(() -> new LoadSession(endpoint, identity, events, opened));
         return opened;
     }
 

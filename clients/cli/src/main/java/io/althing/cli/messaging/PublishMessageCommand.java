@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Sends a message.
-final class PublishCommand extends ClusterCommand {
+final class PublishMessageCommand extends ClusterCommand {
     private String name = "";
     private String text = "";
     private String orderKey = "";
@@ -24,7 +24,7 @@ final class PublishCommand extends ClusterCommand {
     private Map<String, String> properties = new TreeMap<>();
     private long delaySeconds;
 
-    PublishCommand(Terminal terminal) {
+    PublishMessageCommand(Terminal terminal) {
         super(terminal);
     }
 

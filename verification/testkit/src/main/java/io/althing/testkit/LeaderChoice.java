@@ -4,10 +4,10 @@ import io.althing.testkit.process.Polling;
 import java.time.Duration;
 
 /// Chooses the leader of a [TestCluster], for members that differ in their flags.
-public final class Leadership {
+public final class LeaderChoice {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    private Leadership() {}
+    private LeaderChoice() {}
 
     /// Makes a member the leader, and returns when a majority knows that.
     ///

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The last known instances of a service on disk. The time of the file is when they were last
 /// confirmed. A failure is logged and has no other effect.
-final class SnapshotFile {
-    private static final System.Logger LOG = System.getLogger(SnapshotFile.class.getName());
+final class InstancesFile {
+    private static final System.Logger LOG = System.getLogger(InstancesFile.class.getName());
 
     private final Path file;
     private long savedRevision;
@@ -25,7 +25,7 @@ final class SnapshotFile {
     /// @param age time since the instances were last confirmed
     record Saved(SubscribeResponse instances, Duration age) {}
 
-    SnapshotFile(Path folder, String service) {
+    InstancesFile(Path folder, String service) {
         this.file = folder.resolve(URLEncoder.encode(service, StandardCharsets.UTF_8) + ".instances");
     }
 

@@ -20,10 +20,10 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /// Shows one transaction.
-final class ShowCommand extends ClusterCommand {
+final class ShowTransactionCommand extends ClusterCommand {
     private String id = "";
 
-    ShowCommand(Terminal terminal) {
+    ShowTransactionCommand(Terminal terminal) {
         super(terminal);
     }
 
@@ -91,7 +91,7 @@ final class ShowCommand extends ClusterCommand {
     }
 
     private static JsonObject json(TransactionDescription description) {
-        JsonObject out = ListCommand.json(description.summary());
+        JsonObject out = ListTransactionsCommand.json(description.summary());
         JsonArray branches = new JsonArray();
         description.branches().forEach(each -> branches.add(json(each)));
         out.add("branches", branches);
@@ -112,8 +112,8 @@ final class ShowCommand extends ClusterCommand {
                 "answer", description.answer(),
                 "locks", description.locks(),
                 "shortened", description.isShortened());
-        ListCommand.add(out, "forward", branch.forward());
-        ListCommand.add(out, "backward", branch.backward());
+        ListTransactionsCommand.add(out, "forward", branch.forward());
+        ListTransactionsCommand.add(out, "backward", branch.backward());
         Json.add(out, "input", branch.input());
         Json.add(out, "result", description.result());
         return out;

@@ -21,7 +21,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Releases a file for all clients, or as a canary.
-final class PublishCommand extends NamespaceCommand {
+final class PublishConfigCommand extends NamespaceCommand {
     private static final String CANARY = "canary";
 
     private String file = "";
@@ -36,7 +36,7 @@ final class PublishCommand extends NamespaceCommand {
     private @Nullable Integer haltAfter;
     private int promoteAfterMinutes;
 
-    PublishCommand(Terminal terminal) {
+    PublishConfigCommand(Terminal terminal) {
         super(terminal);
     }
 
