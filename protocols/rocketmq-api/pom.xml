@@ -65,28 +65,11 @@
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <version>3.10.2</version>
         <configuration>
-          <protocVersion>${protoc.version}</protocVersion>
           <sourceDescriptorPaths>
             <sourceDescriptorPath>${project.build.directory}/rocketmq.binpb</sourceDescriptorPath>
           </sourceDescriptorPaths>
-          <binaryMavenPlugins>
-            <binaryMavenPlugin>
-              <groupId>io.grpc</groupId>
-              <artifactId>protoc-gen-grpc-java</artifactId>
-              <version>${protoc-gen-grpc.version}</version>
-              <options>@generated=omit</options>
-            </binaryMavenPlugin>
-          </binaryMavenPlugins>
         </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>generate</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <!-- What is generated is not ours to check. -->

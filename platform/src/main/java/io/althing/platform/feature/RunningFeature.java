@@ -12,6 +12,16 @@ import java.util.List;
 /// The server asks for services and routes once, after the start. At a stop it calls [#drain], closes
 /// the ports, and then calls [#close].
 public interface RunningFeature extends MetricsSource, AutoCloseable {
+    /// Returns a feature that has these native services, and nothing else that runs.
+    static RunningFeature serving(BindableService... services) {
+        return new RunningFeature() {
+            @Override
+            public List<BindableService> nativeServices() {
+                return List.of(services);
+            }
+        };
+    }
+
     /// Returns the feature's part of the native API: services that are generated from `.proto` files.
     /// Each method declares its permission there with the option `althing.v1.method`, and is served as
     /// JSON too. Callers are authenticated before a handler runs. Handlers run on the event loop of all

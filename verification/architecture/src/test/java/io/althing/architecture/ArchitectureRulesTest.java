@@ -68,7 +68,8 @@ class ArchitectureRulesTest {
     /// Leaves out generated classes, which are half of the code. Their small interfaces are enough to
     /// define the layer.
     private static boolean isWritten(Location location) {
-        return !location.contains("/io/althing/api/") || location.contains("OrBuilder.class");
+        return !(location.contains("/io/althing/api/") || location.contains("/todo/api/"))
+                || location.contains("OrBuilder.class");
     }
 
     private static void check(ArchRule rule) {

@@ -1,6 +1,11 @@
 package io.althing.example.todo;
 
+import io.althing.example.todo.api.TodosGrpc;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
+import io.althing.platform.feature.RunningFeature;
+import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.module.StateMachineModule;
 import java.util.List;
 
@@ -12,6 +17,17 @@ public final class TodoFeature implements Feature {
 
     @Override
     public List<StateMachineModule> stateMachines() {
-        return List.of(new TodoStateMachine());
+        return List.of(TodoState.MACHINE);
+    }
+
+    @Override
+    public List<ControllerSpec> controllers() {
+        return List.of(
+                ControllerSpec.whenDue("overdue", TodoState.MACHINE, TodoState.DEADLINES, new TodoState.MarkOverdue()));
+    }
+
+    @Override
+    public RunningFeature start(ProtocolContext context, ProtocolSettings settings) {
+        return RunningFeature.serving(() -> TodosGrpc.bindService(new TodoService(context.access(TodoState.MACHINE))));
     }
 }

@@ -1,4 +1,4 @@
-/// A shared to-do list: a state machine and a protocol, which docs/extending.md explains.
+/// A shared to-do list: state, a native service and a timer, which docs/extending.md explains.
 @NullMarked
 package io.althing.example.todo;
 

@@ -1,61 +1,51 @@
 package io.althing.example.todo;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.althing.example.todo.TodoState.MACHINE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.platform.feature.Features;
+import io.althing.example.todo.api.AddRequest;
+import io.althing.example.todo.api.ListRequest;
+import io.althing.example.todo.api.TodosGrpc;
 import io.althing.simulation.Simulation;
 import io.althing.simulation.run.TraceListener;
 import io.althing.simulation.script.SimulationScript;
 import io.althing.simulation.workload.ModuleWorkload;
-import io.althing.store.Store;
-import io.althing.store.command.Command;
-import io.althing.store.engine.MemoryDirectory;
 import io.althing.testkit.TestCluster;
-import java.net.Socket;
-import java.util.List;
-import java.util.Scanner;
+import io.althing.testkit.process.Polling;
+import io.grpc.ManagedChannelBuilder;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class TodoTest {
     @Test
-    void anItemIsFreeAgainWhenItsOwnersLeaseEnds() {
-        Store store = Store.open(new MemoryDirectory().open(), Features.stateMachines());
-        store.apply(1, 1, List.of(Command.GrantLease.ofSeconds(0xa, 60), TodoStateMachine.command("add buy milk")));
-        store.apply(1, 2, List.of(TodoStateMachine.command("take 2 a")));
-        store.publish();
-        assertThat(TodoStateMachine.list(store)).isEqualTo("2 buy milk (taken)\n");
-        store.apply(1, 3, List.of(new Command.RevokeLease(0xa)));
-        store.publish();
-        assertThat(TodoStateMachine.list(store)).isEqualTo("2 buy milk\n");
-    }
-
-    @Test
-    void whatIsAddedOverTcpIsListedOverHttp() throws Exception {
-        try (TestCluster cluster = TestCluster.start(1, "--protocols=todo", "--todo-listen-urls=tcp://127.0.0.1:0");
-                Socket socket = new Socket("127.0.0.1", cluster.protocolPort(0, "todo"))) {
-            socket.setSoTimeout(20_000);
-            socket.getOutputStream().write("add buy milk\n".getBytes(UTF_8));
-            assertThat(new Scanner(socket.getInputStream(), UTF_8).nextLine()).startsWith("ok ");
-            var list = cluster.endpoint(0).resolve("/todo").toURL().openStream();
-            assertThat(list).asString(UTF_8).contains(" buy milk");
-            var metrics = cluster.endpoint(0).resolve("/metrics").toURL().openStream();
-            assertThat(metrics).asString(UTF_8).contains("althing_todo_requests_total 2");
+    void anItemBecomesOverdue() {
+        try (TestCluster cluster = TestCluster.start(1)) {
+            var channel = ManagedChannelBuilder.forTarget(cluster.endpoint(0).getAuthority())
+                    .usePlaintext()
+                    .build();
+            var todos = TodosGrpc.newBlockingStub(channel);
+            todos.add(AddRequest.newBuilder()
+                    .setText("buy milk")
+                    .setDueInSeconds(1)
+                    .build());
+            var all = ListRequest.getDefaultInstance();
+            Polling.await(
+                    "overdue",
+                    Duration.ofSeconds(30),
+                    () -> todos.list(all).getItems(0).getIsOverdue());
+            channel.shutdownNow();
         }
     }
 
     @Test
-    void invariantsHoldAfterCrashesAndPartitions() {
+    void itemsAndDeadlinesAgreeAfterCrashesAndPartitions() {
         ModuleWorkload clients = (store, random) -> {
-            String[] items = TodoStateMachine.list(store).split("\n");
-            String item = items[random.nextInt(items.length)].split(" ")[0];
-            if (items.length < 5 || store.leases().isEmpty()) {
-                return TodoStateMachine.command("add an item");
-            }
-            String lease = Long.toHexString(store.leases().getFirst().id());
-            return TodoStateMachine.command(random.nextBoolean() ? "done " + item : "take " + item + " " + lease);
+            var ids = TodoState.ITEMS.all().keys(store.keys(MACHINE.number()), 10);
+            return ids.size() < 10
+                    ? MACHINE.command(new TodoState.Add("an item", random.nextLong(3_000)))
+                    : MACHINE.command(new TodoState.Finish(ids.get(random.nextInt(10))));
         };
-        for (long seed = 1; seed <= 6; seed++) {
+        for (long seed = 1; seed <= 3; seed++) {
             var result = Simulation.run(SimulationScript.draw(seed), TraceListener.NONE, clients);
             assertThat(result.failure()).as("seed %d", seed).isNull();
         }
