@@ -1,5 +1,6 @@
 package io.althing.feature.zookeeper;
 
+import io.althing.platform.controller.ControllerSpec;
 import io.althing.feature.zookeeper.service.DueZnodes;
 import io.althing.feature.zookeeper.service.ZnodesService;
 import io.althing.feature.zookeeper.state.ZooKeeperModule;
@@ -19,7 +20,7 @@ public final class ZooKeeperFeature implements Feature {
     /// Not a setting of ZooKeeper's protocol, because a leader without that protocol needs it, too.
     private static final ProtocolSetting<Duration> CLEANUP_INTERVAL = ProtocolSetting.duration(
             "zookeeper-cleanup-interval",
-            DueZnodes.INTERVAL.toSeconds() + "s",
+            "60s",
             Duration.ofMillis(1),
             "how often the leader deletes ZooKeeper's empty containers and expired TTL nodes");
 
@@ -30,7 +31,7 @@ public final class ZooKeeperFeature implements Feature {
 
     @Override
     public List<StateMachineModule> stateMachines() {
-        return List.of(new ZooKeeperModule());
+        return List.of(ZooKeeperModule.MACHINE);
     }
 
     @Override
@@ -38,22 +39,14 @@ public final class ZooKeeperFeature implements Feature {
         return List.of(CLEANUP_INTERVAL);
     }
 
-    @Override
-    public RunningFeature start(ProtocolContext context, ProtocolSettings settings) {
-        return new Running(
-                new ZnodesService(context.member(), InstantSource.system(), context.backgroundExecutor()),
-                new DueZnodes(context, settings.get(CLEANUP_INTERVAL)));
-    }
+@Override
+public List<ControllerSpec> controllers() {
+return List.of(new ControllerSpec("due-znodes", ControllerSpec.Placement.LEADER_PROPOSING, DueZnodes::new));
+}
 
-    private record Running(ZnodesService znodes, DueZnodes dueZnodes) implements RunningFeature {
-        @Override
-        public List<BindableService> nativeServices() {
-            return List.of(znodes);
-        }
-
-        @Override
-        public void close() {
-            dueZnodes.close();
-        }
-    }
+@Override
+public RunningFeature start(ProtocolContext context, ProtocolSettings settings) {
+context.provide(DueZnodes.Settings.class, new DueZnodes.Settings(settings.get(CLEANUP_INTERVAL)));
+return RunningFeature.serving(new ZnodesService(context.access(ZooKeeperModule.MACHINE)));
+}
 }

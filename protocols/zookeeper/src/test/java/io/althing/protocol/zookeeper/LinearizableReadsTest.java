@@ -19,7 +19,7 @@ class LinearizableReadsTest {
     /// Returns the version of the root that the client reads.
     private static int readBehindWrite(ZooKeeperFixture server, ZooKeeper client) throws Exception {
         var change = new TreeOperation.SetData("/", null, TreeOperation.ANY_VERSION);
-        var write = new ZooKeeperRequest.Write(SessionAttachment.NONE, List.of(), 0, false, List.of(change));
+        var write = new ZooKeeperRequest.Write(SessionAttachment.NONE, List.of(), false, List.of(change));
         var blocked = server.member.block();
         server.member.write(write.command(), _ -> {});
         var version = new CompletableFuture<Integer>();

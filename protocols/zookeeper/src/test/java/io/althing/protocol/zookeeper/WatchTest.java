@@ -151,7 +151,6 @@ class WatchTest {
         var write = new ZooKeeperRequest.Write(
                 new SessionAttachment(client.getSessionId(), 1),
                 List.of(),
-                0,
                 false,
                 List.of(new TreeOperation.SetData("/busy", null, TreeOperation.ANY_VERSION)));
         server.member.write(Collections.nCopies(3_000, write.command()), _ -> {});

@@ -38,6 +38,7 @@ public final class HistoryRecorder {
     private final Map<Long, MemberWatch> memberWatches = new HashMap<>();
     private final SortedMap<Long, List<KeyEvent>> history = new TreeMap<>();
     private final Map<Long, Long> firstTold = new HashMap<>();
+    private final Map<Long, Long> latestMillis = new HashMap<>();
     private final SimScheduler scheduler;
     private final Function<StoreView, WatchHub> hub;
     private final Function<StoreView, List<KeyValue>> keys;
@@ -147,6 +148,7 @@ public final class HistoryRecorder {
             memberWatch.next = revision + 1;
             observed++;
             firstTold.putIfAbsent(revision, scheduler.nowNanos());
+            latestMillis.putIfAbsent(revision, member.member().store().applied().timeMillis());
             List<KeyEvent> known = history.putIfAbsent(revision, List.copyOf(happened));
             if (known != null && !known.equals(happened)) {
                 throw new AssertionError("revision " + revision + " is " + happened + " on member " + member.id
@@ -163,6 +165,11 @@ public final class HistoryRecorder {
     /// When a member reported this revision first.
     public long firstObservedNanos(long revision) {
         return firstTold.getOrDefault(revision, Long.MAX_VALUE);
+    }
+
+    /// Returns a time of the cluster that is not before that of the log entry which made this revision.
+    public long latestMillis(long revision) {
+        return latestMillis.getOrDefault(revision, Long.MAX_VALUE);
     }
 
     /// How many revisions all members have reported, counted per member.

@@ -1,5 +1,11 @@
 package io.althing.feature.zookeeper.service;
 
+import static io.althing.platform.authentication.AuthenticationInterceptor.currentCaller;
+import static io.althing.platform.grpc.UnaryResponses.respond;
+import io.althing.platform.read.StateAccess;
+import io.althing.platform.read.ReadPermission;
+import java.util.function.Predicate;
+import java.util.concurrent.CompletableFuture;
 import io.althing.api.v1.BeginZnodeImportRequest;
 import io.althing.api.v1.BeginZnodeImportResponse;
 import io.althing.api.v1.GetZnodeRequest;
@@ -57,166 +63,87 @@ public final class ZnodesService extends ZnodesGrpc.ZnodesImplBase {
 
     private static final List<Identity> SUPER = List.of(new Identity("super", ""));
 
-    private final Member member;
-    private final InstantSource clock;
-    private final Executor backgroundExecutor;
+private final StateAccess<ZooKeeperRequest> state;
 
-    /// @param backgroundExecutor runs long tasks, one after the other
-    public ZnodesService(Member member, InstantSource clock, Executor backgroundExecutor) {
-        this.member = member;
-        this.clock = clock;
-        this.backgroundExecutor = backgroundExecutor;
-    }
+public ZnodesService(StateAccess<ZooKeeperRequest> state) {
+this.state = state;
+}
 
-    @Override
-    public void get(GetZnodeRequest request, StreamObserver<Znode> call) {
-        read(call, (store, caller) -> {
-            GrpcErrors.throwIfFailed(AclCheck.checkRoleToRead(store.authorizer(), caller, request.getPath()));
-            var node = new ZnodeTree(store.keys(ZooKeeperModule.NUMBER)).find(request.getPath());
-            if (node == null) {
-                throw error(ZooKeeperError.NO_NODE, request.getPath());
-            }
-            return ZnodeMessages.node(request.getPath(), node, false);
-        });
-    }
+private static ReadPermission toRead(String path) {
+return (authorizer, caller) -> AclCheck.checkRoleToRead(authorizer, caller, path);
+}
 
-    @Override
-    public void list(ListZnodesRequest request, StreamObserver<ListZnodesResponse> call) {
-        read(call, (store, caller) -> new ZnodeListing(store, caller).nodes(request));
-    }
+@Override
+public void get(GetZnodeRequest request, StreamObserver<Znode> call) {
+respond(call, () -> state.read(currentCaller(), toRead(request.getPath()), keys -> {
+var node = new ZnodeTree(keys).find(request.getPath());
+if (node == null) {
+throw error(ZooKeeperError.NO_NODE, request.getPath());
+}
+return ZnodeMessages.node(request.getPath(), node, false);
+}));
+}
 
-    @Override
-    public void listSessions(ListZooKeeperSessionsRequest request, StreamObserver<ListZooKeeperSessionsResponse> call) {
-        read(call, (store, caller) -> {
-            GrpcErrors.throwIfFailed(store.authorizer().checkRead(caller, KeyRange.prefix(Bytes.utf8("/"))));
-            return new ZnodeListing(store, caller).sessions(request);
-        });
-    }
+@Override
+public void list(ListZnodesRequest request, StreamObserver<ListZnodesResponse> call) {
+Caller caller = currentCaller();
+Predicate<String> mayRead = path -> state.mayRead(caller, toRead(path));
+respond(call, () -> state.read(caller, ReadPermission.ANY_USER, keys -> new ZnodeListing(new ZnodeTree(keys)).nodes(request, mayRead)));
+}
 
-    /// Large keyspaces are on disk, so they are not read on the event loop.
-    private <A> void read(StreamObserver<A> call, BiFunction<StoreView, Caller, A> response) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        UnaryResponses.whenLinearizable(member, call, store -> {
-            try {
-                backgroundExecutor.execute(() ->
-                        UnaryResponses.checked(call, () -> UnaryResponses.complete(call, read(caller, response))));
-            } catch (RejectedExecutionException _) {
-                throw GrpcErrors.of(Outcome.Reason.OVERLOADED);
-            }
-        });
-    }
+@Override
+public void listSessions(ListZooKeeperSessionsRequest request, StreamObserver<ListZooKeeperSessionsResponse> call) {
+var allNodes = ReadPermission.of(KeyRange.prefix(Bytes.utf8("/")));
+respond(call, () -> state.read(currentCaller(), allNodes, keys -> new ZnodeListing(new ZnodeTree(keys)).sessions(request)));
+}
 
-    private <A> A read(Caller caller, BiFunction<StoreView, Caller, A> response) {
-        while (true) {
-            try {
-                return response.apply(member.store(), caller);
-            } catch (VersionCompactedException _) {
-                // Reads a later state.
-            } catch (EngineClosedException _) {
-                throw GrpcErrors.of(Outcome.Reason.STOPPED);
-            }
-        }
-    }
+@Override
+public void write(WriteZnodesRequest request, StreamObserver<WriteZnodesResponse> call) {
+respond(call, () -> {
+if (request.getOperationsCount() == 0) {
+throw ZnodeMessages.invalid("a request needs at least one operation");
+}
+List<TreeOperation> operations = request.getOperationsList().stream().map(ZnodeMessages::operation).toList();
+var write = new ZooKeeperRequest.Write(SessionAttachment.NONE, SUPER, true, operations);
+return submit(currentCaller(), write).thenApply(ZnodesService::written);
+});
+}
 
-    @Override
-    public void write(WriteZnodesRequest request, StreamObserver<WriteZnodesResponse> call) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        UnaryResponses.checked(call, () -> {
-            if (request.getOperationsCount() == 0) {
-                throw ZnodeMessages.invalid("a request needs at least one operation");
-            }
-            List<TreeOperation> operations = request.getOperationsList().stream()
-                    .map(ZnodeMessages::operation)
-                    .toList();
-            var write = new ZooKeeperRequest.Write(SessionAttachment.NONE, SUPER, clock.millis(), true, operations);
-            submit(caller, write, auditAction(operations), call, done -> {
-                var response = WriteZnodesResponse.newBuilder().setZxid(done.zxid());
-                for (ZooKeeperResponse.OperationResult each : done.results()) {
-                    var result = ZnodeResult.newBuilder().setPath(each.path());
-                    if (each.stat() != null) {
-                        result.setStat(ZnodeMessages.stat(each.stat()));
-                    }
-                    response.addResults(result);
-                }
-                UnaryResponses.complete(call, response.build());
-            });
-        });
-    }
+private static WriteZnodesResponse written(ZooKeeperResponse.Done done) {
+var response = WriteZnodesResponse.newBuilder().setZxid(done.zxid());
+for (ZooKeeperResponse.OperationResult each : done.results()) {
+var result = response.addResultsBuilder().setPath(each.path());
+if (each.stat() != null) {
+result.setStat(ZnodeMessages.stat(each.stat()));
+}
+}
+return response.build();
+}
 
-    private static AuditAction auditAction(List<TreeOperation> operations) {
-        TreeOperation first = operations.getFirst();
-        String type = switch (first) {
-            case TreeOperation.Create _ -> "znode.create";
-            case TreeOperation.Delete _ -> "znode.delete";
-            case TreeOperation.SetData _, TreeOperation.SetAcl _, TreeOperation.CheckVersion _ -> "znode.set";
-        };
-        return new AuditAction(
-                type, first.path(), operations.size() == 1 ? "" : "and " + (operations.size() - 1) + " more");
-    }
+@Override
+public void beginImport(BeginZnodeImportRequest request, StreamObserver<BeginZnodeImportResponse> call) {
+var begin = new ZooKeeperRequest.BeginImport(GREATEST_IMPORTED_ZXID, request.getSource());
+respond(call, () -> submit(currentCaller(), begin).thenApply(done -> BeginZnodeImportResponse.newBuilder().setDeleted(done.results().size()).build()));
+}
 
-    @Override
-    public void beginImport(BeginZnodeImportRequest request, StreamObserver<BeginZnodeImportResponse> call) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        UnaryResponses.checked(call, () -> {
-            var auditAction = new AuditAction("znode.import", "/", request.getSource());
-            var begin = new ZooKeeperRequest.BeginImport(GREATEST_IMPORTED_ZXID);
-            submit(
-                    caller,
-                    begin,
-                    auditAction,
-                    call,
-                    done -> UnaryResponses.complete(
-                            call,
-                            BeginZnodeImportResponse.newBuilder()
-                                    .setDeleted(done.results().size())
-                                    .build()));
-        });
-    }
+@Override
+public void importNodes(ImportZnodesRequest request, StreamObserver<ImportZnodesResponse> call) {
+Caller caller = currentCaller();
+respond(call, () -> {
+var nodes = new ZooKeeperRequest.ImportNodes(request.getNodesList().stream().map(ZnodeMessages::imported).toList());
+CompletableFuture<?> deletion = request.getDeletedCount() == 0 ? CompletableFuture.completedFuture(null) : submit(caller, new ZooKeeperRequest.DeleteImported(request.getDeletedList()));
+return deletion.thenCompose(_ -> submit(caller, nodes)).thenApply(done -> ImportZnodesResponse.newBuilder().setZxid(done.zxid()).build());
+});
+}
 
-    @Override
-    public void importNodes(ImportZnodesRequest request, StreamObserver<ImportZnodesResponse> call) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        UnaryResponses.checked(call, () -> {
-            var nodes = new ZooKeeperRequest.ImportNodes(
-                    request.getNodesList().stream().map(ZnodeMessages::imported).toList());
-            Runnable importing = () -> submit(
-                    caller,
-                    nodes,
-                    null,
-                    call,
-                    done -> UnaryResponses.complete(
-                            call,
-                            ImportZnodesResponse.newBuilder()
-                                    .setZxid(done.zxid())
-                                    .build()));
-            if (request.getDeletedCount() == 0) {
-                importing.run();
-            } else {
-                var deletion = new ZooKeeperRequest.DeleteImported(request.getDeletedList());
-                submit(caller, deletion, null, call, done -> importing.run());
-            }
-        });
-    }
-
-    private void submit(
-            Caller caller,
-            ZooKeeperRequest request,
-            @Nullable AuditAction auditAction,
-            StreamObserver<?> call,
-            Consumer<ZooKeeperResponse.Done> handler) {
-        member.write(
-                request.command().onBehalfOf(caller, auditAction), UnaryResponses.onSuccess(call, commandResult -> {
-                    switch (((CommandResult.ModuleResult) commandResult).response()) {
-                        case ZooKeeperResponse.Done done -> handler.accept(done);
-                        case ZooKeeperResponse.Failed failed ->
-                            call.onError(error(failed.error(), path(request, failed)));
-                        case ModuleResponse other ->
-                            call.onError(Status.FAILED_PRECONDITION
-                                    .withDescription(other.toString())
-                                    .asRuntimeException());
-                    }
-                }));
-    }
+private CompletableFuture<ZooKeeperResponse.Done> submit(Caller caller, ZooKeeperRequest request) {
+return state.write(caller, request, ZooKeeperResponse.class).thenApply(response -> {
+if (response instanceof ZooKeeperResponse.Failed failed) {
+throw error(failed.error(), path(request, failed));
+}
+return (ZooKeeperResponse.Done) response;
+});
+}
 
     /// Returns the node that a failure is about. If a new node cannot be found, its parent is missing.
     private static String path(ZooKeeperRequest request, ZooKeeperResponse.Failed failed) {

@@ -51,7 +51,7 @@ public final class AclCheck {
     }
 
     static KeyRange keysBelow(String path) {
-        return KeyRange.prefix(Bytes.utf8(path.equals(TreeKeys.ROOT) ? path : path + "/"));
+        return KeyRange.prefix(Bytes.utf8(path.equals(ZnodePaths.ROOT) ? path : path + "/"));
     }
 
     private static boolean isSuper(List<Identity> identities) {

@@ -22,17 +22,4 @@ record ChildCounts(int created, int current, long pzxid) {
     int cversion() {
         return 2 * created - current;
     }
-
-    Bytes encode() {
-        return Bytes.wrap(new ByteWriter(16)
-                .writeVarint(Integer.toUnsignedLong(created))
-                .writeVarint(current)
-                .writeVarint(pzxid)
-                .toByteArray());
-    }
-
-    static ChildCounts decode(Bytes value) {
-        var in = new ByteReader(value.array());
-        return new ChildCounts((int) in.readVarint(), (int) in.readVarint(), in.readVarint());
-    }
 }

@@ -1,6 +1,6 @@
 package io.althing.feature.zookeeper.state;
 
-/// How long a node lives. The order is on disk.
+/// How long a node lives.
 public enum NodeKind {
     PERSISTENT,
     /// Deleted with its session.

@@ -1,5 +1,6 @@
 package io.althing.feature.zookeeper.state;
 
+import io.althing.feature.zookeeper.state.TreeTables.NodeKey;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
@@ -14,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 final class Quotas {
     private static final String LIMITS = "/zookeeper_limits";
     private static final String STATS = "/zookeeper_stats";
-    private static final Bytes QUOTA_CHILD_COUNTS = TreeKeys.childCounts(TreeKeys.QUOTA);
 
     private final Workspace keys;
     private final ZnodeTree tree;
@@ -44,7 +44,7 @@ final class Quotas {
 
     /// Records a change that was made.
     void add(String path, long addedBytes, long addedNodes) {
-        if (addedNodes > 0 && path.startsWith(TreeKeys.QUOTA + "/") && path.endsWith(STATS)) {
+        if (addedNodes > 0 && path.startsWith(ZnodePaths.QUOTA + "/") && path.endsWith(STATS)) {
             measure(path);
         }
         String subtree = subtreeOf(path, addedBytes, addedNodes);
@@ -56,16 +56,14 @@ final class Quotas {
 
     /// Counts what a subtree takes when its quota is set.
     private void measure(String statsPath) {
-        String root = statsPath.substring(TreeKeys.QUOTA.length(), statsPath.length() - STATS.length());
+        String root = statsPath.substring(ZnodePaths.QUOTA.length(), statsPath.length() - STATS.length());
         var node = root.isEmpty() ? null : tree.node(root);
         long count = node == null ? 0 : 1;
         long bytes = node == null ? 0 : node.dataLength();
-        for (KeyRange range : List.of(TreeKeys.children(root), TreeKeys.grandchildren(root))) {
-            for (KeyValue pair : keys.range(range, Integer.MAX_VALUE)) {
-                count++;
-                bytes += NodeRecord.decode(pair).dataLength();
-            }
-        }
+        for (var slice : List.of(TreeTables.children(root), TreeTables.grandchildren(root))) {
+count += slice.count(keys);
+bytes += slice.scan(keys).mapToLong(row -> row.value().dataLength()).sum();
+}
         write(statsPath, count, bytes);
     }
 
@@ -74,8 +72,10 @@ final class Quotas {
         var node = tree.node(path);
         if (node != null) {
             var data = Bytes.utf8("count=" + count + ",bytes=" + bytes);
-            var changed = node.withData(node.mzxid(), node.mtimeMillis(), node.version(), data);
-            keys.put(TreeKeys.node(path), changed.encode(), node.owner());
+var old = node.content();
+var changed = node.withContent(NodeRecord.Content.of(old.mzxid(), old.mtimeMillis(), old.version(), data));
+TreeTables.NODES.put(keys, NodeKey.of(path), changed, node.owner());
+TreeTables.LARGE_DATA.delete(keys, path);
         }
     }
 
@@ -83,12 +83,12 @@ final class Quotas {
     /// change takes no space.
     private @Nullable String subtreeOf(String path, long addedBytes, long addedNodes) {
         boolean isSameSize = addedBytes == 0 && addedNodes == 0;
-        if (isSameSize || keys.get(QUOTA_CHILD_COUNTS) == null) {
+        if (isSameSize || !TreeTables.CHILD_COUNTS.contains(keys, ZnodePaths.QUOTA)) {
             return null;
         }
         for (int end = path.length(); end > 0; end = path.lastIndexOf('/', end - 1)) {
-            String subtree = TreeKeys.QUOTA + path.substring(0, end);
-            if (keys.get(TreeKeys.node(subtree + LIMITS)) != null) {
+            String subtree = ZnodePaths.QUOTA + path.substring(0, end);
+            if (TreeTables.NODES.contains(keys, NodeKey.of(subtree + LIMITS))) {
                 return subtree;
             }
         }
@@ -97,7 +97,7 @@ final class Quotas {
 
     private String text(String path) {
         var node = tree.node(path);
-        var data = node == null ? null : node.data();
+        var data = node == null ? null : tree.data(path, node);
         return data == null ? "" : data.toString();
     }
 

@@ -12,23 +12,4 @@ record SessionRecord(long attachment, long timeoutMillis, Bytes password, String
     SessionRecord attached(String newClient) {
         return new SessionRecord(attachment + 1, timeoutMillis, password, newClient);
     }
-
-    Bytes encode() {
-        return Bytes.wrap(new ByteWriter(48)
-                .writeVarint(attachment)
-                .writeVarint(timeoutMillis)
-                .writeBytes(password)
-                .writeText(client)
-                .toByteArray());
-    }
-
-    static SessionRecord decode(Bytes value) {
-        var in = new ByteReader(value.array());
-        return new SessionRecord(in.readVarint(), in.readVarint(), in.readBytes(), in.readText());
-    }
-
-    /// Reads the only field that each request needs.
-    static long attachment(Bytes value) {
-        return new ByteReader(value.array()).readVarint();
-    }
 }

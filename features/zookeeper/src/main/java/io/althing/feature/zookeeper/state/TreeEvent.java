@@ -3,7 +3,6 @@ package io.althing.feature.zookeeper.state;
 /// A change of a node that watches can be told about. The changed list of children of its parent is
 /// implied by a creation and by a deletion.
 public record TreeEvent(Type type, String path) {
-    /// The order is on disk.
     public enum Type {
         CREATED,
         DELETED,

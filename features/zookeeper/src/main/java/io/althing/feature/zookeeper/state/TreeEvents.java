@@ -1,10 +1,8 @@
 package io.althing.feature.zookeeper.state;
 
-import io.althing.store.data.ByteReader;
-import io.althing.store.data.ByteWriter;
+import io.althing.platform.state.Empty;
 import io.althing.store.data.Bytes;
-import io.althing.store.data.Flags;
-import java.util.ArrayList;
+import io.althing.store.data.KeyValue;
 import java.util.List;
 
 /// The changes of one revision, in the order in which they were made. The state machine writes them
@@ -14,38 +12,16 @@ import java.util.List;
 /// @param events empty if only an ACL changed
 public record TreeEvents(long zxid, List<TreeEvent> events) {
     /// In the keyspace of the module.
-    public static final Bytes KEY = Bytes.utf8("e");
+    public static final Bytes KEY = TreeTables.LAST_EVENTS.bytesOf(Empty.VALUE);
 
     public static final TreeEvents NONE = new TreeEvents(0, List.of());
-
-    private static final TreeEvent.Type[] TYPES = TreeEvent.Type.values();
 
     public TreeEvents {
         events = List.copyOf(events);
     }
 
-    Bytes encode() {
-        var out = new ByteWriter(64).writeVarint(zxid).writeVarint(events.size());
-        for (TreeEvent event : events) {
-            out.writeByte(event.type().ordinal()).writeText(event.path());
-        }
-        return Bytes.wrap(out.toByteArray());
-    }
-
-    /// Reads the value of [#KEY].
-    public static TreeEvents decode(Bytes value) {
-        var in = new ByteReader(value.array());
-        long zxid = in.readVarint();
-        int count = in.readCount();
-        var events = new ArrayList<TreeEvent>(count);
-        for (int i = 0; i < count; i++) {
-            events.add(new TreeEvent(Flags.readEnum(TYPES, in), in.readText()));
-        }
-        return new TreeEvents(zxid, events);
-    }
-
-    /// Reads only the zxid.
-    static long zxid(Bytes value) {
-        return new ByteReader(value.array()).readVarint();
+    /// Returns the events in a version of [#KEY].
+    public static TreeEvents of(KeyValue pair) {
+        return TreeTables.LAST_EVENTS.rowOf(pair).value();
     }
 }

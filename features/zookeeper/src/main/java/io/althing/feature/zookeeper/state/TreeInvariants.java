@@ -1,54 +1,40 @@
 package io.althing.feature.zookeeper.state;
 
-import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyRange;
-import io.althing.store.data.KeyValue;
+import io.althing.feature.zookeeper.state.TreeTables.DueNode;
 import io.althing.store.module.KeyspaceView;
 import java.util.List;
-import java.util.TreeSet;
 
-/// What must hold between the keys of the module. For tests.
+/// What must hold between the rows of the module. For tests.
 final class TreeInvariants {
-    private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);
-
     private final KeyspaceView keys;
     private final ZnodeTree tree;
-    private final long zxid;
-    private final TreeSet<Bytes> expected = new TreeSet<>();
+    private int dueNodes;
+    private int largeNodes;
 
     TreeInvariants(KeyspaceView keys) {
         this.keys = keys;
         this.tree = new ZnodeTree(keys);
-        this.zxid = tree.zxid();
     }
 
     void check() {
-        for (String path : List.of(TreeKeys.ROOT, "/zookeeper", TreeKeys.QUOTA, TreeKeys.CONFIG)) {
+        List.of(ZnodePaths.ROOT, "/zookeeper", ZnodePaths.QUOTA, ZnodePaths.CONFIG).forEach(this::checkNode);
+        TreeTables.NODES.all().scan(keys).filter(row -> !ZnodePaths.isReserved(row.key().path())).forEach(row -> {
+            String path = row.key().path();
+            var parent = tree.node(row.key().parent().isEmpty() ? ZnodePaths.ROOT : row.key().parent());
+            require(parent != null && parent.kind() != NodeKind.EPHEMERAL, path + " has a parent that is not ephemeral");
+            boolean isEphemeral = row.value().kind() == NodeKind.EPHEMERAL;
+            require(isEphemeral == (row.lease() != 0), path + " is attached to a lease if it is ephemeral");
+            require(!isEphemeral || tree.session(row.lease()) != null, "the session of " + path + " exists");
             checkNode(path);
-        }
-        for (KeyValue pair : keys.range(TreeKeys.nodes(), Integer.MAX_VALUE)) {
-            checkParent(pair);
-            checkNode(TreeKeys.path(pair.key()));
-        }
-        for (KeyValue pair : keys.range(KeyRange.prefix(TreeKeys.SESSIONS), Integer.MAX_VALUE)) {
-            require(pair.key().equals(TreeKeys.session(pair.lease())), "a session's record is attached to its lease");
-            expected.add(pair.key());
-        }
-        expected.add(TreeEvents.KEY);
-        for (KeyValue pair : keys.range(ALL, Integer.MAX_VALUE)) {
-            require(expected.contains(pair.key()), "key " + pair.key() + " belongs to a node or a session");
-            require(pair.lease() == 0 || keys.hasLease(pair.lease()), "the lease of key " + pair.key() + " exists");
-        }
-    }
-
-    private void checkParent(KeyValue pair) {
-        String path = TreeKeys.path(pair.key());
-        int slash = path.lastIndexOf('/');
-        var parent = tree.node(slash == 0 ? TreeKeys.ROOT : path.substring(0, slash));
-        require(parent != null && parent.kind() != NodeKind.EPHEMERAL, path + " has a parent that is not ephemeral");
-        boolean isEphemeral = NodeRecord.decode(pair).kind() == NodeKind.EPHEMERAL;
-        require(isEphemeral == (pair.lease() != 0), path + " is attached to a lease if it is ephemeral");
-        require(!isEphemeral || tree.session(pair.lease()) != null, "the session of " + path + " exists");
+        });
+        require(
+                TreeTables.SESSIONS.all().scan(keys).allMatch(row -> row.key() == row.lease() && keys.hasLease(row.lease())),
+                "the row of a session is attached to its lease");
+        require(
+                TreeTables.CHILD_COUNTS.all().scan(keys).allMatch(row -> tree.node(row.key()) != null),
+                "counts of children belong to a node");
+        require(TreeTables.DUE_NODES.all().count(keys) == dueNodes, "only nodes that are due are listed as such");
+        require(TreeTables.LARGE_DATA.all().count(keys) == largeNodes, "large data belong to a node");
     }
 
     private void checkNode(String path) {
@@ -57,19 +43,19 @@ final class TreeInvariants {
             throw new IllegalStateException("does not hold: " + path + " exists");
         }
         var childCounts = tree.childCounts(path, node);
-        int children = keys.count(TreeKeys.children(path))
-                + TreeKeys.reservedChildren(path).size();
+        int children = tree.children(path).size();
         require(childCounts.current() == children, path + " has as many children as it counts: " + children);
         require(
-                Math.max(Math.max(node.czxid(), node.mzxid()), childCounts.pzxid()) <= zxid,
+                Math.max(Math.max(node.czxid(), node.content().mzxid()), childCounts.pzxid()) <= tree.zxid(),
                 "no change of " + path + " is later than the last change of the tree");
-        expected.add(TreeKeys.node(path));
-        expected.add(TreeKeys.childCounts(path));
+        if (node.content().isLarge()) {
+            largeNodes++;
+            require(tree.data(path, node) != null, path + " has its data");
+        }
         long dueMillis = TreeWriter.dueMillis(node, childCounts);
         if (dueMillis != TreeWriter.NEVER) {
-            var key = TreeKeys.due(dueMillis, path);
-            require(keys.get(key) != null, path + " is in the index of due nodes");
-            expected.add(key);
+            dueNodes++;
+            require(TreeTables.DUE_NODES.contains(keys, new DueNode(dueMillis, path)), path + " is listed as due");
         }
     }
 

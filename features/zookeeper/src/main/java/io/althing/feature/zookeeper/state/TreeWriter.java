@@ -1,5 +1,9 @@
 package io.althing.feature.zookeeper.state;
 
+import io.althing.feature.zookeeper.state.TreeTables.NodeKey;
+import io.althing.feature.zookeeper.state.TreeTables.DueNode;
+import io.althing.feature.zookeeper.state.NodeRecord.Content;
+import io.althing.platform.state.Empty;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
 import io.althing.store.module.Workspace;
@@ -12,9 +16,14 @@ import org.jspecify.annotations.Nullable;
 final class TreeWriter {
     private static final long TTL_MILLIS_MAX = (1L << 40) - 1;
 
-    /// Limits what one request writes. A new ACL writes the node again with its data, so a short
-    /// transaction could otherwise need more memory than any member has.
+    /// Limits what one request writes. Each change writes the node again with its ACL and its data,
+    /// so a short transaction could otherwise need more memory than any member has.
     private static final long WRITTEN_BYTES_MAX = 16 << 20;
+
+    private static final int DUE_NODES_MAX = 1_000;
+
+    /// No further node that is due is deleted once the paths have so many characters.
+    private static final int DUE_CHARACTERS_MAX = 64 << 10;
 
     /// For [#dueMillis].
     static final long NEVER = -1;
@@ -23,29 +32,29 @@ final class TreeWriter {
     private final ZnodeTree tree;
     private final Quotas quotas;
     private final long timeMillis;
-    private final @Nullable KeyValue last;
     private final long zxid;
     private final List<TreeEvent> events = new ArrayList<>(1);
     private boolean hasChanges;
     private long writtenBytes;
 
-    /// @param timeMillis of the changes
-    TreeWriter(Workspace keys, long timeMillis) {
-        this(keys, timeMillis, 0);
-    }
-
-    /// @param lastZxid of an imported tree: the changes get a greater one
-    TreeWriter(Workspace keys, long timeMillis, long lastZxid) {
+    TreeWriter(Workspace keys) {
         this.keys = keys;
         this.tree = new ZnodeTree(keys);
         this.quotas = new Quotas(keys, tree);
-        this.timeMillis = timeMillis;
-        this.last = keys.get(TreeEvents.KEY);
-        // The revision, plus what an imported tree needs so that its clients never see a smaller zxid
-        // than before.
-        long offset = last == null ? 0 : TreeEvents.zxid(last.value()) - last.modRevision();
-        this.zxid = Math.max(offset, lastZxid) + keys.nextRevision();
-        this.hasChanges = lastZxid > offset;
+        this.timeMillis = keys.timeMillis();
+        this.zxid = tree.zxidOffset() + keys.nextRevision();
+    }
+
+    /// Returns a writer whose changes, and all later ones, get a greater zxid than an imported tree has.
+    /// So the clients of that tree never see a smaller one than before.
+    static TreeWriter after(long lastZxid, Workspace keys) {
+        boolean isLater = lastZxid > new ZnodeTree(keys).zxidOffset();
+        if (isLater) {
+            TreeTables.ZXID_OFFSET.put(keys, Empty.VALUE, lastZxid);
+        }
+        var writer = new TreeWriter(keys);
+        writer.hasChanges = isLater;
+        return writer;
     }
 
     /// Writes the events of all operations, if the tree has changed.
@@ -55,11 +64,12 @@ final class TreeWriter {
         if (!hasChanges) {
             return tree.zxid();
         }
+        var last = TreeTables.LAST_EVENTS.row(keys, Empty.VALUE);
         if (last != null && last.modRevision() == keys.nextRevision()) {
             // Another request of the same batch has changed the tree, or a lease ended with it.
-            events.addAll(0, TreeEvents.decode(last.value()).events());
+            events.addAll(0, last.value().events());
         }
-        keys.put(TreeEvents.KEY, new TreeEvents(zxid, events).encode());
+        TreeTables.LAST_EVENTS.put(keys, Empty.VALUE, new TreeEvents(zxid, events));
         return zxid;
     }
 
@@ -73,7 +83,7 @@ final class TreeWriter {
             case TreeOperation.CheckVersion check -> {
                 var node = existing(validPath(check.path()));
                 requirePermission(node, AclEntry.READ, identities);
-                nextVersion(node.version(), check.version());
+                nextVersion(node.content().version(), check.version());
                 yield new ZooKeeperResponse.OperationResult(check.path(), null);
             }
         };
@@ -96,14 +106,13 @@ final class TreeWriter {
         var siblings = tree.childCounts(parentPath, parent);
         String path = create.isSequential() ? create.path() + sequenceNumber(siblings.created()) : create.path();
         validPath(path);
-        var key = TreeKeys.node(path);
-        require(!TreeKeys.isReserved(path) && keys.get(key) == null, ZooKeeperError.NODE_EXISTS);
+        require(tree.node(path) == null, ZooKeeperError.NODE_EXISTS);
         require(parent.kind() != NodeKind.EPHEMERAL, ZooKeeperError.NO_CHILDREN_FOR_EPHEMERALS);
         var node = NodeRecord.created(zxid, timeMillis, create, acl, session);
         quotas.check(path, node.dataLength(), 1);
 
         var childCounts = new ChildCounts(0, 0, zxid);
-        put(key, node);
+        putWithData(path, node, create.data());
         schedule(path, NEVER, dueMillis(node, childCounts));
         putChildCounts(parentPath, parent, siblings, siblings.afterCreation(zxid));
         events.add(new TreeEvent(TreeEvent.Type.CREATED, path));
@@ -121,11 +130,11 @@ final class TreeWriter {
     private ZooKeeperResponse.OperationResult delete(TreeOperation.Delete delete, List<Identity> identities) {
         String path = delete.path();
         String parentPath = parent(path);
-        require(!TreeKeys.isReserved(path), ZooKeeperError.BAD_ARGUMENTS);
+        require(!ZnodePaths.isReserved(path), ZooKeeperError.BAD_ARGUMENTS);
         var parent = existing(parentPath);
         requirePermission(parent, AclEntry.DELETE, identities);
         var node = existing(path);
-        nextVersion(node.version(), delete.version());
+        nextVersion(node.content().version(), delete.version());
         var childCounts = tree.childCounts(path, node);
         require(childCounts.current() == 0, ZooKeeperError.NOT_EMPTY);
         remove(path, node, childCounts, parentPath, parent);
@@ -134,8 +143,9 @@ final class TreeWriter {
 
     private void remove(String path, NodeRecord node, ChildCounts childCounts, String parentPath, NodeRecord parent) {
         hasChanges = true;
-        keys.delete(TreeKeys.node(path));
-        keys.delete(TreeKeys.childCounts(path));
+TreeTables.NODES.delete(keys, NodeKey.of(path));
+TreeTables.LARGE_DATA.delete(keys, path);
+TreeTables.CHILD_COUNTS.delete(keys, path);
         schedule(path, dueMillis(node, childCounts), NEVER);
         var siblings = tree.childCounts(parentPath, parent);
         putChildCounts(parentPath, parent, siblings, siblings.afterDeletion(zxid));
@@ -150,11 +160,11 @@ final class TreeWriter {
         var data = setData.data();
         int addedBytes = (data == null ? 0 : data.length()) - node.dataLength();
         quotas.check(path, addedBytes, 0);
-        int version = nextVersion(node.version(), setData.version());
+        int version = nextVersion(node.content().version(), setData.version());
 
-        var changed = node.withData(zxid, timeMillis, version, data);
+        var changed = node.withContent(Content.of(zxid, timeMillis, version, data));
         var childCounts = tree.childCounts(path, node);
-        put(TreeKeys.node(path), changed);
+        putWithData(path, changed, data);
         schedule(path, dueMillis(node, childCounts), dueMillis(changed, childCounts));
         events.add(new TreeEvent(TreeEvent.Type.DATA_CHANGED, path));
         quotas.add(path, addedBytes, 0);
@@ -170,7 +180,7 @@ final class TreeWriter {
         var node = existing(path);
         requirePermission(node, AclEntry.ADMIN, identities);
         var changed = node.withAcl(nextVersion(node.aversion(), setAcl.version()), acl);
-        put(TreeKeys.node(path), changed);
+        put(path, changed);
         return new ZooKeeperResponse.OperationResult(path, changed.stat(tree.childCounts(path, node)));
     }
 
@@ -181,17 +191,19 @@ final class TreeWriter {
         }
     }
 
-    /// Deletes a container or TTL node if it is due.
-    ///
-    /// @return whether it was
-    boolean deleteDue(String path) {
-        var node = tree.node(path);
-        long dueMillis = node == null ? NEVER : dueMillis(node, tree.childCounts(path, node));
-        if (dueMillis == NEVER || dueMillis >= timeMillis) {
-            return false;
+    /// Deletes container and TTL nodes that are due, and returns their paths.
+    List<String> deleteDue() {
+        var deleted = new ArrayList<String>();
+        int characters = 0;
+        for (String path : tree.dueNodes(timeMillis, DUE_NODES_MAX)) {
+            if (characters >= DUE_CHARACTERS_MAX) {
+                break;
+            }
+            delete(path);
+            deleted.add(path);
+            characters += path.length();
         }
-        delete(path);
-        return true;
+        return deleted;
     }
 
     /// Deletes a node that exists and has no child.
@@ -207,11 +219,11 @@ final class TreeWriter {
     List<String> clear(int limit) {
         var deleted = new ArrayList<String>();
         while (deleted.size() < limit) {
-            String path = TreeKeys.ROOT;
+            String path = ZnodePaths.ROOT;
             for (var child = firstChild(path); child != null; child = firstChild(path)) {
                 path = child;
             }
-            if (path.equals(TreeKeys.ROOT)) {
+            if (path.equals(ZnodePaths.ROOT)) {
                 break;
             }
             delete(path);
@@ -221,8 +233,8 @@ final class TreeWriter {
     }
 
     private @Nullable String firstChild(String path) {
-        var pairs = keys.range(TreeKeys.children(path), 1);
-        return pairs.isEmpty() ? null : TreeKeys.path(pairs.getFirst().key());
+var first = TreeTables.children(path).first(keys);
+return first == null ? null : first.key().path();
     }
 
     /// Creates or replaces a node as it was in another tree.
@@ -232,6 +244,7 @@ final class TreeWriter {
         String path = validPath(imported.path());
         long latest = Math.max(Math.max(imported.czxid(), imported.mzxid()), imported.pzxid());
         require(latest < zxid, ZooKeeperError.BAD_ARGUMENTS);
+        require(imported.kind() == NodeKind.PERSISTENT || !ZnodePaths.isReserved(path), ZooKeeperError.BAD_ARGUMENTS);
         var before = tree.node(path);
         var node = NodeRecord.imported(imported);
         if (before == null) {
@@ -244,8 +257,8 @@ final class TreeWriter {
         }
         var children = before == null ? new ChildCounts(0, 0, node.czxid()) : tree.childCounts(path, before);
         var newChildren = new ChildCounts(imported.createdChildren(), children.current(), imported.pzxid());
-        put(TreeKeys.node(path), node);
-        keys.put(TreeKeys.childCounts(path), newChildren.encode());
+        putWithData(path, node, imported.data());
+        TreeTables.CHILD_COUNTS.put(keys, path, newChildren);
         schedule(path, before == null ? NEVER : dueMillis(before, children), dueMillis(node, newChildren));
         events.add(new TreeEvent(before == null ? TreeEvent.Type.CREATED : TreeEvent.Type.DATA_CHANGED, path));
         quotas.add(path, node.dataLength() - (before == null ? 0 : before.dataLength()), before == null ? 1 : 0);
@@ -259,7 +272,7 @@ final class TreeWriter {
     ZooKeeperResponse.OperationResult deleteImported(String path) {
         var node = tree.node(path);
         if (node != null) {
-            require(!TreeKeys.isReserved(path), ZooKeeperError.BAD_ARGUMENTS);
+            require(!ZnodePaths.isReserved(path), ZooKeeperError.BAD_ARGUMENTS);
             require(tree.childCounts(path, node).current() == 0, ZooKeeperError.NOT_EMPTY);
             String parentPath = parent(path);
             var parent = existing(parentPath);
@@ -273,16 +286,25 @@ final class TreeWriter {
     }
 
     /// Fails only after other operations of the same transaction, which is then taken back.
-    private void put(Bytes key, NodeRecord node) {
-        var value = node.encode();
-        writtenBytes += value.length();
+    private void put(String path, NodeRecord node) {
+        writtenBytes += node.dataLength();
+        node.ownAcl().forEach(entry -> writtenBytes += entry.scheme().length() + entry.id().length());
         require(writtenBytes <= WRITTEN_BYTES_MAX, ZooKeeperError.BAD_ARGUMENTS);
         hasChanges = true;
-        keys.put(key, value, node.owner());
+        TreeTables.NODES.put(keys, NodeKey.of(path), node, node.owner());
+    }
+
+    private void putWithData(String path, NodeRecord node, @Nullable Bytes data) {
+        put(path, node);
+        if (data != null && node.content().isLarge()) {
+            TreeTables.LARGE_DATA.put(keys, path, data, node.owner());
+        } else {
+            TreeTables.LARGE_DATA.delete(keys, path);
+        }
     }
 
     private void putChildCounts(String path, NodeRecord node, ChildCounts before, ChildCounts after) {
-        keys.put(TreeKeys.childCounts(path), after.encode());
+        TreeTables.CHILD_COUNTS.put(keys, path, after);
         schedule(path, dueMillis(node, before), dueMillis(node, after));
     }
 
@@ -295,7 +317,7 @@ final class TreeWriter {
         return switch (node.kind()) {
             case PERSISTENT, EPHEMERAL -> NEVER;
             case CONTAINER -> childCounts.created() == 0 ? NEVER : 0;
-            case TTL -> Math.max(0, node.mtimeMillis() + node.ttlMillis());
+            case TTL -> Math.max(0, node.content().mtimeMillis() + node.ttlMillis());
         };
     }
 
@@ -304,10 +326,10 @@ final class TreeWriter {
             return;
         }
         if (beforeMillis != NEVER) {
-            keys.delete(TreeKeys.due(beforeMillis, path));
+            TreeTables.DUE_NODES.delete(keys, new DueNode(beforeMillis, path));
         }
         if (afterMillis != NEVER) {
-            keys.put(TreeKeys.due(afterMillis, path), Bytes.EMPTY);
+            TreeTables.DUE_NODES.add(keys, new DueNode(afterMillis, path));
         }
     }
 
@@ -315,11 +337,11 @@ final class TreeWriter {
     private static String parent(String path) {
         int slash = path.lastIndexOf('/');
         require(slash >= 0 && path.indexOf('\0') < 0, ZooKeeperError.BAD_ARGUMENTS);
-        return slash == 0 ? TreeKeys.ROOT : path.substring(0, slash);
+        return slash == 0 ? ZnodePaths.ROOT : path.substring(0, slash);
     }
 
     private static String validPath(String path) {
-        require(TreeKeys.isValidPath(path), ZooKeeperError.BAD_ARGUMENTS);
+        require(ZnodePaths.isValidPath(path), ZooKeeperError.BAD_ARGUMENTS);
         return path;
     }
 

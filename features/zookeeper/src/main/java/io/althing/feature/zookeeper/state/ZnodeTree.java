@@ -1,122 +1,122 @@
 package io.althing.feature.zookeeper.state;
 
+import static io.althing.feature.zookeeper.state.TreeTables.NODES;
+import static io.althing.feature.zookeeper.state.TreeTables.SESSIONS;
+
+import io.althing.feature.zookeeper.state.TreeTables.DueNode;
+import io.althing.feature.zookeeper.state.TreeTables.NodeKey;
+import io.althing.platform.state.Empty;
+import io.althing.platform.state.Row;
 import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyRange;
-import io.althing.store.data.KeyValue;
 import io.althing.store.module.KeyspaceView;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the tree in one state of the store. Does not check ACLs: see [AclCheck].
 public final class ZnodeTree {
+    /// @param token for the next page; empty after the last one
+    public record SessionPage(List<ZooKeeperSession> sessions, String token) {}
+
     private final KeyspaceView keys;
 
     public ZnodeTree(KeyspaceView keys) {
         this.keys = keys;
     }
 
-    /// The last change of the tree.
+    /// Returns the zxid of the last change of the tree. The events of that change can be many, so they
+    /// are not decoded.
     public long zxid() {
-        var last = keys.get(TreeEvents.KEY);
-        return last == null ? 0 : TreeEvents.zxid(last.value());
+        var last = TreeTables.LAST_EVENTS.row(keys, Empty.VALUE);
+        return last == null ? 0 : last.modRevision() + zxidOffset();
+    }
+
+    long zxidOffset() {
+        return Objects.requireNonNullElse(TreeTables.ZXID_OFFSET.get(keys, Empty.VALUE), 0L);
     }
 
     public @Nullable Znode find(String path) {
         var node = node(path);
         return node == null
                 ? null
-                : new Znode(node.data(), node.acl(), node.kind(), node.ttlMillis(), node.stat(childCounts(path, node)));
+                : new Znode(data(path, node), node.acl(), node.kind(), node.ttlMillis(), node.stat(childCounts(path, node)));
     }
 
     @Nullable
     NodeRecord node(String path) {
-        var pair = keys.get(TreeKeys.node(path));
-        if (pair == null) {
-            return TreeKeys.isReserved(path) ? NodeRecord.reserved(path) : null;
-        }
-        return NodeRecord.decode(pair);
+        var node = NODES.get(keys, NodeKey.of(path));
+        return node == null && ZnodePaths.isReserved(path) ? NodeRecord.reserved(path) : node;
+    }
+
+    @Nullable
+    Bytes data(String path, NodeRecord node) {
+        return node.content().isLarge() ? TreeTables.LARGE_DATA.get(keys, path) : node.content().inline();
     }
 
     ChildCounts childCounts(String path, NodeRecord node) {
-        var pair = keys.get(TreeKeys.childCounts(path));
-        return pair == null
-                ? new ChildCounts(0, TreeKeys.reservedChildren(path).size(), node.czxid())
-                : ChildCounts.decode(pair.value());
+        return TreeTables.CHILD_COUNTS.get(keys, path) instanceof ChildCounts counts
+                ? counts
+                : new ChildCounts(0, ZnodePaths.reservedChildren(path).size(), node.czxid());
     }
 
-    /// Names, not paths, in order. Costs nothing for grandchildren.
+    /// Returns names, not paths, in order. Costs nothing for grandchildren.
     public List<String> children(String path) {
-        var range = TreeKeys.children(path);
-        var pairs = keys.range(range, Integer.MAX_VALUE);
-        var reserved = TreeKeys.reservedChildren(path);
-        var names = new ArrayList<String>(pairs.size() + reserved.size());
-        for (KeyValue pair : pairs) {
-            names.add(TreeKeys.text(pair.key(), range.from().length()));
-        }
-        if (!reserved.isEmpty()) {
-            names.addAll(reserved);
-            Collections.sort(names);
-        }
-        return names;
+        return childrenAfter(path, "").toList();
     }
 
-    /// How many nodes there are below a path.
+    /// Returns the names of the children that follow a name, in order.
+    public Stream<String> childrenAfter(String path, String name) {
+        var rows = TreeTables.children(path).after(TreeTables.asParent(path), name);
+        Stream<String> names = rows.scan(keys).map(row -> row.key().name());
+        List<String> reserved = ZnodePaths.reservedChildren(path);
+        return reserved.isEmpty()
+                ? names
+                : Stream.concat(names, reserved.stream().filter(each -> each.compareTo(name) > 0)).sorted();
+    }
+
+    /// Returns how many nodes there are below a path.
     public int descendantCount(String path) {
         int reserved = 0;
-        for (String child : TreeKeys.reservedChildren(path)) {
-            reserved += 1
-                    + TreeKeys.reservedChildren(path.equals(TreeKeys.ROOT) ? path + child : path + "/" + child)
-                            .size();
+        for (String child : ZnodePaths.reservedChildren(path)) {
+            reserved += 1 + ZnodePaths.reservedChildren(TreeTables.asParent(path) + "/" + child).size();
         }
-        return reserved + keys.count(TreeKeys.children(path)) + keys.count(TreeKeys.grandchildren(path));
+        return reserved + TreeTables.children(path).count(keys) + TreeTables.grandchildren(path).count(keys);
     }
 
-    /// Paths of a session's ephemeral nodes, in order.
+    /// Returns the paths of a session's ephemeral nodes, in order.
     public List<String> ephemerals(long session) {
-        var paths = new ArrayList<String>();
-        for (Bytes key : keys.leaseKeys(session)) {
-            if (TreeKeys.isNode(key)) {
-                paths.add(TreeKeys.path(key));
-            }
-        }
-        Collections.sort(paths);
-        return paths;
+        return NODES.attachedTo(keys, session).stream().map(NodeKey::path).sorted().toList();
     }
 
     public @Nullable ZooKeeperSession session(long id) {
-        var pair = keys.get(TreeKeys.session(id));
-        return pair == null ? null : session(pair);
+        var row = SESSIONS.row(keys, id);
+        return row == null ? null : session(row);
     }
 
-    /// Whether there is a session with this id and password.
+    /// Returns whether there is a session with this id and password.
     public boolean hasSession(long id, Bytes password) {
-        var pair = keys.get(TreeKeys.session(id));
-        return pair != null && SessionRecord.decode(pair.value()).password().equals(password);
+        return SESSIONS.get(keys, id) instanceof SessionRecord session && session.password().equals(password);
     }
 
     public List<ZooKeeperSession> sessions() {
-        return keys.range(KeyRange.prefix(TreeKeys.SESSIONS), Integer.MAX_VALUE).stream()
-                .map(ZnodeTree::session)
-                .toList();
+        return SESSIONS.all().scan(keys).map(ZnodeTree::session).toList();
     }
 
-    private static ZooKeeperSession session(KeyValue pair) {
-        var record = SessionRecord.decode(pair.value());
-        var attachment = new SessionAttachment(pair.lease(), record.attachment());
-        return new ZooKeeperSession(attachment, record.timeoutMillis(), record.client());
+    /// @param token from the page before; empty for the first one
+    public SessionPage sessions(String token, int limit) {
+        var page = SESSIONS.all().afterToken(token).page(keys, limit, _ -> true);
+        return new SessionPage(page.rows().stream().map(ZnodeTree::session).toList(), page.token());
     }
 
-    /// Container and TTL nodes that are due at this time, at most `limit`.
+    private static ZooKeeperSession session(Row<Long, SessionRecord> row) {
+        SessionRecord record = row.value();
+        return new ZooKeeperSession(
+                new SessionAttachment(row.key(), record.attachment()), record.timeoutMillis(), record.client());
+    }
+
+    /// Returns at most `limit` container and TTL nodes that are due at this time.
     public List<String> dueNodes(long timeMillis, int limit) {
-        var range = new KeyRange(TreeKeys.due(0, ""), TreeKeys.due(timeMillis, ""));
-        return keys.range(range, limit).stream()
-                .map(pair -> TreeKeys.duePath(pair.key()))
-                .toList();
-    }
-
-    KeyspaceView keys() {
-        return keys;
+        return TreeTables.DUE_NODES.all().before(timeMillis).keys(keys, limit).stream().map(DueNode::path).toList();
     }
 }

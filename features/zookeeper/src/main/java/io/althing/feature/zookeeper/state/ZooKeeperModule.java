@@ -1,5 +1,8 @@
 package io.althing.feature.zookeeper.state;
 
+import io.althing.platform.state.TypedStateMachine;
+import io.althing.store.cluster.AuditAction;
+import org.jspecify.annotations.Nullable;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.UserPermissions;
 import io.althing.store.command.Command;
@@ -14,8 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// The state machine of ZooKeeper's data model.
-public final class ZooKeeperModule implements StateMachineModule {
+public final class ZooKeeperModule extends TypedStateMachine<ZooKeeperRequest> {
     public static final int NUMBER = 2;
+public static final ZooKeeperModule MACHINE = new ZooKeeperModule();
 
     /// ZooKeeper's usual `tickTime`.
     private static final long TICK_MILLIS = 2_000;
@@ -23,15 +27,9 @@ public final class ZooKeeperModule implements StateMachineModule {
     /// Bounds the work and the events of one request.
     private static final int CLEARED_MAX = 10_000;
 
-    @Override
-    public int number() {
-        return NUMBER;
-    }
-
-    @Override
-    public String name() {
-        return "zookeeper";
-    }
+private ZooKeeperModule() {
+super(NUMBER, "zookeeper", ZooKeeperRequest.class, TreeTables.ALL);
+}
 
     /// Each request reads several small values. ZooKeeper keeps its tree in memory, too.
     @Override
@@ -40,21 +38,20 @@ public final class ZooKeeperModule implements StateMachineModule {
     }
 
     @Override
-    public ZooKeeperResponse apply(Command.ModuleRequest moduleRequest, Workspace keys) {
-        return switch (RequestCodec.decode(moduleRequest)) {
+    protected ZooKeeperResponse execute(ZooKeeperRequest request, Workspace keys) {
+        return switch (request) {
             case ZooKeeperRequest.CreateSession(var timeout, var password, var client) -> {
                 long id = keys.grantLease(leaseTtl(timeout));
                 yield attach(id, new SessionRecord(1, timeout.toMillis(), password, client), keys);
             }
             case ZooKeeperRequest.AttachSession(var id, var password, var client) -> {
-                var pair = keys.get(TreeKeys.session(id));
-                var record = pair == null ? null : SessionRecord.decode(pair.value());
+var record = TreeTables.SESSIONS.get(keys, id);
                 yield record == null || !record.password().equals(password)
                         ? new ZooKeeperResponse.Failed(ZooKeeperError.SESSION_EXPIRED, 0)
                         : attach(id, record.attached(client), keys);
             }
             case ZooKeeperRequest.CloseSession(var session) -> {
-                var error = check(session, keys);
+                var error = errorOf(session, keys);
                 if (error != ZooKeeperError.OK) {
                     yield new ZooKeeperResponse.Failed(error, 0);
                 }
@@ -63,19 +60,16 @@ public final class ZooKeeperModule implements StateMachineModule {
                 yield new ZooKeeperResponse.Done(new ZnodeTree(keys).zxid(), List.of());
             }
             case ZooKeeperRequest.Write write -> write(write, keys);
-            case ZooKeeperRequest.DeleteDue(var timeMillis, var paths) -> {
-                // A leader that another has replaced may be ahead.
-                var tree = new TreeWriter(keys, Math.min(timeMillis, keys.timeMillis(timeMillis)));
-                yield deleted(tree, paths.stream().filter(tree::deleteDue).toList());
-            }
-            case ZooKeeperRequest.BeginImport(var lastZxid) -> {
-                var tree = new TreeWriter(keys, 0, lastZxid);
-                yield deleted(tree, tree.clear(CLEARED_MAX));
-            }
-            case ZooKeeperRequest.ImportNodes(var nodes) ->
-                execute(nodes, TreeWriter::restore, new TreeWriter(keys, 0), keys);
-            case ZooKeeperRequest.DeleteImported(var paths) ->
-                execute(paths, TreeWriter::deleteImported, new TreeWriter(keys, 0), keys);
+case ZooKeeperRequest.DeleteDue() -> {
+var tree = new TreeWriter(keys);
+yield deleted(tree, tree.deleteDue());
+}
+case ZooKeeperRequest.BeginImport begin -> {
+var tree = TreeWriter.after(begin.lastZxid(), keys);
+yield deleted(tree, tree.clear(CLEARED_MAX));
+}
+case ZooKeeperRequest.ImportNodes(var nodes) -> executeAll(nodes, TreeWriter::restore, new TreeWriter(keys));
+case ZooKeeperRequest.DeleteImported(var paths) -> executeAll(paths, TreeWriter::deleteImported, new TreeWriter(keys));
         };
     }
 
@@ -87,31 +81,30 @@ public final class ZooKeeperModule implements StateMachineModule {
     }
 
     private static ZooKeeperResponse attach(long id, SessionRecord record, Workspace keys) {
-        keys.put(TreeKeys.session(id), record.encode(), id);
+        TreeTables.SESSIONS.put(keys, id, record, id);
         return new ZooKeeperResponse.Attached(new SessionAttachment(id, record.attachment()), record.timeoutMillis());
     }
 
-    private static ZooKeeperError check(SessionAttachment session, KeyspaceView keys) {
-        var pair = keys.get(TreeKeys.session(session.session()));
-        if (pair == null) {
+    private static ZooKeeperError errorOf(SessionAttachment session, KeyspaceView keys) {
+        var record = TreeTables.SESSIONS.get(keys, session.session());
+        if (record == null) {
             return ZooKeeperError.SESSION_EXPIRED;
         }
-        return SessionRecord.attachment(pair.value()) == session.attachment()
+        return record.attachment() == session.attachment()
                 ? ZooKeeperError.OK
                 : ZooKeeperError.SESSION_MOVED;
     }
 
     private static ZooKeeperResponse write(ZooKeeperRequest.Write write, Workspace keys) {
-        var error = write.session().equals(SessionAttachment.NONE) ? ZooKeeperError.OK : check(write.session(), keys);
+        var error = write.session().equals(SessionAttachment.NONE) ? ZooKeeperError.OK : errorOf(write.session(), keys);
         if (error != ZooKeeperError.OK) {
             return new ZooKeeperResponse.Failed(error, 0);
         }
         long session = write.session().session();
-        return execute(
+        return executeAll(
                 write.operations(),
                 (tree, operation) -> tree.execute(operation, session, write.identities()),
-                new TreeWriter(keys, keys.timeMillis(write.timeMillis())),
-                keys);
+                new TreeWriter(keys));
     }
 
     private interface Step<T> {
@@ -119,18 +112,13 @@ public final class ZooKeeperModule implements StateMachineModule {
     }
 
     /// Executes all operations, or none.
-    private static <T> ZooKeeperResponse execute(List<T> operations, Step<T> step, TreeWriter tree, Workspace keys) {
-        // An operation makes all its checks before it changes anything, so a single one needs none.
-        var savepoint = operations.size() > 1 ? keys.savepoint() : null;
+    private static <T> ZooKeeperResponse executeAll(List<T> operations, Step<T> step, TreeWriter tree) {
         var results = new ArrayList<ZooKeeperResponse.OperationResult>(operations.size());
         try {
             for (T operation : operations) {
                 results.add(step.execute(tree, operation));
             }
         } catch (TreeWriter.RefusedException e) {
-            if (savepoint != null) {
-                savepoint.run();
-            }
             return new ZooKeeperResponse.Failed(e.error(), results.size());
         }
         return new ZooKeeperResponse.Done(tree.end(), results);
@@ -149,8 +137,8 @@ public final class ZooKeeperModule implements StateMachineModule {
     }
 
     private static void deleteEphemerals(long session, Workspace keys) {
-        if (keys.leaseKeys(session).stream().anyMatch(TreeKeys::isNode)) {
-            var tree = new TreeWriter(keys, 0);
+        if (keys.leaseKeys(session).stream().anyMatch(TreeTables.NODES::has)) {
+            var tree = new TreeWriter(keys);
             tree.deleteEphemerals(session);
             tree.end();
         }
@@ -158,17 +146,43 @@ public final class ZooKeeperModule implements StateMachineModule {
 
     /// The name of a node is its path: see [AclCheck#checkRoleToRead].
     @Override
-    public List<RangePermission> permissions(Command.ModuleRequest moduleRequest) {
-        return switch (RequestCodec.decode(moduleRequest)) {
+    protected List<RangePermission> permissionsOf(ZooKeeperRequest request, KeyspaceView keys) {
+        return switch (request) {
             case ZooKeeperRequest.Write write ->
                 write.operations().stream().map(ZooKeeperModule::permission).toList();
             case ZooKeeperRequest.BeginImport _, ZooKeeperRequest.ImportNodes _, ZooKeeperRequest.DeleteImported _ ->
-                List.of(new RangePermission(RangePermission.Access.WRITE, KeyRange.prefix(Bytes.utf8(TreeKeys.ROOT))));
+                List.of(new RangePermission(RangePermission.Access.WRITE, KeyRange.prefix(Bytes.utf8(ZnodePaths.ROOT))));
             case ZooKeeperRequest.CreateSession _,
                     ZooKeeperRequest.AttachSession _,
-                    ZooKeeperRequest.CloseSession _,
-                    ZooKeeperRequest.DeleteDue _ -> RangePermission.writing(moduleRequest.names());
+                    ZooKeeperRequest.CloseSession _ -> List.of();
+case ZooKeeperRequest.DeleteDue _ -> ONLY_CONTROLLERS;
         };
+    }
+
+    /// A client can connect and delete while there is no space.
+    @Override
+    protected boolean takesSpace(ZooKeeperRequest request) {
+        return request instanceof ZooKeeperRequest.Write write
+                ? !write.operations().stream().allMatch(each -> each instanceof TreeOperation.Delete || each instanceof TreeOperation.CheckVersion)
+                : request instanceof ZooKeeperRequest.ImportNodes;
+    }
+
+    @Override
+    protected @Nullable AuditAction auditOf(ZooKeeperRequest request) {
+        if (request instanceof ZooKeeperRequest.BeginImport begin) {
+            return new AuditAction("znode.import", ZnodePaths.ROOT, begin.source());
+        }
+        if (!(request instanceof ZooKeeperRequest.Write write) || write.operations().isEmpty()) {
+            return null;
+        }
+        TreeOperation first = write.operations().getFirst();
+        String type = switch (first) {
+            case TreeOperation.Create _ -> "znode.create";
+            case TreeOperation.Delete _ -> "znode.delete";
+            case TreeOperation.SetData _, TreeOperation.SetAcl _, TreeOperation.CheckVersion _ -> "znode.set";
+        };
+        int others = write.operations().size() - 1;
+        return new AuditAction(type, first.path(), others == 0 ? "" : "and " + others + " more");
     }
 
     @Override
@@ -194,7 +208,7 @@ public final class ZooKeeperModule implements StateMachineModule {
     }
 
     @Override
-    public void checkInvariants(KeyspaceView keys) {
+    protected void check(KeyspaceView keys) {
         new TreeInvariants(keys).check();
     }
 }

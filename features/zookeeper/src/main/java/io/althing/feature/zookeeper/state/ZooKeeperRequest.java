@@ -1,5 +1,6 @@
 package io.althing.feature.zookeeper.state;
 
+import io.althing.platform.encoding.Validated;
 import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import java.time.Duration;
@@ -10,14 +11,19 @@ import org.jspecify.annotations.Nullable;
 public sealed interface ZooKeeperRequest {
     /// The command that carries this request.
     default Command.ModuleRequest command() {
-        return RequestCodec.command(this);
+        return ZooKeeperModule.MACHINE.command(this);
     }
 
     /// Creates a session. It is a lease with the same id, to be renewed like any other.
     ///
     /// @param password 16 random bytes; a client needs them to attach to the session again
     /// @param client address, for operators
-    record CreateSession(Duration timeout, Bytes password, String client) implements ZooKeeperRequest {}
+    record CreateSession(Duration timeout, Bytes password, String client) implements ZooKeeperRequest, Validated {
+@Override
+public void validate() {
+if (timeout.toMillis() < 1) { throw new IllegalArgumentException("the timeout of a session must be at least 1 ms, not " + timeout); }
+}
+}
 
     /// Moves a session to another connection. Requests through the one before are refused from then
     /// on.
@@ -30,12 +36,10 @@ public sealed interface ZooKeeperRequest {
     ///
     /// @param session may be [SessionAttachment#NONE], but not to create ephemeral nodes
     /// @param identities of the client, judged by the ACLs
-    /// @param timeMillis since 1970, by the clock of the member that received the request
     /// @param isTransaction whether the response has a result for each operation
     record Write(
             SessionAttachment session,
             List<Identity> identities,
-            long timeMillis,
             boolean isTransaction,
             List<TreeOperation> operations)
             implements ZooKeeperRequest {
@@ -49,7 +53,8 @@ public sealed interface ZooKeeperRequest {
     /// repeated until the response has no results, which are the deleted nodes.
     ///
     /// @param lastZxid of that tree; all later changes have a greater one
-    record BeginImport(long lastZxid) implements ZooKeeperRequest {}
+    /// @param source where the tree comes from, for the audit log
+    record BeginImport(long lastZxid, String source) implements ZooKeeperRequest {}
 
     /// Creates or replaces nodes as they were in another tree. Fails if a parent does not exist yet.
     record ImportNodes(List<ImportedNode> nodes) implements ZooKeeperRequest {
@@ -83,19 +88,19 @@ public sealed interface ZooKeeperRequest {
             int version,
             int aversion,
             int createdChildren,
-            long pzxid) {
+            long pzxid) implements Validated {
         public ImportedNode {
             acl = List.copyOf(acl);
+}
+
+@Override
+public void validate() {
             if (kind == NodeKind.EPHEMERAL) {
                 throw new IllegalArgumentException("ephemeral node " + path + " cannot be imported: leave it out");
             }
         }
     }
 
-    /// Deletes container and TTL nodes that are due, if that still holds when it is applied.
-    record DeleteDue(long timeMillis, List<String> paths) implements ZooKeeperRequest {
-        public DeleteDue {
-            paths = List.copyOf(paths);
-        }
-    }
+    /// Deletes up to 1,000 container and TTL nodes that are due.
+    record DeleteDue() implements ZooKeeperRequest {}
 }

@@ -1,5 +1,6 @@
 package io.althing.feature.zookeeper.simulation;
 
+import io.althing.feature.zookeeper.state.TreeEvent;
 import io.althing.feature.zookeeper.simulation.ZooKeeperObservations.ObservedNode;
 import io.althing.feature.zookeeper.simulation.ZooKeeperObservations.RecordedSession;
 import io.althing.feature.zookeeper.state.NodeStat;
@@ -28,8 +29,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Replays the history of ZooKeeper's tree on a [ZooKeeperModel]. Each change must be the effect of
-/// one request or of the end of a session, each response must be that of the model, and each read
-/// must show the state of its zxid. No session ends before its timeout.
+/// one request, of the end of a session, or of deleting nodes that are due. Each response must be that
+/// of the model, and each read must show the state of its zxid. No session ends before its timeout.
 public final class ZooKeeperCheck {
     /// Tolerance for the store's clocks beyond their drift: timers fire late, never early.
     private static final long SLACK_NANOS = 1_000_000L;
@@ -40,6 +41,7 @@ public final class ZooKeeperCheck {
 
     private final SortedMap<Long, List<KeyEvent>> history;
     private final LongUnaryOperator firstObservedNanos;
+    private final LongUnaryOperator latestMillis;
     private final double clockDrift;
     private final ZooKeeperObservations observations;
     private final KeyspaceReplay keys = new KeyspaceReplay();
@@ -59,6 +61,7 @@ public final class ZooKeeperCheck {
     public ZooKeeperCheck(HistoryRecorder historyRecorder, double clockDrift, ZooKeeperObservations observations) {
         this.history = historyRecorder.history();
         this.firstObservedNanos = historyRecorder::firstObservedNanos;
+        this.latestMillis = historyRecorder::latestMillis;
         this.clockDrift = clockDrift;
         this.observations = observations;
     }
@@ -118,7 +121,7 @@ public final class ZooKeeperCheck {
         SortedMap<Long, List<Request>> due = refusals.headMap(revision);
         for (List<Request> each : due.values()) {
             for (Request request : each) {
-                ZooKeeperModel.Result expected = model.execute(request.request, tree.zxid(), sessions());
+                ZooKeeperModel.Result expected = model.execute(request.request, 0, tree.zxid(), sessions());
                 Checks.require(
                         expected.response().equals(request.response),
                         () -> "should return " + expected.response() + " and returns " + request.response + ": "
@@ -133,7 +136,7 @@ public final class ZooKeeperCheck {
     private void change(long revision) {
         KeyValue last = keys.get(TreeEvents.KEY);
         boolean isTreeChange = last != null && last.modRevision() == revision;
-        TreeEvents events = isTreeChange && last != null ? TreeEvents.decode(last.value()) : TreeEvents.NONE;
+        TreeEvents events = isTreeChange && last != null ? TreeEvents.of(last) : TreeEvents.NONE;
         long zxid = tree.zxid();
         Checks.require(
                 !isTreeChange || zxid > model.zxid(), () -> "zxid " + zxid + " does not grow at revision " + revision);
@@ -143,7 +146,7 @@ public final class ZooKeeperCheck {
         Request answered = changes.remove(revision);
         if (answered != null) {
             ZooKeeperModel.Result expected =
-                    model.execute(atTime(answered.request, zxid, nodes, answered.response), zxid, sessions);
+                    model.execute(answered.request, timeOf(zxid, nodes, answered.response), zxid, sessions);
             Checks.require(
                     expected.response().equals(answered.response),
                     () -> "should return " + expected.response() + " and returns " + answered.response + ": "
@@ -159,22 +162,16 @@ public final class ZooKeeperCheck {
         states.put(zxid, nodes);
     }
 
-    /// Returns a request with the time of its log entry, which the changed nodes show.
-    private static ZooKeeperRequest atTime(
-            ZooKeeperRequest request, long zxid, SortedMap<String, Znode> nodes, @Nullable ZooKeeperResponse response) {
-        if (!(request instanceof ZooKeeperRequest.Write write)) {
-            return request;
-        }
+    /// Returns the time of a log entry, which the changed nodes show.
+    private static long timeOf(long zxid, SortedMap<String, Znode> nodes, @Nullable ZooKeeperResponse response) {
         var results = response instanceof ZooKeeperResponse.Done done
                 ? done.results().stream().map(ZooKeeperResponse.OperationResult::stat)
                 : Stream.<NodeStat>empty();
-        long timeMillis = Stream.concat(nodes.values().stream().map(Znode::stat), results)
+        return Stream.concat(nodes.values().stream().map(Znode::stat), results)
                 .filter(stat -> stat != null && stat.mzxid() == zxid)
                 .findFirst()
                 .map(NodeStat::mtimeMillis)
-                .orElse(write.timeMillis());
-        return new ZooKeeperRequest.Write(
-                write.session(), write.identities(), timeMillis, write.isTransaction(), write.operations());
+                .orElse(0L);
     }
 
     private ZooKeeperModel unknownCause(
@@ -197,7 +194,7 @@ public final class ZooKeeperCheck {
         }
         for (Request request : unknown) {
             if (request.call.floorRevision < revision) {
-                ZooKeeperModel after = model.execute(atTime(request.request, zxid, nodes, null), zxid, sessions)
+                ZooKeeperModel after = model.execute(request.request, timeOf(zxid, nodes, null), zxid, sessions)
                         .model();
                 if (after.difference(nodes, sessions, events) == null) {
                     if (isUnique(request.request)) {
@@ -206,6 +203,11 @@ public final class ZooKeeperCheck {
                     return after;
                 }
             }
+        }
+        List<String> paths = events.events().stream().map(TreeEvent::path).toList();
+        ZooKeeperModel cleaned = model.deleteDue(paths, latestMillis.applyAsLong(revision), zxid);
+        if (!paths.isEmpty() && cleaned.difference(nodes, sessions, events) == null) {
+            return cleaned;
         }
         throw new AssertionError("no request explains revision " + revision + ": " + events + ", "
                 + model.difference(nodes, sessions, events));

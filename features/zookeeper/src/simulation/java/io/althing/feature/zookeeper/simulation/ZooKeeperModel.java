@@ -52,7 +52,7 @@ record ZooKeeperModel(long zxid, TreeModel tree, Map<Long, Long> attachments, Ma
 
     /// @param newZxid of the change, if the tree changes
     /// @param actual the sessions afterwards: the state machine chooses the id of a new one
-    Result execute(ZooKeeperRequest request, long newZxid, Map<Long, ZooKeeperSession> actual) {
+    Result execute(ZooKeeperRequest request, long timeMillis, long newZxid, Map<Long, ZooKeeperSession> actual) {
         return switch (request) {
             case ZooKeeperRequest.CreateSession(var timeout, var password, var _) -> {
                 long id = actual.keySet().stream()
@@ -74,35 +74,33 @@ record ZooKeeperModel(long zxid, TreeModel tree, Map<Long, Long> attachments, Ma
                         ? new Result(after, new ZooKeeperResponse.Done(after.zxid, List.of()))
                         : refuse(error);
             }
-            case ZooKeeperRequest.Write write -> write(write, newZxid);
-            case ZooKeeperRequest.DeleteDue(var timeMillis, var paths) -> {
-                TreeModel next = tree.next(newZxid);
-                List<ZooKeeperResponse.OperationResult> deleted = next.deleteDue(paths, timeMillis).stream()
-                        .map(path -> new ZooKeeperResponse.OperationResult(path, null))
-                        .toList();
-                yield deleted.isEmpty()
-                        ? new Result(this, new ZooKeeperResponse.Done(zxid, deleted))
-                        : new Result(with(next, newZxid), new ZooKeeperResponse.Done(newZxid, deleted));
-            }
-            case ZooKeeperRequest.BeginImport _, ZooKeeperRequest.ImportNodes _, ZooKeeperRequest.DeleteImported _ ->
-                throw new IllegalArgumentException("no client imports nodes: " + request);
+            case ZooKeeperRequest.Write write -> write(write, timeMillis, newZxid);
+            case ZooKeeperRequest.DeleteDue _, ZooKeeperRequest.BeginImport _, ZooKeeperRequest.ImportNodes _, ZooKeeperRequest.DeleteImported _ ->
+                throw new IllegalArgumentException("no client sends " + request);
         };
     }
 
-    private Result write(ZooKeeperRequest.Write write, long newZxid) {
+    private Result write(ZooKeeperRequest.Write write, long timeMillis, long newZxid) {
         ZooKeeperError error = error(write.session());
         if (error != ZooKeeperError.OK) {
             return refuse(error);
         }
         TreeModel next = tree.next(newZxid);
         ZooKeeperResponse response = next.execute(
-                write.operations(), write.timeMillis(), write.session().session(), write.identities());
+                write.operations(), timeMillis, write.session().session(), write.identities());
         if (!(response instanceof ZooKeeperResponse.Done(var _, var results))) {
             return new Result(this, response);
         }
         return next.isChanged()
                 ? new Result(with(next, newZxid), response)
                 : new Result(this, new ZooKeeperResponse.Done(zxid, results));
+    }
+
+    /// Returns the state after those of the nodes were deleted that are due.
+    ZooKeeperModel deleteDue(List<String> paths, long timeMillis, long newZxid) {
+        TreeModel next = tree.next(newZxid);
+        next.deleteDue(paths, timeMillis);
+        return with(next, newZxid);
     }
 
     private ZooKeeperModel with(TreeModel next, long newZxid) {

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// Generates changes of a small tree for one client. It looks at the state of a member, so that many
 /// of them succeed; the state may be old, so that others fail.
 final class ZooKeeperRequests {
-    private static final int DUE_MAX = 10;
     private static final int CHILDREN_MAX = 5;
     private static final int PATH_LENGTH_MAX = 24;
     private static final String ROOT = "/";
@@ -65,18 +64,14 @@ final class ZooKeeperRequests {
         return NAMES.get(random.nextInt(NAMES.size()));
     }
 
-    ZooKeeperRequest deleteDue(ZnodeTree tree, long nowMillis) {
-        return new ZooKeeperRequest.DeleteDue(nowMillis, tree.dueNodes(nowMillis, DUE_MAX));
-    }
-
-    ZooKeeperRequest write(ZnodeTree tree, SessionAttachment session, long nowMillis) {
+    ZooKeeperRequest write(ZnodeTree tree, SessionAttachment session) {
         boolean isTransaction = random.nextInt(4) == 0;
         int count = isTransaction ? random.nextInt(1, 5) : 1;
         List<TreeOperation> operations = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             operations.add(operation(tree));
         }
-        return new ZooKeeperRequest.Write(session, identities, nowMillis, isTransaction, operations);
+        return new ZooKeeperRequest.Write(session, identities, isTransaction, operations);
     }
 
     private TreeOperation operation(ZnodeTree tree) {

@@ -1,5 +1,6 @@
 package io.althing.feature.zookeeper.simulation;
 
+import io.althing.feature.zookeeper.service.DueZnodes;
 import io.althing.feature.zookeeper.simulation.ZooKeeperObservations.ObservedNode;
 import io.althing.feature.zookeeper.simulation.ZooKeeperObservations.RecordedSession;
 import io.althing.feature.zookeeper.state.SessionAttachment;
@@ -67,6 +68,12 @@ public final class ZooKeeperWorkload implements Workload {
         tree.check(recorder.calls());
         changes.check(observations.watches());
         return tree.checked() + changes.checked();
+    }
+
+    @Override
+    public <T> @Nullable T provide(Class<T> type, SimMember member) {
+        Duration interval = Duration.ofMillis(simConditions.zooKeeperClients() == 0 ? 60_000 : 300);
+        return type == DueZnodes.Settings.class ? type.cast(new DueZnodes.Settings(interval)) : null;
     }
 
     @Override
@@ -249,12 +256,7 @@ public final class ZooKeeperWorkload implements Workload {
                         at.attempt(() -> read(at));
                         act();
                     }
-                    case 13, 14, 15 ->
-                        write(
-                                at,
-                                requests.deleteDue(
-                                        tree(at), at.member().store().applied().timeMillis()));
-                    default -> write(at, requests.write(tree(at), current, at.wallMillis()));
+                    default -> write(at, requests.write(tree(at), current));
                 }
             });
         }
@@ -303,7 +305,7 @@ public final class ZooKeeperWorkload implements Workload {
                     case StoreWatcher.PollResult.Events(var keyEvents, var _, var _) -> {
                         KeyEvent last = keyEvents.getLast();
                         recordedWatch.add(keyEvents, last.pair().modRevision());
-                        reportedZxid = TreeEvents.decode(last.pair().value()).zxid();
+                        reportedZxid = TreeEvents.of(last.pair()).zxid();
                     }
                     case StoreWatcher.PollResult.NoEvents(var revision) -> {
                         recordedWatch.add(List.of(), revision);

@@ -1,5 +1,6 @@
 package io.althing.feature.zookeeper.service;
 
+import io.althing.feature.zookeeper.ZooKeeperFeature;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.feature.zookeeper.state.AclEntry;
@@ -29,15 +30,19 @@ class DueZnodesTest {
                 .<TreeOperation>mapToObj(i -> new TreeOperation.Create("/" + i, null, acl, NodeKind.TTL, false, 1))
                 .toList();
         try (var member = new SoloMember();
-                var context = new ProtocolContext(member, TestOptions.DEFAULT);
-                var dueZnodes = new DueZnodes(context, Duration.ofDays(1))) {
+                var context = new ProtocolContext(member, TestOptions.DEFAULT)) {
             var created = new CompletableFuture<Object>();
-            var longAgo = new ZooKeeperRequest.Write(SessionAttachment.NONE, List.of(), 1, true, creations);
-            member.write(longAgo.command(), created::complete);
+            var write = new ZooKeeperRequest.Write(SessionAttachment.NONE, List.of(), true, creations);
+            member.write(write.command(), created::complete);
             created.get();
             assertThat(children(member)).hasSize(2_501);
 
-            dueZnodes.delete();
+long dueMillis = member.store().applied().timeMillis() + 1;
+while (member.clusterClock().millis() <= dueMillis) {
+Thread.onSpinWait();
+}
+context.provide(DueZnodes.Settings.class, new DueZnodes.Settings(Duration.ofDays(1)));
+context.controllers().start("zookeeper", new ZooKeeperFeature().controllers());
 
             while (children(member).size() > 1 && !Thread.currentThread().isInterrupted()) {
                 LockSupport.parkNanos(1_000_000);

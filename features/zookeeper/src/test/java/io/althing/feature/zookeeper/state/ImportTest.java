@@ -44,7 +44,7 @@ class ImportTest {
     }
 
     private List<ZooKeeperResponse.OperationResult> begin() {
-        return ((ZooKeeperResponse.Done) zookeeper.send(new ZooKeeperRequest.BeginImport(LAST_ZXID))).results();
+        return ((ZooKeeperResponse.Done) zookeeper.send(new ZooKeeperRequest.BeginImport(LAST_ZXID, ""))).results();
     }
 
     @Test

@@ -21,7 +21,7 @@ final class TreeFixture {
     static final Bytes PASSWORD = Bytes.utf8("0123456789abcdef");
     static final Identity ADDRESS = new Identity("ip", "10.1.2.3");
 
-    final ZooKeeperModule module = new ZooKeeperModule();
+    final ZooKeeperModule module = ZooKeeperModule.MACHINE;
     final Store store = Store.open(new MemoryDirectory().open(), StateMachineModules.of(module, new LeaseEnder()));
     private long index;
 
@@ -53,7 +53,7 @@ final class TreeFixture {
     }
 
     CommandResult apply(Command command) {
-        return store.apply(1, ++index, List.of(command)).getFirst();
+        return store.apply(1, ++index, timeMillis, List.of(command)).getFirst();
     }
 
     ZooKeeperResponse send(ZooKeeperRequest request) {
@@ -74,7 +74,7 @@ final class TreeFixture {
 
     ZooKeeperResponse write(SessionAttachment session, TreeOperation... operations) {
         return send(new ZooKeeperRequest.Write(
-                session, identities, timeMillis, operations.length > 1, List.of(operations)));
+                session, identities, operations.length > 1, List.of(operations)));
     }
 
     /// Executes one operation that succeeds.
@@ -139,7 +139,7 @@ final class TreeFixture {
 
     TreeEvents lastEvents() {
         var pair = store.keys(ZooKeeperModule.NUMBER).get(TreeEvents.KEY);
-        return pair == null ? TreeEvents.NONE : TreeEvents.decode(pair.value());
+        return pair == null ? TreeEvents.NONE : TreeEvents.of(pair);
     }
 
     void checkInvariants() {

@@ -109,10 +109,13 @@ final class TreeModel {
         return due;
     }
 
+    private long timeMillis;
+
     /// Applies all operations, or none.
     ///
     /// @return the paths
-    List<String> apply(ZooKeeperRequest.Write write, long zxid) {
+    List<String> apply(ZooKeeperRequest.Write write, long nowMillis, long zxid) {
+timeMillis = nowMillis;
         var before = new TreeMap<String, Node>();
         nodes.forEach((path, node) -> before.put(path, node.copy()));
         try {
@@ -149,7 +152,7 @@ final class TreeModel {
                 node.data = data;
                 node.version++;
                 node.mzxid = zxid;
-                node.mtimeMillis = write.timeMillis();
+                node.mtimeMillis = timeMillis;
             }
             case TreeOperation.SetAcl(var _, var acl, var version) -> {
                 var resolved = resolve(acl, write);
@@ -188,8 +191,8 @@ final class TreeModel {
         node.czxid = zxid;
         node.mzxid = zxid;
         node.pzxid = zxid;
-        node.ctimeMillis = write.timeMillis();
-        node.mtimeMillis = write.timeMillis();
+        node.ctimeMillis = timeMillis;
+        node.mtimeMillis = timeMillis;
         parent.createdChildren++;
         parent.pzxid = zxid;
         nodes.put(path, node);

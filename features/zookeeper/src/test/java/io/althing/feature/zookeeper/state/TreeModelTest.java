@@ -129,7 +129,7 @@ class TreeModelTest {
     private void deleteDue() {
         var due = zookeeper.tree().dueNodes(zookeeper.timeMillis, 100);
         assertThat(due).containsExactlyInAnyOrderElementsOf(model.due(zookeeper.timeMillis));
-        zookeeper.send(new ZooKeeperRequest.DeleteDue(zookeeper.timeMillis, due));
+        zookeeper.send(new ZooKeeperRequest.DeleteDue());
         for (String path : due) {
             model.remove(path, zookeeper.store.revision());
         }
@@ -144,13 +144,12 @@ class TreeModelTest {
         var request = new ZooKeeperRequest.Write(
                 any(sessions),
                 List.of(TreeFixture.ADDRESS, any(USERS)),
-                zookeeper.timeMillis,
                 operations.size() > 1,
                 operations);
         long nextRevision = zookeeper.store.revision() + 1;
         var response = zookeeper.send(request);
         try {
-            var paths = model.apply(request, nextRevision);
+            var paths = model.apply(request, zookeeper.timeMillis, nextRevision);
             assertThat(response).as("%s", request).isInstanceOf(ZooKeeperResponse.Done.class);
             var results = ((ZooKeeperResponse.Done) response).results();
             assertThat(results)

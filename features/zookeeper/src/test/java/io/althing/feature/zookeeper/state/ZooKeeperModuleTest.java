@@ -113,10 +113,10 @@ class ZooKeeperModuleTest {
     @Test
     void pathsWithOtherCharactersThanZooKeeperAllowsAreRefused() {
         for (String path : List.of("/a\u0001", "/a\u007f", "/a\ue000", "/a\ufff0", "/a😀", "/a/.", "/a/../b")) {
-            assertThat(TreeKeys.isValidPath(path)).as(path).isFalse();
+            assertThat(ZnodePaths.isValidPath(path)).as(path).isFalse();
         }
         for (String path : List.of("/", "/a b", "/...", "/.a", "/a.", "/ä/中文", "/a/..b")) {
-            assertThat(TreeKeys.isValidPath(path)).as(path).isTrue();
+            assertThat(ZnodePaths.isValidPath(path)).as(path).isTrue();
         }
     }
 
@@ -328,11 +328,13 @@ class ZooKeeperModuleTest {
         assertThat(zookeeper.tree().dueNodes(9_000, 10)).containsExactly("/c");
 
         zookeeper.create(session, "/c/2");
-        zookeeper.send(new ZooKeeperRequest.DeleteDue(9_000, List.of("/c", "/unknown")));
+        zookeeper.timeMillis = 9_000;
+zookeeper.send(new ZooKeeperRequest.DeleteDue());
         assertThat(zookeeper.find("/c").kind()).isEqualTo(NodeKind.CONTAINER);
 
         zookeeper.done(session, delete("/c/2"));
-        zookeeper.send(new ZooKeeperRequest.DeleteDue(9_000, List.of("/c")));
+        zookeeper.timeMillis = 9_000;
+zookeeper.send(new ZooKeeperRequest.DeleteDue());
         assertThat(zookeeper.tree().find("/c")).isNull();
         assertThat(zookeeper.lastEvents().events()).containsExactly(new TreeEvent(TreeEvent.Type.DELETED, "/c"));
     }
@@ -344,13 +346,15 @@ class ZooKeeperModuleTest {
         assertThat(zookeeper.tree().dueNodes(1_501, 10)).containsExactly("/t");
         zookeeper.timeMillis = 2_000;
         zookeeper.done(session, data("/t", "x"));
-        zookeeper.send(new ZooKeeperRequest.DeleteDue(2_500, List.of("/t")));
+        zookeeper.timeMillis = 2_500;
+zookeeper.send(new ZooKeeperRequest.DeleteDue());
         assertThat(zookeeper.stat("/t").ephemeralOwner()).isZero();
 
         zookeeper.create(session, "/t/child");
         assertThat(zookeeper.tree().dueNodes(9_000, 10)).isEmpty();
         zookeeper.done(session, delete("/t/child"));
-        zookeeper.send(new ZooKeeperRequest.DeleteDue(2_501, List.of("/t")));
+        zookeeper.timeMillis = 2_501;
+zookeeper.send(new ZooKeeperRequest.DeleteDue());
         assertThat(zookeeper.tree().find("/t")).isNull();
     }
 
@@ -359,19 +363,17 @@ class ZooKeeperModuleTest {
         zookeeper.done(session, node("/e", NodeKind.EPHEMERAL));
         var write = new ZooKeeperRequest.Write(
                 session,
-                List.of(),
-                0,
-                true,
+List.of(), true,
                 List.of(node("/a"), sequential("/q/n-"), new TreeOperation.CheckVersion("/b", 0)));
 
-        assertThat(zookeeper.module.permissions(write.command()))
+        assertThat(zookeeper.module.permissions(write.command(), zookeeper.store.keys(ZooKeeperModule.NUMBER)))
                 .containsExactly(
                         new RangePermission(Access.WRITE, KeyRange.single(Bytes.utf8("/a"))),
                         new RangePermission(Access.WRITE, KeyRange.prefix(Bytes.utf8("/q/n-"))),
                         new RangePermission(Access.READ, KeyRange.single(Bytes.utf8("/b"))));
-        assertThat(zookeeper.module.permissions(new ZooKeeperRequest.CloseSession(session).command()))
+        assertThat(zookeeper.module.permissions(new ZooKeeperRequest.CloseSession(session).command(), zookeeper.store.keys(ZooKeeperModule.NUMBER)))
                 .isEmpty();
-        assertThat(zookeeper.module.permissions(new ZooKeeperRequest.BeginImport(0).command()))
+        assertThat(zookeeper.module.permissions(new ZooKeeperRequest.BeginImport(0, "").command(), zookeeper.store.keys(ZooKeeperModule.NUMBER)))
                 .containsExactly(new RangePermission(Access.WRITE, KeyRange.prefix(Bytes.utf8("/"))));
         assertThat(zookeeper.module.namesOf(session.session(), zookeeper.store.keys(ZooKeeperModule.NUMBER)))
                 .containsExactly(Bytes.utf8("/e"));
@@ -382,7 +384,7 @@ class ZooKeeperModuleTest {
     void eventsOfABatchAreMerged() {
         var other = zookeeper.open();
         zookeeper.done(other, node("/e", NodeKind.EPHEMERAL));
-        var request = new ZooKeeperRequest.Write(session, List.of(), 1, false, List.of(node("/a")));
+        var request = new ZooKeeperRequest.Write(session, List.of(), false, List.of(node("/a")));
 
         zookeeper.apply(new Command.Batch(List.of(request.command(), TreeFixture.LeaseEnder.end(other.session()))));
         zookeeper.store.publish();
@@ -390,6 +392,20 @@ class ZooKeeperModuleTest {
         assertThat(zookeeper.lastEvents().events())
                 .containsExactly(
                         new TreeEvent(TreeEvent.Type.CREATED, "/a"), new TreeEvent(TreeEvent.Type.DELETED, "/e"));
+    }
+
+    @Test
+    void dataCanGrowBeyondTheRowOfTheirNodeAndShrinkAgain() {
+        zookeeper.done(session, node("/e", NodeKind.EPHEMERAL));
+        for (int length : List.of(2_048, 2_049, 0, 100_000)) {
+            zookeeper.done(session, data("/e", "x".repeat(length)));
+            zookeeper.done(session, new TreeOperation.SetAcl("/e", OPEN, TreeOperation.ANY_VERSION));
+            assertThat(zookeeper.find("/e").data()).isEqualTo(Bytes.utf8("x".repeat(length)));
+            assertThat(zookeeper.stat("/e").dataLength()).isEqualTo(length);
+            zookeeper.checkInvariants();
+        }
+        zookeeper.expire(session);
+        zookeeper.checkInvariants();
     }
 
     @Test

@@ -41,7 +41,6 @@ final class WriteGroup {
                 var write = new ZooKeeperRequest.Write(
                         session,
                         credentials.identities(),
-                        System.currentTimeMillis(),
                         request.type() == OpCode.MULTI,
                         operations);
                 commands.add(credentials.authenticated(write.command()));

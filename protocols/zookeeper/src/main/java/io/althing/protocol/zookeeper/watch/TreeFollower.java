@@ -121,7 +121,7 @@ public final class TreeFollower implements AutoCloseable {
         for (KeyEvent keyEvent : keyEvents) {
             // An event that the last watcher has also received was fired already.
             if (keyEvent.pair().modRevision() > before.revision()) {
-                watches.fire(TreeEvents.decode(keyEvent.pair().value()), before.tree(), next.tree());
+                watches.fire(TreeEvents.of(keyEvent.pair()), before.tree(), next.tree());
             }
         }
         current = next;

@@ -1,0 +1,65 @@
+package io.althing.feature.zookeeper.state;
+
+import io.althing.store.data.ByteWriter;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/// The rules for the paths of nodes.
+final class ZnodePaths {
+    static final String ROOT = "/";
+    static final String CONFIG = "/zookeeper/config";
+    static final String QUOTA = "/zookeeper/quota";
+
+    private static final String ZOOKEEPER = "/zookeeper";
+
+    private ZnodePaths() {}
+
+    /// Whether a node exists from the start and cannot be deleted.
+    static boolean isReserved(String path) {
+        return switch (path) {
+            case ROOT, ZOOKEEPER, QUOTA, CONFIG -> true;
+            default -> false;
+        };
+    }
+
+    /// Names of the reserved nodes below a node.
+    static List<String> reservedChildren(String path) {
+        return switch (path) {
+            case ROOT -> List.of("zookeeper");
+            case ZOOKEEPER -> List.of("config", "quota");
+            default -> List.of();
+        };
+    }
+
+    /// Whether a path has a valid syntax: absolute, without empty and relative names, and without
+    /// control characters and others that ZooKeeper refuses.
+    static boolean isValidPath(String path) {
+        if (!path.startsWith(ROOT)) {
+            return false;
+        }
+        int nameFrom = 1;
+        for (int i = 1; i <= path.length(); i++) {
+            char next = i == path.length() ? '/' : path.charAt(i);
+            if (next != '/') {
+                if (isRefused(next)) {
+                    return false;
+                }
+                continue;
+            }
+            int length = i - nameFrom;
+            boolean isRelative =
+                    length == 1 && path.charAt(nameFrom) == '.' || length == 2 && path.startsWith("..", nameFrom);
+            if (isRelative || length == 0 && path.length() > 1) {
+                return false;
+            }
+            nameFrom = i + 1;
+        }
+        return true;
+    }
+
+    private static boolean isRefused(char next) {
+        return next < 0x20 || next >= 0x7F && next < 0xA0 || next >= 0xD800 && next <= 0xF8FF || next >= 0xFFF0;
+    }
+}
