@@ -1,18 +1,16 @@
 package io.althing.feature.zookeeper;
 
-import io.althing.platform.controller.ControllerSpec;
 import io.althing.feature.zookeeper.service.DueZnodes;
 import io.althing.feature.zookeeper.service.ZnodesService;
 import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.module.StateMachineModule;
-import io.grpc.BindableService;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 
 /// ZooKeeper's tree and sessions.
@@ -39,14 +37,14 @@ public final class ZooKeeperFeature implements Feature {
         return List.of(CLEANUP_INTERVAL);
     }
 
-@Override
-public List<ControllerSpec> controllers() {
-return List.of(new ControllerSpec("due-znodes", ControllerSpec.Placement.LEADER_PROPOSING, DueZnodes::new));
-}
+    @Override
+    public List<ControllerSpec> controllers() {
+        return List.of(new ControllerSpec("due-znodes", ControllerSpec.Placement.LEADER_PROPOSING, DueZnodes::new));
+    }
 
-@Override
-public RunningFeature start(ProtocolContext context, ProtocolSettings settings) {
-context.provide(DueZnodes.Settings.class, new DueZnodes.Settings(settings.get(CLEANUP_INTERVAL)));
-return RunningFeature.serving(new ZnodesService(context.access(ZooKeeperModule.MACHINE)));
-}
+    @Override
+    public RunningFeature start(ProtocolContext context, ProtocolSettings settings) {
+        context.provide(DueZnodes.Settings.class, new DueZnodes.Settings(settings.get(CLEANUP_INTERVAL)));
+        return RunningFeature.serving(new ZnodesService(context.access(ZooKeeperModule.MACHINE)));
+    }
 }

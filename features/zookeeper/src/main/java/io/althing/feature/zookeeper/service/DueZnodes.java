@@ -16,10 +16,12 @@ public record DueZnodes(ControllerContext context) implements Controller {
 
     @Override
     public CompletionStage<Long> reconcile(long nowMillis) {
-        boolean isIdle = context.read(ZooKeeperModule.MACHINE, keys -> new ZnodeTree(keys).dueNodes(nowMillis, 1)).isEmpty();
+        boolean isIdle = context.read(ZooKeeperModule.MACHINE, keys -> new ZnodeTree(keys).dueNodes(nowMillis, 1))
+                .isEmpty();
         // With one log entry per interval, clients could leave nodes behind faster than they are deleted.
         return isIdle
                 ? Controller.next(context.provided(Settings.class).interval().toMillis())
-                : context.write(ZooKeeperModule.MACHINE, new ZooKeeperRequest.DeleteDue()).thenApply(_ -> 0L);
+                : context.write(ZooKeeperModule.MACHINE, new ZooKeeperRequest.DeleteDue())
+                        .thenApply(_ -> 0L);
     }
 }

@@ -32,7 +32,9 @@ record ZnodeListing(ZnodeTree tree) {
         String prefix = path.equals("/") ? path : path + "/";
         var response = ListZnodesResponse.newBuilder().setZxid(tree.zxid());
         int bytes = 0;
-        Iterator<String> names = tree.childrenAfter(path, request.getPage()).filter(name -> mayRead.test(prefix + name)).iterator();
+        Iterator<String> names = tree.childrenAfter(path, request.getPage())
+                .filter(name -> mayRead.test(prefix + name))
+                .iterator();
         while (names.hasNext()) {
             String name = names.next();
             var node = Objects.requireNonNull(tree.find(prefix + name));

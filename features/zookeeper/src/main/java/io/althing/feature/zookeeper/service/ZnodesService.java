@@ -2,10 +2,7 @@ package io.althing.feature.zookeeper.service;
 
 import static io.althing.platform.authentication.AuthenticationInterceptor.currentCaller;
 import static io.althing.platform.grpc.UnaryResponses.respond;
-import io.althing.platform.read.StateAccess;
-import io.althing.platform.read.ReadPermission;
-import java.util.function.Predicate;
-import java.util.concurrent.CompletableFuture;
+
 import io.althing.api.v1.BeginZnodeImportRequest;
 import io.althing.api.v1.BeginZnodeImportResponse;
 import io.althing.api.v1.GetZnodeRequest;
@@ -18,7 +15,6 @@ import io.althing.api.v1.ListZooKeeperSessionsResponse;
 import io.althing.api.v1.WriteZnodesRequest;
 import io.althing.api.v1.WriteZnodesResponse;
 import io.althing.api.v1.Znode;
-import io.althing.api.v1.ZnodeResult;
 import io.althing.api.v1.ZnodesGrpc;
 import io.althing.feature.zookeeper.state.AclCheck;
 import io.althing.feature.zookeeper.state.Identity;
@@ -26,33 +22,19 @@ import io.althing.feature.zookeeper.state.SessionAttachment;
 import io.althing.feature.zookeeper.state.TreeOperation;
 import io.althing.feature.zookeeper.state.ZnodeTree;
 import io.althing.feature.zookeeper.state.ZooKeeperError;
-import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import io.althing.feature.zookeeper.state.ZooKeeperRequest;
 import io.althing.feature.zookeeper.state.ZooKeeperResponse;
-import io.althing.node.Member;
-import io.althing.node.Outcome;
-import io.althing.platform.authentication.AuthenticationInterceptor;
-import io.althing.platform.grpc.GrpcErrors;
-import io.althing.platform.grpc.UnaryResponses;
-import io.althing.store.StoreView;
+import io.althing.platform.read.ReadPermission;
+import io.althing.platform.read.StateAccess;
 import io.althing.store.auth.Caller;
-import io.althing.store.cluster.AuditAction;
-import io.althing.store.command.CommandResult;
-import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
-import io.althing.store.engine.EngineClosedException;
-import io.althing.store.module.VersionCompactedException;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
-import java.time.InstantSource;
 import java.util.List;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.function.BiFunction;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /// althing.v1.Znodes: the tree of ZooKeeper's clients, for operators. The permissions of the cluster
 /// apply to it, not the ACLs of the nodes.
@@ -63,87 +45,110 @@ public final class ZnodesService extends ZnodesGrpc.ZnodesImplBase {
 
     private static final List<Identity> SUPER = List.of(new Identity("super", ""));
 
-private final StateAccess<ZooKeeperRequest> state;
+    private final StateAccess<ZooKeeperRequest> state;
 
-public ZnodesService(StateAccess<ZooKeeperRequest> state) {
-this.state = state;
-}
+    public ZnodesService(StateAccess<ZooKeeperRequest> state) {
+        this.state = state;
+    }
 
-private static ReadPermission toRead(String path) {
-return (authorizer, caller) -> AclCheck.checkRoleToRead(authorizer, caller, path);
-}
+    private static ReadPermission toRead(String path) {
+        return (authorizer, caller) -> AclCheck.checkRoleToRead(authorizer, caller, path);
+    }
 
-@Override
-public void get(GetZnodeRequest request, StreamObserver<Znode> call) {
-respond(call, () -> state.read(currentCaller(), toRead(request.getPath()), keys -> {
-var node = new ZnodeTree(keys).find(request.getPath());
-if (node == null) {
-throw error(ZooKeeperError.NO_NODE, request.getPath());
-}
-return ZnodeMessages.node(request.getPath(), node, false);
-}));
-}
+    @Override
+    public void get(GetZnodeRequest request, StreamObserver<Znode> call) {
+        respond(
+                call,
+                () -> state.read(currentCaller(), toRead(request.getPath()), keys -> {
+                    var node = new ZnodeTree(keys).find(request.getPath());
+                    if (node == null) {
+                        throw error(ZooKeeperError.NO_NODE, request.getPath());
+                    }
+                    return ZnodeMessages.node(request.getPath(), node, false);
+                }));
+    }
 
-@Override
-public void list(ListZnodesRequest request, StreamObserver<ListZnodesResponse> call) {
-Caller caller = currentCaller();
-Predicate<String> mayRead = path -> state.mayRead(caller, toRead(path));
-respond(call, () -> state.read(caller, ReadPermission.ANY_USER, keys -> new ZnodeListing(new ZnodeTree(keys)).nodes(request, mayRead)));
-}
+    @Override
+    public void list(ListZnodesRequest request, StreamObserver<ListZnodesResponse> call) {
+        Caller caller = currentCaller();
+        Predicate<String> mayRead = path -> state.mayRead(caller, toRead(path));
+        respond(
+                call,
+                () -> state.read(
+                        caller,
+                        ReadPermission.ANY_USER,
+                        keys -> new ZnodeListing(new ZnodeTree(keys)).nodes(request, mayRead)));
+    }
 
-@Override
-public void listSessions(ListZooKeeperSessionsRequest request, StreamObserver<ListZooKeeperSessionsResponse> call) {
-var allNodes = ReadPermission.of(KeyRange.prefix(Bytes.utf8("/")));
-respond(call, () -> state.read(currentCaller(), allNodes, keys -> new ZnodeListing(new ZnodeTree(keys)).sessions(request)));
-}
+    @Override
+    public void listSessions(ListZooKeeperSessionsRequest request, StreamObserver<ListZooKeeperSessionsResponse> call) {
+        var allNodes = ReadPermission.of(KeyRange.prefix(Bytes.utf8("/")));
+        respond(
+                call,
+                () -> state.read(
+                        currentCaller(), allNodes, keys -> new ZnodeListing(new ZnodeTree(keys)).sessions(request)));
+    }
 
-@Override
-public void write(WriteZnodesRequest request, StreamObserver<WriteZnodesResponse> call) {
-respond(call, () -> {
-if (request.getOperationsCount() == 0) {
-throw ZnodeMessages.invalid("a request needs at least one operation");
-}
-List<TreeOperation> operations = request.getOperationsList().stream().map(ZnodeMessages::operation).toList();
-var write = new ZooKeeperRequest.Write(SessionAttachment.NONE, SUPER, true, operations);
-return submit(currentCaller(), write).thenApply(ZnodesService::written);
-});
-}
+    @Override
+    public void write(WriteZnodesRequest request, StreamObserver<WriteZnodesResponse> call) {
+        respond(call, () -> {
+            if (request.getOperationsCount() == 0) {
+                throw ZnodeMessages.invalid("a request needs at least one operation");
+            }
+            List<TreeOperation> operations = request.getOperationsList().stream()
+                    .map(ZnodeMessages::operation)
+                    .toList();
+            var write = new ZooKeeperRequest.Write(SessionAttachment.NONE, SUPER, true, operations);
+            return submit(currentCaller(), write).thenApply(ZnodesService::written);
+        });
+    }
 
-private static WriteZnodesResponse written(ZooKeeperResponse.Done done) {
-var response = WriteZnodesResponse.newBuilder().setZxid(done.zxid());
-for (ZooKeeperResponse.OperationResult each : done.results()) {
-var result = response.addResultsBuilder().setPath(each.path());
-if (each.stat() != null) {
-result.setStat(ZnodeMessages.stat(each.stat()));
-}
-}
-return response.build();
-}
+    private static WriteZnodesResponse written(ZooKeeperResponse.Done done) {
+        var response = WriteZnodesResponse.newBuilder().setZxid(done.zxid());
+        for (ZooKeeperResponse.OperationResult each : done.results()) {
+            var result = response.addResultsBuilder().setPath(each.path());
+            if (each.stat() != null) {
+                result.setStat(ZnodeMessages.stat(each.stat()));
+            }
+        }
+        return response.build();
+    }
 
-@Override
-public void beginImport(BeginZnodeImportRequest request, StreamObserver<BeginZnodeImportResponse> call) {
-var begin = new ZooKeeperRequest.BeginImport(GREATEST_IMPORTED_ZXID, request.getSource());
-respond(call, () -> submit(currentCaller(), begin).thenApply(done -> BeginZnodeImportResponse.newBuilder().setDeleted(done.results().size()).build()));
-}
+    @Override
+    public void beginImport(BeginZnodeImportRequest request, StreamObserver<BeginZnodeImportResponse> call) {
+        var begin = new ZooKeeperRequest.BeginImport(GREATEST_IMPORTED_ZXID, request.getSource());
+        respond(
+                call,
+                () -> submit(currentCaller(), begin)
+                        .thenApply(done -> BeginZnodeImportResponse.newBuilder()
+                                .setDeleted(done.results().size())
+                                .build()));
+    }
 
-@Override
-public void importNodes(ImportZnodesRequest request, StreamObserver<ImportZnodesResponse> call) {
-Caller caller = currentCaller();
-respond(call, () -> {
-var nodes = new ZooKeeperRequest.ImportNodes(request.getNodesList().stream().map(ZnodeMessages::imported).toList());
-CompletableFuture<?> deletion = request.getDeletedCount() == 0 ? CompletableFuture.completedFuture(null) : submit(caller, new ZooKeeperRequest.DeleteImported(request.getDeletedList()));
-return deletion.thenCompose(_ -> submit(caller, nodes)).thenApply(done -> ImportZnodesResponse.newBuilder().setZxid(done.zxid()).build());
-});
-}
+    @Override
+    public void importNodes(ImportZnodesRequest request, StreamObserver<ImportZnodesResponse> call) {
+        Caller caller = currentCaller();
+        respond(call, () -> {
+            var nodes = new ZooKeeperRequest.ImportNodes(
+                    request.getNodesList().stream().map(ZnodeMessages::imported).toList());
+            CompletableFuture<?> deletion = request.getDeletedCount() == 0
+                    ? CompletableFuture.completedFuture(null)
+                    : submit(caller, new ZooKeeperRequest.DeleteImported(request.getDeletedList()));
+            return deletion.thenCompose(_ -> submit(caller, nodes))
+                    .thenApply(done -> ImportZnodesResponse.newBuilder()
+                            .setZxid(done.zxid())
+                            .build());
+        });
+    }
 
-private CompletableFuture<ZooKeeperResponse.Done> submit(Caller caller, ZooKeeperRequest request) {
-return state.write(caller, request, ZooKeeperResponse.class).thenApply(response -> {
-if (response instanceof ZooKeeperResponse.Failed failed) {
-throw error(failed.error(), path(request, failed));
-}
-return (ZooKeeperResponse.Done) response;
-});
-}
+    private CompletableFuture<ZooKeeperResponse.Done> submit(Caller caller, ZooKeeperRequest request) {
+        return state.write(caller, request, ZooKeeperResponse.class).thenApply(response -> {
+            if (response instanceof ZooKeeperResponse.Failed failed) {
+                throw error(failed.error(), path(request, failed));
+            }
+            return (ZooKeeperResponse.Done) response;
+        });
+    }
 
     /// Returns the node that a failure is about. If a new node cannot be found, its parent is missing.
     private static String path(ZooKeeperRequest request, ZooKeeperResponse.Failed failed) {

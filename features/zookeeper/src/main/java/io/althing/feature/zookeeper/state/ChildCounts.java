@@ -1,9 +1,5 @@
 package io.althing.feature.zookeeper.state;
 
-import io.althing.store.data.ByteReader;
-import io.althing.store.data.ByteWriter;
-import io.althing.store.data.Bytes;
-
 /// What is stored of a node about its children, apart from the node: it changes with each of them,
 /// and the data of the node may be large. A node that never had a child has no such record.
 ///

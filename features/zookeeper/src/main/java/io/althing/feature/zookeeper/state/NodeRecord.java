@@ -26,7 +26,12 @@ record NodeRecord(
     /// What a write of the data changes.
     ///
     /// @param inline null if the node has no data, or large data
-    record Content(long mzxid, long mtimeMillis, int version, int length, @Nullable Bytes inline) {
+    record Content(
+            long mzxid,
+            long mtimeMillis,
+            int version,
+            int length,
+            @Nullable Bytes inline) {
         static Content of(long mzxid, long mtimeMillis, int version, @Nullable Bytes data) {
             int length = data == null ? 0 : data.length();
             return new Content(mzxid, mtimeMillis, version, length, length > INLINE_BYTES_MAX ? null : data);
@@ -41,7 +46,8 @@ record NodeRecord(
     static NodeRecord reserved(String path) {
         boolean isConfig = path.equals(ZnodePaths.CONFIG);
         List<AclEntry> acl = isConfig ? List.of(new AclEntry(AclEntry.READ, "world", "anyone")) : List.of();
-        return new NodeRecord(0, 0, NodeKind.PERSISTENT, 0, 0, isConfig ? -1 : 0, acl, Content.of(0, 0, 0, Bytes.EMPTY));
+        return new NodeRecord(
+                0, 0, NodeKind.PERSISTENT, 0, 0, isConfig ? -1 : 0, acl, Content.of(0, 0, 0, Bytes.EMPTY));
     }
 
     static NodeRecord created(
@@ -55,7 +61,14 @@ record NodeRecord(
     static NodeRecord imported(ZooKeeperRequest.ImportedNode node) {
         var content = Content.of(node.mzxid(), node.mtimeMillis(), node.version(), node.data());
         return new NodeRecord(
-                node.czxid(), node.ctimeMillis(), node.kind(), node.ttlMillis(), 0, node.aversion(), own(node.acl()), content);
+                node.czxid(),
+                node.ctimeMillis(),
+                node.kind(),
+                node.ttlMillis(),
+                0,
+                node.aversion(),
+                own(node.acl()),
+                content);
     }
 
     private static List<AclEntry> own(List<AclEntry> acl) {

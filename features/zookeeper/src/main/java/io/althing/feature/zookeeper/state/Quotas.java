@@ -2,8 +2,6 @@ package io.althing.feature.zookeeper.state;
 
 import io.althing.feature.zookeeper.state.TreeTables.NodeKey;
 import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyRange;
-import io.althing.store.data.KeyValue;
 import io.althing.store.module.Workspace;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -61,9 +59,9 @@ final class Quotas {
         long count = node == null ? 0 : 1;
         long bytes = node == null ? 0 : node.dataLength();
         for (var slice : List.of(TreeTables.children(root), TreeTables.grandchildren(root))) {
-count += slice.count(keys);
-bytes += slice.scan(keys).mapToLong(row -> row.value().dataLength()).sum();
-}
+            count += slice.count(keys);
+            bytes += slice.scan(keys).mapToLong(row -> row.value().dataLength()).sum();
+        }
         write(statsPath, count, bytes);
     }
 
@@ -72,10 +70,10 @@ bytes += slice.scan(keys).mapToLong(row -> row.value().dataLength()).sum();
         var node = tree.node(path);
         if (node != null) {
             var data = Bytes.utf8("count=" + count + ",bytes=" + bytes);
-var old = node.content();
-var changed = node.withContent(NodeRecord.Content.of(old.mzxid(), old.mtimeMillis(), old.version(), data));
-TreeTables.NODES.put(keys, NodeKey.of(path), changed, node.owner());
-TreeTables.LARGE_DATA.delete(keys, path);
+            var old = node.content();
+            var changed = node.withContent(NodeRecord.Content.of(old.mzxid(), old.mtimeMillis(), old.version(), data));
+            TreeTables.NODES.put(keys, NodeKey.of(path), changed, node.owner());
+            TreeTables.LARGE_DATA.delete(keys, path);
         }
     }
 

@@ -1,7 +1,5 @@
 package io.althing.feature.zookeeper.state;
 
-import io.althing.store.data.ByteReader;
-import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
 
 /// What is stored of a session. The key is attached to its lease, which has the same id.

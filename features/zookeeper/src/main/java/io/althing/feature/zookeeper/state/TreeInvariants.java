@@ -17,18 +17,31 @@ final class TreeInvariants {
     }
 
     void check() {
-        List.of(ZnodePaths.ROOT, "/zookeeper", ZnodePaths.QUOTA, ZnodePaths.CONFIG).forEach(this::checkNode);
-        TreeTables.NODES.all().scan(keys).filter(row -> !ZnodePaths.isReserved(row.key().path())).forEach(row -> {
-            String path = row.key().path();
-            var parent = tree.node(row.key().parent().isEmpty() ? ZnodePaths.ROOT : row.key().parent());
-            require(parent != null && parent.kind() != NodeKind.EPHEMERAL, path + " has a parent that is not ephemeral");
-            boolean isEphemeral = row.value().kind() == NodeKind.EPHEMERAL;
-            require(isEphemeral == (row.lease() != 0), path + " is attached to a lease if it is ephemeral");
-            require(!isEphemeral || tree.session(row.lease()) != null, "the session of " + path + " exists");
-            checkNode(path);
-        });
+        List.of(ZnodePaths.ROOT, "/zookeeper", ZnodePaths.QUOTA, ZnodePaths.CONFIG)
+                .forEach(this::checkNode);
+        TreeTables.NODES
+                .all()
+                .scan(keys)
+                .filter(row -> !ZnodePaths.isReserved(row.key().path()))
+                .forEach(row -> {
+                    String path = row.key().path();
+                    var parent = tree.node(
+                            row.key().parent().isEmpty()
+                                    ? ZnodePaths.ROOT
+                                    : row.key().parent());
+                    require(
+                            parent != null && parent.kind() != NodeKind.EPHEMERAL,
+                            path + " has a parent that is not ephemeral");
+                    boolean isEphemeral = row.value().kind() == NodeKind.EPHEMERAL;
+                    require(isEphemeral == (row.lease() != 0), path + " is attached to a lease if it is ephemeral");
+                    require(!isEphemeral || tree.session(row.lease()) != null, "the session of " + path + " exists");
+                    checkNode(path);
+                });
         require(
-                TreeTables.SESSIONS.all().scan(keys).allMatch(row -> row.key() == row.lease() && keys.hasLease(row.lease())),
+                TreeTables.SESSIONS
+                        .all()
+                        .scan(keys)
+                        .allMatch(row -> row.key() == row.lease() && keys.hasLease(row.lease())),
                 "the row of a session is attached to its lease");
         require(
                 TreeTables.CHILD_COUNTS.all().scan(keys).allMatch(row -> tree.node(row.key()) != null),

@@ -1,11 +1,10 @@
 package io.althing.feature.zookeeper.state;
 
-import io.althing.feature.zookeeper.state.TreeTables.NodeKey;
-import io.althing.feature.zookeeper.state.TreeTables.DueNode;
 import io.althing.feature.zookeeper.state.NodeRecord.Content;
+import io.althing.feature.zookeeper.state.TreeTables.DueNode;
+import io.althing.feature.zookeeper.state.TreeTables.NodeKey;
 import io.althing.platform.state.Empty;
 import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyValue;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,9 +142,9 @@ final class TreeWriter {
 
     private void remove(String path, NodeRecord node, ChildCounts childCounts, String parentPath, NodeRecord parent) {
         hasChanges = true;
-TreeTables.NODES.delete(keys, NodeKey.of(path));
-TreeTables.LARGE_DATA.delete(keys, path);
-TreeTables.CHILD_COUNTS.delete(keys, path);
+        TreeTables.NODES.delete(keys, NodeKey.of(path));
+        TreeTables.LARGE_DATA.delete(keys, path);
+        TreeTables.CHILD_COUNTS.delete(keys, path);
         schedule(path, dueMillis(node, childCounts), NEVER);
         var siblings = tree.childCounts(parentPath, parent);
         putChildCounts(parentPath, parent, siblings, siblings.afterDeletion(zxid));
@@ -233,8 +232,8 @@ TreeTables.CHILD_COUNTS.delete(keys, path);
     }
 
     private @Nullable String firstChild(String path) {
-var first = TreeTables.children(path).first(keys);
-return first == null ? null : first.key().path();
+        var first = TreeTables.children(path).first(keys);
+        return first == null ? null : first.key().path();
     }
 
     /// Creates or replaces a node as it was in another tree.
@@ -288,7 +287,9 @@ return first == null ? null : first.key().path();
     /// Fails only after other operations of the same transaction, which is then taken back.
     private void put(String path, NodeRecord node) {
         writtenBytes += node.dataLength();
-        node.ownAcl().forEach(entry -> writtenBytes += entry.scheme().length() + entry.id().length());
+        node.ownAcl()
+                .forEach(entry ->
+                        writtenBytes += entry.scheme().length() + entry.id().length());
         require(writtenBytes <= WRITTEN_BYTES_MAX, ZooKeeperError.BAD_ARGUMENTS);
         hasChanges = true;
         TreeTables.NODES.put(keys, NodeKey.of(path), node, node.owner());

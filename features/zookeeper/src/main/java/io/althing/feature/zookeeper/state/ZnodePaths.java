@@ -1,9 +1,5 @@
 package io.althing.feature.zookeeper.state;
 
-import io.althing.store.data.ByteWriter;
-import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyRange;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /// The rules for the paths of nodes.

@@ -40,7 +40,12 @@ public final class ZnodeTree {
         var node = node(path);
         return node == null
                 ? null
-                : new Znode(data(path, node), node.acl(), node.kind(), node.ttlMillis(), node.stat(childCounts(path, node)));
+                : new Znode(
+                        data(path, node),
+                        node.acl(),
+                        node.kind(),
+                        node.ttlMillis(),
+                        node.stat(childCounts(path, node)));
     }
 
     @Nullable
@@ -51,7 +56,9 @@ public final class ZnodeTree {
 
     @Nullable
     Bytes data(String path, NodeRecord node) {
-        return node.content().isLarge() ? TreeTables.LARGE_DATA.get(keys, path) : node.content().inline();
+        return node.content().isLarge()
+                ? TreeTables.LARGE_DATA.get(keys, path)
+                : node.content().inline();
     }
 
     ChildCounts childCounts(String path, NodeRecord node) {
@@ -72,21 +79,29 @@ public final class ZnodeTree {
         List<String> reserved = ZnodePaths.reservedChildren(path);
         return reserved.isEmpty()
                 ? names
-                : Stream.concat(names, reserved.stream().filter(each -> each.compareTo(name) > 0)).sorted();
+                : Stream.concat(names, reserved.stream().filter(each -> each.compareTo(name) > 0))
+                        .sorted();
     }
 
     /// Returns how many nodes there are below a path.
     public int descendantCount(String path) {
         int reserved = 0;
         for (String child : ZnodePaths.reservedChildren(path)) {
-            reserved += 1 + ZnodePaths.reservedChildren(TreeTables.asParent(path) + "/" + child).size();
+            reserved += 1
+                    + ZnodePaths.reservedChildren(TreeTables.asParent(path) + "/" + child)
+                            .size();
         }
-        return reserved + TreeTables.children(path).count(keys) + TreeTables.grandchildren(path).count(keys);
+        return reserved
+                + TreeTables.children(path).count(keys)
+                + TreeTables.grandchildren(path).count(keys);
     }
 
     /// Returns the paths of a session's ephemeral nodes, in order.
     public List<String> ephemerals(long session) {
-        return NODES.attachedTo(keys, session).stream().map(NodeKey::path).sorted().toList();
+        return NODES.attachedTo(keys, session).stream()
+                .map(NodeKey::path)
+                .sorted()
+                .toList();
     }
 
     public @Nullable ZooKeeperSession session(long id) {
@@ -96,7 +111,8 @@ public final class ZnodeTree {
 
     /// Returns whether there is a session with this id and password.
     public boolean hasSession(long id, Bytes password) {
-        return SESSIONS.get(keys, id) instanceof SessionRecord session && session.password().equals(password);
+        return SESSIONS.get(keys, id) instanceof SessionRecord session
+                && session.password().equals(password);
     }
 
     public List<ZooKeeperSession> sessions() {
@@ -117,6 +133,8 @@ public final class ZnodeTree {
 
     /// Returns at most `limit` container and TTL nodes that are due at this time.
     public List<String> dueNodes(long timeMillis, int limit) {
-        return TreeTables.DUE_NODES.all().before(timeMillis).keys(keys, limit).stream().map(DueNode::path).toList();
+        return TreeTables.DUE_NODES.all().before(timeMillis).keys(keys, limit).stream()
+                .map(DueNode::path)
+                .toList();
     }
 }

@@ -1,25 +1,23 @@
 package io.althing.feature.zookeeper.state;
 
 import io.althing.platform.state.TypedStateMachine;
-import io.althing.store.cluster.AuditAction;
-import org.jspecify.annotations.Nullable;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.UserPermissions;
-import io.althing.store.command.Command;
+import io.althing.store.cluster.AuditAction;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceOptions;
 import io.althing.store.module.KeyspaceView;
-import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.Workspace;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The state machine of ZooKeeper's data model.
 public final class ZooKeeperModule extends TypedStateMachine<ZooKeeperRequest> {
     public static final int NUMBER = 2;
-public static final ZooKeeperModule MACHINE = new ZooKeeperModule();
+    public static final ZooKeeperModule MACHINE = new ZooKeeperModule();
 
     /// ZooKeeper's usual `tickTime`.
     private static final long TICK_MILLIS = 2_000;
@@ -27,9 +25,9 @@ public static final ZooKeeperModule MACHINE = new ZooKeeperModule();
     /// Bounds the work and the events of one request.
     private static final int CLEARED_MAX = 10_000;
 
-private ZooKeeperModule() {
-super(NUMBER, "zookeeper", ZooKeeperRequest.class, TreeTables.ALL);
-}
+    private ZooKeeperModule() {
+        super(NUMBER, "zookeeper", ZooKeeperRequest.class, TreeTables.ALL);
+    }
 
     /// Each request reads several small values. ZooKeeper keeps its tree in memory, too.
     @Override
@@ -45,7 +43,7 @@ super(NUMBER, "zookeeper", ZooKeeperRequest.class, TreeTables.ALL);
                 yield attach(id, new SessionRecord(1, timeout.toMillis(), password, client), keys);
             }
             case ZooKeeperRequest.AttachSession(var id, var password, var client) -> {
-var record = TreeTables.SESSIONS.get(keys, id);
+                var record = TreeTables.SESSIONS.get(keys, id);
                 yield record == null || !record.password().equals(password)
                         ? new ZooKeeperResponse.Failed(ZooKeeperError.SESSION_EXPIRED, 0)
                         : attach(id, record.attached(client), keys);
@@ -60,16 +58,18 @@ var record = TreeTables.SESSIONS.get(keys, id);
                 yield new ZooKeeperResponse.Done(new ZnodeTree(keys).zxid(), List.of());
             }
             case ZooKeeperRequest.Write write -> write(write, keys);
-case ZooKeeperRequest.DeleteDue() -> {
-var tree = new TreeWriter(keys);
-yield deleted(tree, tree.deleteDue());
-}
-case ZooKeeperRequest.BeginImport begin -> {
-var tree = TreeWriter.after(begin.lastZxid(), keys);
-yield deleted(tree, tree.clear(CLEARED_MAX));
-}
-case ZooKeeperRequest.ImportNodes(var nodes) -> executeAll(nodes, TreeWriter::restore, new TreeWriter(keys));
-case ZooKeeperRequest.DeleteImported(var paths) -> executeAll(paths, TreeWriter::deleteImported, new TreeWriter(keys));
+            case ZooKeeperRequest.DeleteDue() -> {
+                var tree = new TreeWriter(keys);
+                yield deleted(tree, tree.deleteDue());
+            }
+            case ZooKeeperRequest.BeginImport begin -> {
+                var tree = TreeWriter.after(begin.lastZxid(), keys);
+                yield deleted(tree, tree.clear(CLEARED_MAX));
+            }
+            case ZooKeeperRequest.ImportNodes(var nodes) ->
+                executeAll(nodes, TreeWriter::restore, new TreeWriter(keys));
+            case ZooKeeperRequest.DeleteImported(var paths) ->
+                executeAll(paths, TreeWriter::deleteImported, new TreeWriter(keys));
         };
     }
 
@@ -90,9 +90,7 @@ case ZooKeeperRequest.DeleteImported(var paths) -> executeAll(paths, TreeWriter:
         if (record == null) {
             return ZooKeeperError.SESSION_EXPIRED;
         }
-        return record.attachment() == session.attachment()
-                ? ZooKeeperError.OK
-                : ZooKeeperError.SESSION_MOVED;
+        return record.attachment() == session.attachment() ? ZooKeeperError.OK : ZooKeeperError.SESSION_MOVED;
     }
 
     private static ZooKeeperResponse write(ZooKeeperRequest.Write write, Workspace keys) {
@@ -151,11 +149,11 @@ case ZooKeeperRequest.DeleteImported(var paths) -> executeAll(paths, TreeWriter:
             case ZooKeeperRequest.Write write ->
                 write.operations().stream().map(ZooKeeperModule::permission).toList();
             case ZooKeeperRequest.BeginImport _, ZooKeeperRequest.ImportNodes _, ZooKeeperRequest.DeleteImported _ ->
-                List.of(new RangePermission(RangePermission.Access.WRITE, KeyRange.prefix(Bytes.utf8(ZnodePaths.ROOT))));
-            case ZooKeeperRequest.CreateSession _,
-                    ZooKeeperRequest.AttachSession _,
-                    ZooKeeperRequest.CloseSession _ -> List.of();
-case ZooKeeperRequest.DeleteDue _ -> ONLY_CONTROLLERS;
+                List.of(new RangePermission(
+                        RangePermission.Access.WRITE, KeyRange.prefix(Bytes.utf8(ZnodePaths.ROOT))));
+            case ZooKeeperRequest.CreateSession _, ZooKeeperRequest.AttachSession _, ZooKeeperRequest.CloseSession _ ->
+                List.of();
+            case ZooKeeperRequest.DeleteDue _ -> ONLY_CONTROLLERS;
         };
     }
 
@@ -163,7 +161,9 @@ case ZooKeeperRequest.DeleteDue _ -> ONLY_CONTROLLERS;
     @Override
     protected boolean takesSpace(ZooKeeperRequest request) {
         return request instanceof ZooKeeperRequest.Write write
-                ? !write.operations().stream().allMatch(each -> each instanceof TreeOperation.Delete || each instanceof TreeOperation.CheckVersion)
+                ? !write.operations().stream()
+                        .allMatch(each ->
+                                each instanceof TreeOperation.Delete || each instanceof TreeOperation.CheckVersion)
                 : request instanceof ZooKeeperRequest.ImportNodes;
     }
 
@@ -172,7 +172,8 @@ case ZooKeeperRequest.DeleteDue _ -> ONLY_CONTROLLERS;
         if (request instanceof ZooKeeperRequest.BeginImport begin) {
             return new AuditAction("znode.import", ZnodePaths.ROOT, begin.source());
         }
-        if (!(request instanceof ZooKeeperRequest.Write write) || write.operations().isEmpty()) {
+        if (!(request instanceof ZooKeeperRequest.Write write)
+                || write.operations().isEmpty()) {
             return null;
         }
         TreeOperation first = write.operations().getFirst();

@@ -19,11 +19,13 @@ public sealed interface ZooKeeperRequest {
     /// @param password 16 random bytes; a client needs them to attach to the session again
     /// @param client address, for operators
     record CreateSession(Duration timeout, Bytes password, String client) implements ZooKeeperRequest, Validated {
-@Override
-public void validate() {
-if (timeout.toMillis() < 1) { throw new IllegalArgumentException("the timeout of a session must be at least 1 ms, not " + timeout); }
-}
-}
+        @Override
+        public void validate() {
+            if (timeout.toMillis() < 1) {
+                throw new IllegalArgumentException("the timeout of a session must be at least 1 ms, not " + timeout);
+            }
+        }
+    }
 
     /// Moves a session to another connection. Requests through the one before are refused from then
     /// on.
@@ -38,10 +40,7 @@ if (timeout.toMillis() < 1) { throw new IllegalArgumentException("the timeout of
     /// @param identities of the client, judged by the ACLs
     /// @param isTransaction whether the response has a result for each operation
     record Write(
-            SessionAttachment session,
-            List<Identity> identities,
-            boolean isTransaction,
-            List<TreeOperation> operations)
+            SessionAttachment session, List<Identity> identities, boolean isTransaction, List<TreeOperation> operations)
             implements ZooKeeperRequest {
         public Write {
             identities = List.copyOf(identities);
@@ -88,13 +87,14 @@ if (timeout.toMillis() < 1) { throw new IllegalArgumentException("the timeout of
             int version,
             int aversion,
             int createdChildren,
-            long pzxid) implements Validated {
+            long pzxid)
+            implements Validated {
         public ImportedNode {
             acl = List.copyOf(acl);
-}
+        }
 
-@Override
-public void validate() {
+        @Override
+        public void validate() {
             if (kind == NodeKind.EPHEMERAL) {
                 throw new IllegalArgumentException("ephemeral node " + path + " cannot be imported: leave it out");
             }

@@ -1,9 +1,9 @@
 package io.althing.feature.zookeeper.simulation;
 
-import io.althing.feature.zookeeper.state.TreeEvent;
 import io.althing.feature.zookeeper.simulation.ZooKeeperObservations.ObservedNode;
 import io.althing.feature.zookeeper.simulation.ZooKeeperObservations.RecordedSession;
 import io.althing.feature.zookeeper.state.NodeStat;
+import io.althing.feature.zookeeper.state.TreeEvent;
 import io.althing.feature.zookeeper.state.TreeEvents;
 import io.althing.feature.zookeeper.state.TreeOperation;
 import io.althing.feature.zookeeper.state.Znode;

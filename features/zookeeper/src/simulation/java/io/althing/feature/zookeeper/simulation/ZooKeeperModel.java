@@ -75,7 +75,10 @@ record ZooKeeperModel(long zxid, TreeModel tree, Map<Long, Long> attachments, Ma
                         : refuse(error);
             }
             case ZooKeeperRequest.Write write -> write(write, timeMillis, newZxid);
-            case ZooKeeperRequest.DeleteDue _, ZooKeeperRequest.BeginImport _, ZooKeeperRequest.ImportNodes _, ZooKeeperRequest.DeleteImported _ ->
+            case ZooKeeperRequest.DeleteDue _,
+                    ZooKeeperRequest.BeginImport _,
+                    ZooKeeperRequest.ImportNodes _,
+                    ZooKeeperRequest.DeleteImported _ ->
                 throw new IllegalArgumentException("no client sends " + request);
         };
     }
@@ -86,8 +89,8 @@ record ZooKeeperModel(long zxid, TreeModel tree, Map<Long, Long> attachments, Ma
             return refuse(error);
         }
         TreeModel next = tree.next(newZxid);
-        ZooKeeperResponse response = next.execute(
-                write.operations(), timeMillis, write.session().session(), write.identities());
+        ZooKeeperResponse response =
+                next.execute(write.operations(), timeMillis, write.session().session(), write.identities());
         if (!(response instanceof ZooKeeperResponse.Done(var _, var results))) {
             return new Result(this, response);
         }

@@ -346,12 +346,7 @@ public final class ZooKeeperWorkload implements Workload {
                 if (response instanceof ZooKeeperResponse.Attached(var now, var _)) {
                     if (before != null && next.get().isUp() && random.nextInt(4) == 0) {
                         // A late request through the connection before.
-                        send(
-                                client,
-                                next.get(),
-                                requests.write(
-                                        tree(next.get()), before, next.get().wallMillis()),
-                                late -> {});
+                        send(client, next.get(), requests.write(tree(next.get()), before), late -> {});
                     }
                     connected(next.get(), now);
                 } else if (response == null || isWrong) {

@@ -1,8 +1,8 @@
 package io.althing.feature.zookeeper.service;
 
-import io.althing.feature.zookeeper.ZooKeeperFeature;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.feature.zookeeper.ZooKeeperFeature;
 import io.althing.feature.zookeeper.state.AclEntry;
 import io.althing.feature.zookeeper.state.NodeKind;
 import io.althing.feature.zookeeper.state.SessionAttachment;
@@ -37,12 +37,12 @@ class DueZnodesTest {
             created.get();
             assertThat(children(member)).hasSize(2_501);
 
-long dueMillis = member.store().applied().timeMillis() + 1;
-while (member.clusterClock().millis() <= dueMillis) {
-Thread.onSpinWait();
-}
-context.provide(DueZnodes.Settings.class, new DueZnodes.Settings(Duration.ofDays(1)));
-context.controllers().start("zookeeper", new ZooKeeperFeature().controllers());
+            long dueMillis = member.store().applied().timeMillis() + 1;
+            while (member.clusterClock().millis() <= dueMillis) {
+                Thread.onSpinWait();
+            }
+            context.provide(DueZnodes.Settings.class, new DueZnodes.Settings(Duration.ofDays(1)));
+            context.controllers().start("zookeeper", new ZooKeeperFeature().controllers());
 
             while (children(member).size() > 1 && !Thread.currentThread().isInterrupted()) {
                 LockSupport.parkNanos(1_000_000);

@@ -73,8 +73,7 @@ final class TreeFixture {
     }
 
     ZooKeeperResponse write(SessionAttachment session, TreeOperation... operations) {
-        return send(new ZooKeeperRequest.Write(
-                session, identities, operations.length > 1, List.of(operations)));
+        return send(new ZooKeeperRequest.Write(session, identities, operations.length > 1, List.of(operations)));
     }
 
     /// Executes one operation that succeeds.

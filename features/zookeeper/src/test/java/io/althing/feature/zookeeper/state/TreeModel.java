@@ -115,7 +115,7 @@ final class TreeModel {
     ///
     /// @return the paths
     List<String> apply(ZooKeeperRequest.Write write, long nowMillis, long zxid) {
-timeMillis = nowMillis;
+        timeMillis = nowMillis;
         var before = new TreeMap<String, Node>();
         nodes.forEach((path, node) -> before.put(path, node.copy()));
         try {

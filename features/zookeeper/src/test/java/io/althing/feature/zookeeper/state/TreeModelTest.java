@@ -142,10 +142,7 @@ class TreeModelTest {
             operations.add(operation());
         }
         var request = new ZooKeeperRequest.Write(
-                any(sessions),
-                List.of(TreeFixture.ADDRESS, any(USERS)),
-                operations.size() > 1,
-                operations);
+                any(sessions), List.of(TreeFixture.ADDRESS, any(USERS)), operations.size() > 1, operations);
         long nextRevision = zookeeper.store.revision() + 1;
         var response = zookeeper.send(request);
         try {

@@ -329,12 +329,12 @@ class ZooKeeperModuleTest {
 
         zookeeper.create(session, "/c/2");
         zookeeper.timeMillis = 9_000;
-zookeeper.send(new ZooKeeperRequest.DeleteDue());
+        zookeeper.send(new ZooKeeperRequest.DeleteDue());
         assertThat(zookeeper.find("/c").kind()).isEqualTo(NodeKind.CONTAINER);
 
         zookeeper.done(session, delete("/c/2"));
         zookeeper.timeMillis = 9_000;
-zookeeper.send(new ZooKeeperRequest.DeleteDue());
+        zookeeper.send(new ZooKeeperRequest.DeleteDue());
         assertThat(zookeeper.tree().find("/c")).isNull();
         assertThat(zookeeper.lastEvents().events()).containsExactly(new TreeEvent(TreeEvent.Type.DELETED, "/c"));
     }
@@ -347,14 +347,14 @@ zookeeper.send(new ZooKeeperRequest.DeleteDue());
         zookeeper.timeMillis = 2_000;
         zookeeper.done(session, data("/t", "x"));
         zookeeper.timeMillis = 2_500;
-zookeeper.send(new ZooKeeperRequest.DeleteDue());
+        zookeeper.send(new ZooKeeperRequest.DeleteDue());
         assertThat(zookeeper.stat("/t").ephemeralOwner()).isZero();
 
         zookeeper.create(session, "/t/child");
         assertThat(zookeeper.tree().dueNodes(9_000, 10)).isEmpty();
         zookeeper.done(session, delete("/t/child"));
         zookeeper.timeMillis = 2_501;
-zookeeper.send(new ZooKeeperRequest.DeleteDue());
+        zookeeper.send(new ZooKeeperRequest.DeleteDue());
         assertThat(zookeeper.tree().find("/t")).isNull();
     }
 
@@ -363,7 +363,8 @@ zookeeper.send(new ZooKeeperRequest.DeleteDue());
         zookeeper.done(session, node("/e", NodeKind.EPHEMERAL));
         var write = new ZooKeeperRequest.Write(
                 session,
-List.of(), true,
+                List.of(),
+                true,
                 List.of(node("/a"), sequential("/q/n-"), new TreeOperation.CheckVersion("/b", 0)));
 
         assertThat(zookeeper.module.permissions(write.command(), zookeeper.store.keys(ZooKeeperModule.NUMBER)))
@@ -371,9 +372,13 @@ List.of(), true,
                         new RangePermission(Access.WRITE, KeyRange.single(Bytes.utf8("/a"))),
                         new RangePermission(Access.WRITE, KeyRange.prefix(Bytes.utf8("/q/n-"))),
                         new RangePermission(Access.READ, KeyRange.single(Bytes.utf8("/b"))));
-        assertThat(zookeeper.module.permissions(new ZooKeeperRequest.CloseSession(session).command(), zookeeper.store.keys(ZooKeeperModule.NUMBER)))
+        assertThat(zookeeper.module.permissions(
+                        new ZooKeeperRequest.CloseSession(session).command(),
+                        zookeeper.store.keys(ZooKeeperModule.NUMBER)))
                 .isEmpty();
-        assertThat(zookeeper.module.permissions(new ZooKeeperRequest.BeginImport(0, "").command(), zookeeper.store.keys(ZooKeeperModule.NUMBER)))
+        assertThat(zookeeper.module.permissions(
+                        new ZooKeeperRequest.BeginImport(0, "").command(),
+                        zookeeper.store.keys(ZooKeeperModule.NUMBER)))
                 .containsExactly(new RangePermission(Access.WRITE, KeyRange.prefix(Bytes.utf8("/"))));
         assertThat(zookeeper.module.namesOf(session.session(), zookeeper.store.keys(ZooKeeperModule.NUMBER)))
                 .containsExactly(Bytes.utf8("/e"));

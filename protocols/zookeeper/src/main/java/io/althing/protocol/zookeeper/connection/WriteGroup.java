@@ -39,10 +39,7 @@ final class WriteGroup {
             isValid.add(operations != null);
             if (operations != null) {
                 var write = new ZooKeeperRequest.Write(
-                        session,
-                        credentials.identities(),
-                        request.type() == OpCode.MULTI,
-                        operations);
+                        session, credentials.identities(), request.type() == OpCode.MULTI, operations);
                 commands.add(credentials.authenticated(write.command()));
             }
         }
