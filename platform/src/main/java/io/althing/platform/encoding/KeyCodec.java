@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 /// Encodes the keys of one table as tuples, whose bytes sort like their parts: the first part first,
 /// numbers by value, texts by their UTF-8, false before true. Any thread.
 ///
-/// A key is a `String`, [Bytes], `Long`, `Integer`, `Boolean`, an enum, a record of these, or a sealed
-/// interface of such records. Enum constants and the records of a sealed interface sort in a fixed
-/// order without a meaning. No part may be null, and the parts of a key never change.
+/// A key is a `String`, [Bytes], `Long`, `Integer`, `Boolean`, `UUID`, an enum, a record of these, or
+/// a sealed interface of such records. Enum constants and the records of a sealed interface sort in a
+/// fixed order without a meaning. No part may be null, and the parts of a key never change.
 public final class KeyCodec<K> {
     private final int table;
     private final ValueCodec<K> values;
@@ -106,7 +106,7 @@ public final class KeyCodec<K> {
         switch (shape) {
             case ScalarShape.TEXT, ScalarShape.BYTES -> OrderedBytes.writeString(bytesOf(part), out.bytes);
             case ScalarShape.INT, ScalarShape.LONG -> OrderedBytes.writeNumber(((Number) part).longValue(), out.bytes);
-            case ScalarShape.BOOLEAN -> shape.write(part, out);
+            case ScalarShape.BOOLEAN, ScalarShape.UUID -> shape.write(part, out);
             case RecordShape record -> {
                 for (RecordShape.Component each : record.components) {
                     write(each.shape(), Objects.requireNonNull(each.of(part)), out);
@@ -127,7 +127,7 @@ public final class KeyCodec<K> {
             case ScalarShape.BYTES -> Bytes.wrap(OrderedBytes.readString(in));
             case ScalarShape.INT -> (int) OrderedBytes.readNumber(in);
             case ScalarShape.LONG -> OrderedBytes.readNumber(in);
-            case ScalarShape.BOOLEAN -> shape.read(in);
+            case ScalarShape.BOOLEAN, ScalarShape.UUID -> shape.read(in);
             case RecordShape record -> {
                 var parts = new @Nullable Object[record.components.size()];
                 for (int i = 0; i < parts.length; i++) {

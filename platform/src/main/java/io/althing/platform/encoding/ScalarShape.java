@@ -4,6 +4,7 @@ import io.althing.store.data.ByteReader;
 import io.althing.store.data.Bytes;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.UUID;
 
 /// Values without parts. Whole numbers are zigzag varints, as protobuf's `sint64`.
 enum ScalarShape implements Shape {
@@ -13,7 +14,8 @@ enum ScalarShape implements Shape {
     DOUBLE,
     TEXT,
     BYTES,
-    DURATION;
+    DURATION,
+    UUID;
 
     @Override
     public void write(Object value, Encoder out) {
@@ -27,6 +29,10 @@ enum ScalarShape implements Shape {
                 writeNumber(((Duration) value).getSeconds(), out);
                 writeNumber(((Duration) value).toNanosPart(), out);
             }
+            case UUID ->
+                out.bytes
+                        .writeLong(((UUID) value).getMostSignificantBits())
+                        .writeLong(((UUID) value).getLeastSignificantBits());
         }
     }
 
@@ -40,6 +46,7 @@ enum ScalarShape implements Shape {
             case TEXT -> in.readText();
             case BYTES -> in.readBytes();
             case DURATION -> Duration.ofSeconds(readNumber(in), readNumber(in));
+            case UUID -> new UUID(in.readLong(), in.readLong());
         };
     }
 
@@ -53,6 +60,7 @@ enum ScalarShape implements Shape {
             case TEXT -> "";
             case BYTES -> Bytes.EMPTY;
             case DURATION -> Duration.ZERO;
+            case UUID -> new UUID(0, 0);
         };
     }
 

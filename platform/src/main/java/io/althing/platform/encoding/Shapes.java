@@ -21,6 +21,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,7 @@ final class Shapes {
         KNOWN.put(String.class, ScalarShape.TEXT);
         KNOWN.put(Bytes.class, ScalarShape.BYTES);
         KNOWN.put(Duration.class, ScalarShape.DURATION);
+        KNOWN.put(UUID.class, ScalarShape.UUID);
     }
 
     private Shapes() {}
@@ -118,7 +120,8 @@ final class Shapes {
             }
         } else {
             throw unfit(
-                    type, "use records, enums, sealed interfaces, numbers, String, Bytes, Duration, List, Set or Map");
+                    type,
+                    "use records, enums, sealed interfaces, numbers, String, Bytes, Duration, UUID, List, Set or Map");
         }
         return new ChoiceShape(type, alternatives);
     }

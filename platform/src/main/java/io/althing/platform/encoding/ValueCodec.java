@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// Encodes the values of one class. Any thread.
 ///
 /// It stores records, enums, sealed interfaces of records, `boolean`, `int`, `long`, `double`,
-/// `String`, [Bytes], `Duration`, and `List`, `Set`, `SortedSet`, `Map`, `SortedMap` and
+/// `String`, [Bytes], `Duration`, `UUID`, and `List`, `Set`, `SortedSet`, `Map`, `SortedMap` and
 /// `SequencedMap` of these. A field may be `@Nullable`. Decoded collections cannot be modified. Sets
 /// and maps are stored in their natural order, but a `SequencedMap` keeps its own.
 ///
@@ -58,6 +58,13 @@ public final class ValueCodec<T> {
 
     public T decodeRequest(Bytes request) {
         return read(new ByteReader(request.array(), 1, request.length()));
+    }
+
+    /// Returns the number of bytes in which a record is stored, for a limit in [Validated#validate].
+    public static int sizeOf(Record value) {
+        var out = new Encoder(false);
+        ((RecordShape) Shapes.of(value.getClass())).writeFields(value, out);
+        return out.bytes.size();
     }
 
     /// Returns the feature level that a request needs.

@@ -35,7 +35,12 @@ public record Slice<K, V>(Table<K, V> table, KeyRange range) {
 
     /// Leaves out the rows up to and with these parts.
     public Slice<K, V> after(Object... parts) {
-        Bytes next = KeyRange.prefix(table.prefix(parts)).to();
+        return beyond(table.where(parts));
+    }
+
+    /// Leaves out the rows up to the end of another slice.
+    public Slice<K, V> beyond(Slice<K, V> other) {
+        Bytes next = other.range.to();
         return next == null ? endAt(range.from()) : beginAt(next);
     }
 

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class KeyCodecTest {
@@ -58,6 +59,14 @@ class KeyCodecTest {
                         .isEqualTo(keys.get(i).place.name.startsWith(name));
             }
         }
+    }
+
+    @Test
+    void aUuidTakesSixteenBytes() {
+        var ids = new KeyCodec<>(9, UUID.class);
+        Bytes key = ids.encode(new UUID(-2, 1)).bytes();
+        assertThat(HexFormat.of().formatHex(key.array())).isEqualTo("09fffffffffffffffe0000000000000001");
+        assertThat(ids.decode(key)).isEqualTo(new UUID(-2, 1));
     }
 
     @Test

@@ -100,6 +100,7 @@ class ValueCodecTest {
         assertThat(codec.decode(encoded.bytes())).isEqualTo(value);
         assertThat(codec.decode(encoded.bytes()).ordered().keySet()).containsExactly("z", "a");
         assertThat(encoded.level()).isEqualTo(3);
+        assertThat(ValueCodec.sizeOf(value)).isEqualTo(encoded.bytes().length());
         assertThat(HexFormat.of().formatHex(encoded.bytes().array()))
                 .isEqualTo("0101020103ffffffffffffffffff010402c3a905010006038094ebdc03072c9108023e4300604f"
                         + "013fe000000000000000090202040a020161020001610162020001620b02017a010161000c00");

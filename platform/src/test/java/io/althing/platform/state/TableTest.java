@@ -98,6 +98,7 @@ class TableTest {
         assertThat(names(NOTES.where("a"))).containsExactly("a");
         assertThat(names(NOTES.startingWith("a"))).containsExactly("a", "ab");
         assertThat(names(NOTES.all().after("a").before("c"))).containsExactly("ab", "b");
+        assertThat(names(NOTES.all().beyond(NOTES.startingWith("a")))).containsExactly("b", "c");
         assertThat(names(NOTES.all().from("ab").through("c"))).containsExactly("ab", "b", "c");
         assertThat(names(NOTES.startingWith("a").from("b"))).isEmpty();
         assertThat(NOTES.all().scan(keys()).map(row -> row.value().text())).containsExactly("a", "ab", "b", "c");
