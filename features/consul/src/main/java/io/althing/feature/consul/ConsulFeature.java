@@ -14,6 +14,6 @@ public final class ConsulFeature implements Feature {
 
     @Override
     public List<StateMachineModule> stateMachines() {
-        return List.of(new ConsulModule());
+        return List.of(ConsulModule.MACHINE);
     }
 }

@@ -2,6 +2,7 @@ package io.althing.protocol.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.feature.consul.state.ConsulModule;
 import io.althing.feature.consul.state.ConsulRequest;
 import io.althing.feature.consul.state.PreparedQuery;
 import io.althing.feature.registry.state.RegistryOperation;
@@ -125,7 +126,7 @@ class RegistryDirectoryTest {
                 Collections.emptySortedMap(),
                 Collections.emptySortedMap());
         var query = new PreparedQuery(UUID.randomUUID(), name, null, "", template, target, "10s");
-        write(new ConsulRequest.PutQuery(query, null).command());
+        write(ConsulModule.MACHINE.command(new ConsulRequest.PutQuery(query, null)));
     }
 
     @Test

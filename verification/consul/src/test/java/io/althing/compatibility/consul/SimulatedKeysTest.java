@@ -52,15 +52,16 @@ class SimulatedKeysTest {
         var view = new ConsulView(store.keys(ConsulModule.NUMBER));
         var sessions = view.sessions();
         if (sessions.size() < 3) {
-            return new ConsulRequest.CreateSession(session(random)).command();
+            return ConsulModule.MACHINE.command(new ConsulRequest.CreateSession(session(random)));
         }
         if (random.nextInt(20) == 0) {
-            return new ConsulRequest.DestroySession(sessions.getFirst().value().id(), "node").command();
+            return ConsulModule.MACHINE.command(
+                    new ConsulRequest.DestroySession(sessions.getFirst().value().id(), "node"));
         }
         var operations = random.nextBoolean()
                 ? List.of(operation(view, random))
                 : List.of(operation(view, random), operation(view, random));
-        return new ConsulRequest.Execute(operations).command();
+        return ConsulModule.MACHINE.command(new ConsulRequest.Execute(operations));
     }
 
     @Test

@@ -1,97 +1,115 @@
 package io.althing.feature.consul.state;
 
+import static io.althing.feature.consul.state.ConsulTables.DELETIONS;
+import static io.althing.feature.consul.state.ConsulTables.ENTRIES;
+import static io.althing.feature.consul.state.ConsulTables.EVENTS;
+import static io.althing.feature.consul.state.ConsulTables.LAST_CHANGES;
+import static io.althing.feature.consul.state.ConsulTables.LOCK_DELAYS;
+import static io.althing.feature.consul.state.ConsulTables.QUERIES;
+import static io.althing.feature.consul.state.ConsulTables.QUERY_NAMES;
+import static io.althing.feature.consul.state.ConsulTables.SESSIONS;
+
 import io.althing.feature.consul.state.ConsulResponse.Reason;
+import io.althing.feature.consul.state.ConsulTables.Change;
+import io.althing.feature.consul.state.KvOperation.Verb;
+import io.althing.platform.state.RefusalException;
+import io.althing.platform.state.Row;
+import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
-import io.althing.store.command.Command;
-import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.AsciiCase;
 import io.althing.store.module.KeyspaceView;
-import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.Workspace;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// The state machine of Consul's keys, sessions, events and prepared queries.
-public final class ConsulModule implements StateMachineModule {
+/// The state machine of Consul's keys, sessions, events and prepared queries. It has no background
+/// work: sessions and lock delays end with leases.
+public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
     public static final int NUMBER = 4;
+    public static final ConsulModule MACHINE = new ConsulModule();
 
-    static final int EVENTS_MAX = 256;
+    private static final int EVENTS_MAX = 256;
 
-    @Override
-    public int number() {
-        return NUMBER;
+    private ConsulModule() {
+        super(NUMBER, "consul", ConsulRequest.class, ConsulTables.ALL);
     }
 
     @Override
-    public String name() {
-        return "consul";
-    }
-
-    @Override
-    public ConsulResponse apply(Command.ModuleRequest moduleRequest, Workspace keys) {
-        return switch (RequestCodec.decode(moduleRequest)) {
-            case ConsulRequest.Execute(var operations) ->
-                new KvTransaction(new ConsulView(keys), new KvWriter(keys)).execute(operations);
+    protected ConsulResponse execute(ConsulRequest request, Workspace keys) {
+        switch (request) {
+            case ConsulRequest.Execute(var operations) -> {
+                return new KvTransaction(keys, new KvWriter(keys)).execute(operations);
+            }
+            case ConsulRequest.FireEvent event -> {
+                return new ConsulResponse.Fired(fire(event, keys));
+            }
             case ConsulRequest.CreateSession(var session) -> createSession(session, keys);
-            case ConsulRequest.DestroySession(var id, var node) -> {
-                var session = new ConsulView(keys).session(id);
-                if (session == null || !session.value().node().equals(node)) {
-                    yield ConsulResponse.Failed.of(Reason.NO_SUCH_SESSION);
-                }
-                sessionEnds(session.value(), keys);
-                keys.endLease(session.value().lease());
-                yield done(keys);
-            }
-            case ConsulRequest.FireEvent event -> fire(event, keys);
-            case ConsulRequest.PutQuery put -> putQuery(put, keys);
-            case ConsulRequest.DeleteQuery(var id, var name) -> {
-                var query = new ConsulView(keys).query(id);
-                if (query == null || !query.value().name().equals(name)) {
-                    yield ConsulResponse.Failed.of(Reason.NO_SUCH_QUERY);
-                }
-                deleteQuery(query.value(), keys);
-                yield done(keys);
-            }
-        };
-    }
-
-    private static ConsulResponse done(Workspace keys) {
+            case ConsulRequest.DestroySession(var id, var node) -> destroySession(id, node, keys);
+            case ConsulRequest.PutQuery(var query, var replaces) -> putQuery(query, replaces, keys);
+            case ConsulRequest.DeleteQuery(var id, var name) -> deleteQuery(id, name, keys);
+        }
         return new ConsulResponse.Done(keys.revision(), List.of());
     }
 
-    private static ConsulResponse createSession(ConsulSession session, Workspace keys) {
-        var key = ConsulKeys.session(session.id());
-        if (session.lease() == 0 || keys.hasLease(session.lease()) || keys.get(key) != null) {
-            return ConsulResponse.Failed.of(Reason.SESSION_EXISTS);
+    private static void createSession(ConsulSession session, Workspace keys) {
+        if (session.lease() == 0 || keys.hasLease(session.lease()) || SESSIONS.contains(keys, session.id())) {
+            throw Reason.SESSION_EXISTS.because("the id of the session or of its lease is taken: try again");
         }
         keys.grantLease(session.lease(), session.leaseTtl());
-        var record = RecordCodec.write(new ByteWriter(128), session);
-        keys.put(key, Bytes.wrap(record.toByteArray()), session.lease());
-        keys.put(ConsulKeys.LAST_SESSION_CHANGE, Bytes.EMPTY);
-        return done(keys);
+        SESSIONS.put(keys, session.id(), session, session.lease());
+        LAST_CHANGES.add(keys, Change.SESSIONS);
     }
 
-    /// The store deletes the record of the session and those of its queries with the lease.
-    private static void sessionEnds(ConsulSession session, Workspace keys) {
-        new KvWriter(keys).sessionEnds(session);
-        keys.put(ConsulKeys.LAST_SESSION_CHANGE, Bytes.EMPTY);
-        if (keys.leaseKeys(session.lease()).stream().anyMatch(ConsulKeys::isQuery)) {
-            keys.put(ConsulKeys.LAST_QUERY_CHANGE, Bytes.EMPTY);
+    private static void destroySession(UUID id, String node, Workspace keys) {
+        var session = SESSIONS.get(keys, id);
+        if (session == null || !session.node().equals(node)) {
+            throw invalidSession(id);
         }
+        sessionEnds(session, keys);
+        keys.endLease(session.lease());
     }
 
     @Override
     public void leaseEnded(long lease, boolean isExpiry, Workspace keys) {
-        var session = new ConsulView(keys).sessionOf(lease);
-        if (session != null) {
-            sessionEnds(session, keys);
+        sessionOf(lease, keys).forEach(session -> sessionEnds(session, keys));
+    }
+
+    /// The store deletes the session and its queries with the lease.
+    private static void sessionEnds(ConsulSession session, Workspace keys) {
+        new KvWriter(keys).sessionEnds(session);
+        LAST_CHANGES.add(keys, Change.SESSIONS);
+        if (!QUERIES.attachedTo(keys, session.lease()).isEmpty()) {
+            LAST_CHANGES.add(keys, Change.QUERIES);
         }
     }
 
-    private static ConsulResponse fire(ConsulRequest.FireEvent request, Workspace keys) {
+    /// Returns the session that ends with a lease, if there is one.
+    private static Stream<ConsulSession> sessionOf(long lease, KeyspaceView keys) {
+        return SESSIONS.attachedTo(keys, lease).stream().map(id -> Objects.requireNonNull(SESSIONS.get(keys, id)));
+    }
+
+    /// Returns the lease of a session, or 0 for null. Refuses a session that does not exist.
+    static long leaseOf(@Nullable UUID session, KeyspaceView keys) {
+        if (session == null) {
+            return 0;
+        }
+        var row = SESSIONS.where(session).first(keys);
+        if (row == null) {
+            throw invalidSession(session);
+        }
+        return row.lease();
+    }
+
+    private static RefusalException invalidSession(UUID id) {
+        return Reason.NO_SUCH_SESSION.because("invalid session \"" + id + "\"");
+    }
+
+    private static UserEvent fire(ConsulRequest.FireEvent request, Workspace keys) {
         var event = new UserEvent(
                 UserEvent.id(request.random(), keys.nextRevision()),
                 request.name(),
@@ -99,106 +117,128 @@ public final class ConsulModule implements StateMachineModule {
                 request.nodeFilter(),
                 request.serviceFilter(),
                 request.tagFilter());
-        var events = KeyRange.prefix(ConsulKeys.EVENTS);
-        keys.rangeWithoutValues(events, Math.max(0, keys.count(events) + 1 - EVENTS_MAX))
-                .forEach(pair -> keys.delete(pair.key()));
-        keys.put(ConsulKeys.event(keys.nextRevision()), RecordCodec.encode(event));
-        return new ConsulResponse.Fired(event);
+        EVENTS.all().delete(keys, Math.max(0, EVENTS.all().count(keys) + 1 - EVENTS_MAX));
+        EVENTS.put(keys, keys.nextRevision(), event);
+        return event;
     }
 
-    private static ConsulResponse putQuery(ConsulRequest.PutQuery request, Workspace keys) {
-        var view = new ConsulView(keys);
-        var query = request.query();
+    private static void putQuery(PreparedQuery query, @Nullable String replaces, Workspace keys) {
         if (query.name().length() > PreparedQuery.NAME_LENGTH_MAX) {
-            return ConsulResponse.Failed.of(Reason.QUERY_NAME_TOO_LONG);
+            throw Reason.QUERY_NAME_TOO_LONG.because(
+                    "the name of a query has at most " + PreparedQuery.NAME_LENGTH_MAX + " characters");
         }
-        var before = view.query(query.id());
-        if (before == null ? request.replaces() != null : !before.value().name().equals(request.replaces())) {
-            return ConsulResponse.Failed.of(before == null ? Reason.NO_SUCH_QUERY : Reason.QUERY_EXISTS);
-        }
-        var queryKey = ConsulKeys.query(query.id());
-        var namesake = view.queryNamed(query.name());
+        requireName(query.id(), replaces, keys);
+        var namesake = new ConsulView(keys).queryNamed(query.name());
         if (query.hasName() && namesake != null && !namesake.value().id().equals(query.id())) {
-            return ConsulResponse.Failed.of(Reason.QUERY_NAME_TAKEN);
+            throw Reason.QUERY_NAME_TAKEN.because("name \"" + query.name() + "\" aliases an existing query");
         }
-        long lease = 0;
-        if (query.session() != null) {
-            var session = view.session(query.session());
-            if (session == null) {
-                return ConsulResponse.Failed.of(Reason.NO_SUCH_SESSION);
-            }
-            lease = session.value().lease();
-        }
-        if (before != null) {
-            deleteName(before.value(), keys);
-        }
-        var record = RecordCodec.write(new ByteWriter(256), query);
-        keys.put(queryKey, Bytes.wrap(record.toByteArray()), lease);
-        if (query.hasName()) {
-            keys.put(ConsulKeys.queryName(query.name()), queryKey, lease);
-            keys.put(ConsulKeys.foldedQueryName(query.name()), queryKey, lease);
-        }
-        keys.put(ConsulKeys.LAST_QUERY_CHANGE, Bytes.EMPTY);
-        return done(keys);
+        QUERIES.put(keys, query.id(), query, leaseOf(query.session(), keys));
+        LAST_CHANGES.add(keys, Change.QUERIES);
     }
 
-    private static void deleteName(PreparedQuery query, Workspace keys) {
-        if (query.hasName()) {
-            keys.delete(ConsulKeys.queryName(query.name()));
-        }
-        // Among the queries of earlier builds, another one may have the same name in another case.
-        var folded = keys.get(ConsulKeys.foldedQueryName(query.name()));
-        if (folded != null && folded.value().equals(ConsulKeys.query(query.id()))) {
-            keys.delete(folded.key());
-        }
+    private static void deleteQuery(UUID id, String name, Workspace keys) {
+        requireName(id, name, keys);
+        QUERIES.delete(keys, id);
+        LAST_CHANGES.add(keys, Change.QUERIES);
     }
 
-    private static void deleteQuery(PreparedQuery query, Workspace keys) {
-        deleteName(query, keys);
-        keys.delete(ConsulKeys.query(query.id()));
-        keys.put(ConsulKeys.LAST_QUERY_CHANGE, Bytes.EMPTY);
+    /// Refuses a request whose permissions were checked for another name than the query has.
+    ///
+    /// @param name null if the query must not exist
+    private static void requireName(UUID id, @Nullable String name, KeyspaceView keys) {
+        var query = QUERIES.get(keys, id);
+        if (!Objects.equals(name, query == null ? null : query.name())) {
+            throw (name == null ? Reason.QUERY_EXISTS : Reason.NO_SUCH_QUERY)
+                    .because("another client has changed the query: try again");
+        }
     }
 
     @Override
-    public List<RangePermission> permissions(Command.ModuleRequest moduleRequest) {
-        var request = RequestCodec.decode(moduleRequest);
-        if (!(request instanceof ConsulRequest.Execute(var operations))) {
-            var names = new TreeSet<>(moduleRequest.names());
-            if (request instanceof ConsulRequest.PutQuery(var query, var _)) {
-                // The query answers for its name in any case.
-                names.add(ConsulView.nameOfQuery(AsciiCase.lower(query.name())));
-            }
-            return RangePermission.writing(List.copyOf(names));
-        }
-        var permissions = new ArrayList<RangePermission>(operations.size());
-        for (int i = 0; i < operations.size(); i++) {
-            var name = moduleRequest.names().get(i);
-            var verb = operations.get(i).verb();
-            boolean isTree = verb == KvOperation.Verb.GET_TREE || verb == KvOperation.Verb.DELETE_TREE;
-            permissions.add(new RangePermission(
-                    verb.isWrite() ? RangePermission.Access.WRITE : RangePermission.Access.READ,
-                    isTree ? KeyRange.prefix(name) : KeyRange.single(name)));
-        }
-        return permissions;
+    protected List<RangePermission> permissionsOf(ConsulRequest request, KeyspaceView keys) {
+        return switch (request) {
+            case ConsulRequest.Execute(var operations) ->
+                operations.stream().map(ConsulModule::permissionOf).toList();
+            case ConsulRequest.CreateSession(var session) -> writing(ConsulView.nameOfSession(session.node()));
+            case ConsulRequest.DestroySession(var _, var node) -> writing(ConsulView.nameOfSession(node));
+            case ConsulRequest.FireEvent event -> writing(ConsulView.nameOfEvent(event.name()));
+            case ConsulRequest.PutQuery(var query, var replaces) ->
+                writing(
+                        ConsulView.nameOfQuery(query.name()),
+                        // The query answers for its name in any case.
+                        ConsulView.nameOfQuery(AsciiCase.lower(query.name())),
+                        ConsulView.nameOfQuery(Objects.requireNonNullElse(replaces, query.name())));
+            case ConsulRequest.DeleteQuery(var _, var name) -> writing(ConsulView.nameOfQuery(name));
+        };
+    }
+
+    private static List<RangePermission> writing(Bytes... names) {
+        return RangePermission.writing(List.of(names));
+    }
+
+    private static RangePermission permissionOf(KvOperation operation) {
+        Bytes name = ConsulView.nameOfKey(operation.key());
+        Verb verb = operation.verb();
+        return new RangePermission(
+                verb.isWrite() ? RangePermission.Access.WRITE : RangePermission.Access.READ,
+                verb == Verb.GET_TREE || verb == Verb.DELETE_TREE ? KeyRange.prefix(name) : KeyRange.single(name));
     }
 
     @Override
     public List<Bytes> namesOf(long lease, KeyspaceView keys) {
-        var session = new ConsulView(keys).sessionOf(lease);
-        var names = new ArrayList<Bytes>();
-        if (session != null) {
-            names.add(Bytes.utf8(RequestCodec.SESSION + session.node()));
+        return Stream.concat(
+                        sessionOf(lease, keys).map(session -> ConsulView.nameOfSession(session.node())),
+                        ENTRIES.attachedTo(keys, lease).stream().map(ConsulView::nameOfKey))
+                .toList();
+    }
+
+    /// Clients can delete, and end and create sessions, while there is no space.
+    @Override
+    protected boolean takesSpace(ConsulRequest request) {
+        return switch (request) {
+            case ConsulRequest.Execute(var operations) ->
+                operations.stream().anyMatch(each -> each.verb().takesSpace());
+            case ConsulRequest.FireEvent _, ConsulRequest.PutQuery _ -> true;
+            case ConsulRequest.CreateSession _, ConsulRequest.DestroySession _, ConsulRequest.DeleteQuery _ -> false;
+        };
+    }
+
+    static void requireAtMost(int max, int count, String what) {
+        if (count > max) {
+            throw new IllegalArgumentException(count + " " + what + ": at most " + max + " are allowed");
         }
-        for (Bytes key : keys.leaseKeys(lease)) {
-            if (ConsulKeys.isEntry(key)) {
-                names.add(Bytes.utf8(RequestCodec.KEY + ConsulKeys.text(key)));
-            }
-        }
-        return names;
     }
 
     @Override
-    public void checkInvariants(KeyspaceView keys) {
-        new ConsulInvariants(keys).check();
+    protected void check(KeyspaceView keys) {
+        SESSIONS.all()
+                .scan(keys)
+                .forEach(row -> require(
+                        row.lease() == row.value().lease() && keys.hasLease(row.lease()),
+                        row + " is attached to its lease"));
+        ENTRIES.all().scan(keys).forEach(row -> requireAttached(row, row.value().session(), keys));
+        QUERIES.all().scan(keys).forEach(row -> requireAttached(row, row.value().session(), keys));
+        LOCK_DELAYS.all().scan(keys).forEach(row -> {
+            var entry = ENTRIES.get(keys, row.key());
+            require(keys.hasLease(row.lease()), row + " has an end");
+            require(entry == null || entry.session() == null, "no session holds the lock during " + row);
+        });
+        QUERY_NAMES
+                .all()
+                .scan(keys)
+                .forEach(row -> require(
+                        QUERY_NAMES.where(row.key().lowerCase()).count(keys) == 1, row + " belongs to one query"));
+        require(EVENTS.all().count(keys) <= EVENTS_MAX, "only the last events are stored");
+        require(DELETIONS.all().count(keys) <= KvWriter.DELETION_FOLDERS_MAX, "the rows of deletions are limited");
+    }
+
+    private static void requireAttached(Row<?, ?> row, @Nullable UUID id, KeyspaceView keys) {
+        boolean hasEnded = id != null && !SESSIONS.contains(keys, id);
+        require(!hasEnded && row.lease() == leaseOf(id, keys), row + " has the lease of its session, and no other");
+    }
+
+    private static void require(boolean holds, String invariant) {
+        if (!holds) {
+            throw new IllegalStateException("does not hold: " + invariant);
+        }
     }
 }

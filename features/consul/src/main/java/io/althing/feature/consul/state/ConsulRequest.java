@@ -1,12 +1,16 @@
 package io.althing.feature.consul.state;
 
-import io.althing.store.command.Command;
+import io.althing.platform.encoding.Validated;
+import io.althing.platform.encoding.ValueCodec;
 import io.althing.store.data.Bytes;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// A request to [ConsulModule]. Each is one command of the log and has one [ConsulResponse].
+/// A request to [ConsulModule]. Its response is a [ConsulResponse] or a refusal.
+///
+/// While authentication is on, the caller must be allowed to write or read the keys `key/KEY`,
+/// `session/NODE`, `event/NAME` and `query/NAME`.
 public sealed interface ConsulRequest {
     int VALUE_BYTES_MAX = 512 << 10;
     int KEY_BYTES_MAX = 16 << 10;
@@ -15,23 +19,25 @@ public sealed interface ConsulRequest {
     int SESSION_BYTES_MAX = 64 << 10;
     int QUERY_BYTES_MAX = 64 << 10;
 
-    /// The command that carries this request. While authentication is on, the caller must be allowed
-    /// to write or read the keys `key/KEY`, `session/NODE`, `event/NAME` and `query/NAME`.
-    ///
-    /// @throws IllegalArgumentException with the reason if the request is larger than the limits above
-    default Command.ModuleRequest command() {
-        return RequestCodec.command(this);
-    }
-
     /// Executes operations on keys: all of them, in this order, or none.
-    record Execute(List<KvOperation> operations) implements ConsulRequest {
+    record Execute(List<KvOperation> operations) implements ConsulRequest, Validated {
         public Execute {
             operations = List.copyOf(operations);
+        }
+
+        @Override
+        public void validate() {
+            ConsulModule.requireAtMost(OPERATIONS_MAX, operations.size(), "operations");
         }
     }
 
     /// Creates a session and grants its lease.
-    record CreateSession(ConsulSession session) implements ConsulRequest {}
+    record CreateSession(ConsulSession session) implements ConsulRequest, Validated {
+        @Override
+        public void validate() {
+            ConsulModule.requireAtMost(SESSION_BYTES_MAX, ValueCodec.sizeOf(session), "bytes of a session");
+        }
+    }
 
     /// Ends a session. Its locks are released, as if it had expired.
     ///
@@ -42,12 +48,22 @@ public sealed interface ConsulRequest {
     ///
     /// @param random makes the id unique
     record FireEvent(long random, String name, Bytes payload, String nodeFilter, String serviceFilter, String tagFilter)
-            implements ConsulRequest {}
+            implements ConsulRequest, Validated {
+        @Override
+        public void validate() {
+            ConsulModule.requireAtMost(EVENT_BYTES_MAX, ValueCodec.sizeOf(this), "bytes of an event");
+        }
+    }
 
     /// Stores a prepared query.
     ///
     /// @param replaces the name of the stored one that it replaces; null if it is new
-    record PutQuery(PreparedQuery query, @Nullable String replaces) implements ConsulRequest {}
+    record PutQuery(PreparedQuery query, @Nullable String replaces) implements ConsulRequest, Validated {
+        @Override
+        public void validate() {
+            ConsulModule.requireAtMost(QUERY_BYTES_MAX, ValueCodec.sizeOf(query), "bytes of a query");
+        }
+    }
 
     /// @param name that of the query, else it is not found
     record DeleteQuery(UUID id, String name) implements ConsulRequest {}

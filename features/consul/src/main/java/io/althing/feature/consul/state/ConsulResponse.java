@@ -1,5 +1,7 @@
 package io.althing.feature.consul.state;
 
+import io.althing.platform.state.Refusal;
+import io.althing.platform.state.Refusal.Kind;
 import io.althing.store.command.ModuleResponse;
 import java.util.List;
 
@@ -18,16 +20,12 @@ public sealed interface ConsulResponse extends ModuleResponse {
 
     record Fired(UserEvent event) implements ConsulResponse {}
 
-    /// Nothing took effect.
+    /// Operations on keys have failed, so none took effect.
     ///
     /// @param errors of all operations that failed, in order
     record Failed(List<OperationError> errors) implements ConsulResponse {
         public Failed {
             errors = List.copyOf(errors);
-        }
-
-        static Failed of(Reason reason) {
-            return new Failed(List.of(new OperationError(0, reason)));
         }
 
         @Override
@@ -37,28 +35,36 @@ public sealed interface ConsulResponse extends ModuleResponse {
     }
 
     /// @param operation its position
-    record OperationError(int operation, Reason reason) {}
+    record OperationError(int operation, Refusal refusal) {}
 
-    enum Reason {
-        NO_SUCH_KEY,
-        KEY_EXISTS,
+    enum Reason implements Refusal.Reason {
+        NO_SUCH_KEY(Kind.NOT_FOUND),
+        KEY_EXISTS(Kind.ALREADY_EXISTS),
         /// The key has another change revision, or does not exist.
-        CHANGED,
+        CHANGED(Kind.ABORTED),
         /// Another session holds the lock.
-        LOCK_HELD,
+        LOCK_HELD(Kind.FAILED_PRECONDITION),
         /// The last holder has lost its session a short time ago.
-        LOCK_DELAY,
-        /// The session does not hold the lock.
-        LOCK_NOT_HELD,
-        NO_SUCH_SESSION,
-        SESSION_EXISTS,
-        NO_SUCH_QUERY,
-        QUERY_EXISTS,
-        /// Another query has this name.
-        QUERY_NAME_TAKEN,
-        /// The name has more than [PreparedQuery#NAME_LENGTH_MAX] characters.
-        QUERY_NAME_TOO_LONG,
+        LOCK_DELAY(Kind.FAILED_PRECONDITION),
+        LOCK_NOT_HELD(Kind.FAILED_PRECONDITION),
+        NO_SUCH_SESSION(Kind.NOT_FOUND),
+        SESSION_EXISTS(Kind.ALREADY_EXISTS),
+        NO_SUCH_QUERY(Kind.NOT_FOUND),
+        QUERY_EXISTS(Kind.ALREADY_EXISTS),
+        QUERY_NAME_TAKEN(Kind.ALREADY_EXISTS),
+        QUERY_NAME_TOO_LONG(Kind.INVALID_ARGUMENT),
         /// The operations read more than one response can have.
-        RESULT_TOO_LARGE
+        RESULT_TOO_LARGE(Kind.RESOURCE_EXHAUSTED);
+
+        private final Kind kind;
+
+        Reason(Kind kind) {
+            this.kind = kind;
+        }
+
+        @Override
+        public Kind kind() {
+            return kind;
+        }
     }
 }

@@ -1,13 +1,24 @@
 package io.althing.feature.consul.state;
 
+import static io.althing.feature.consul.state.ConsulTables.DELETIONS;
+import static io.althing.feature.consul.state.ConsulTables.ENTRIES;
+import static io.althing.feature.consul.state.ConsulTables.EVENTS;
+import static io.althing.feature.consul.state.ConsulTables.LAST_CHANGES;
+import static io.althing.feature.consul.state.ConsulTables.QUERIES;
+import static io.althing.feature.consul.state.ConsulTables.QUERY_NAMES;
+import static io.althing.feature.consul.state.ConsulTables.SESSIONS;
+
+import io.althing.feature.consul.state.ConsulTables.Change;
+import io.althing.platform.state.Row;
+import io.althing.platform.state.Slice;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
-import io.althing.store.data.KeyValue;
 import io.althing.store.module.AsciiCase;
 import io.althing.store.module.KeyspaceView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads keys, sessions, events and prepared queries in one state of the store:
@@ -22,161 +33,121 @@ public final class ConsulView {
         this.keys = keys;
     }
 
-    /// The name that a caller must be allowed to read: also as a prefix, for all keys that begin so.
+    /// Returns the name that permissions have for a key. It is a prefix of the names of all keys that
+    /// begin with this one.
     public static Bytes nameOfKey(String key) {
-        return Bytes.utf8(RequestCodec.KEY + key);
+        return Bytes.utf8("key/" + key);
     }
 
-    /// The name for sessions of this node.
+    /// Returns the name that permissions have for the sessions of a node.
     public static Bytes nameOfSession(String node) {
-        return Bytes.utf8(RequestCodec.SESSION + node);
+        return Bytes.utf8("session/" + node);
     }
 
     public static Bytes nameOfEvent(String name) {
-        return Bytes.utf8(RequestCodec.EVENT + name);
+        return Bytes.utf8("event/" + name);
     }
 
     public static Bytes nameOfQuery(String name) {
-        return Bytes.utf8(RequestCodec.QUERY + name);
+        return Bytes.utf8("query/" + name);
     }
 
     public @Nullable KvEntry entry(String key) {
-        var pair = keys.get(ConsulKeys.entry(key));
-        return pair == null ? null : RecordCodec.entry(pair);
+        var row = ENTRIES.row(keys, key);
+        return row == null ? null : KvEntry.of(row);
     }
 
-    /// At most `limit` entries whose keys begin with the prefix, in order.
-    ///
-    /// @param after a key: only later ones are returned; null for all
-    public List<KvEntry> entries(String prefix, @Nullable String after, int limit) {
-        var range = ConsulKeys.entries(prefix);
-        var rest = after == null ? range : new KeyRange(ConsulKeys.next(ConsulKeys.entry(after)), range.to());
-        return keys.range(rest, limit).stream().map(RecordCodec::entry).toList();
+    /// Returns the entries whose keys begin with the prefix, in order. Each is loaded when the stream
+    /// reaches it.
+    public Stream<KvEntry> entries(String prefix) {
+        return ENTRIES.startingWith(prefix).scan(keys).map(KvEntry::of);
     }
 
-    public int count(String prefix) {
-        return keys.count(ConsulKeys.entries(prefix));
-    }
-
-    /// The keys that begin with the prefix. Of those that have the separator after it, only the part up
-    /// to the separator is returned, once.
+    /// Returns the keys that begin with the prefix. Of those that have the separator after it, only the
+    /// part up to the separator is returned, once.
     ///
     /// @param separator empty for none
     public List<String> keys(String prefix, String separator) {
-        var range = ConsulKeys.entries(prefix);
+        var rest = ENTRIES.startingWith(prefix);
         if (separator.isEmpty()) {
-            return keys.rangeWithoutValues(range, Integer.MAX_VALUE).stream()
-                    .map(pair -> ConsulKeys.text(pair.key()))
-                    .toList();
+            return rest.keys(keys, Integer.MAX_VALUE);
         }
         var found = new ArrayList<String>();
-        var from = range.from();
-        while (true) {
-            var first = keys.rangeWithoutValues(new KeyRange(from, range.to()), 1);
-            if (first.isEmpty()) {
-                return found;
-            }
-            String key = ConsulKeys.text(first.getFirst().key());
-            int end = key.indexOf(separator, prefix.length());
-            if (end < 0) {
-                found.add(key);
-                from = ConsulKeys.next(first.getFirst().key());
-            } else {
-                String group = key.substring(0, end + separator.length());
-                found.add(group);
-                from = ConsulKeys.afterAll(group);
-            }
+        for (var row = rest.first(keys); row != null; row = rest.first(keys)) {
+            int end = row.key().indexOf(separator, prefix.length());
+            String name = end < 0 ? row.key() : row.key().substring(0, end + separator.length());
+            found.add(name);
+            rest = end < 0 ? rest.after(name) : rest.beyond(ENTRIES.startingWith(name));
         }
+        return found;
     }
 
-    /// The last change of a key, or a later deletion of another one.
+    /// Returns the revision of the last change of a key, or of a later deletion of another one.
     public long revisionOfKey(String key) {
-        long revision = changeRevision(ConsulKeys.entry(key));
+        long revision = lastChange(ENTRIES.where(key));
         return revision == 0 ? lastDeletion(key) : revision;
     }
 
     public static KeyRange changesOfKey(String key) {
-        return KeyRange.single(ConsulKeys.entry(key));
+        return KeyRange.single(ENTRIES.bytesOf(key));
     }
 
-    /// The last change of the keys that begin with the prefix, or a later deletion of another one.
+    /// Returns the revision of the last change of the keys that begin with the prefix, or of a later
+    /// deletion of another one.
     public long revisionOfKeys(String prefix) {
-        long last = lastDeletion(prefix);
-        for (KeyValue pair : keys.rangeWithoutValues(ConsulKeys.entries(prefix), Integer.MAX_VALUE)) {
-            last = Math.max(last, pair.modRevision());
-        }
-        var deletions = KeyRange.prefix(ConsulKeys.deletion(prefix));
-        for (KeyValue pair : keys.rangeWithoutValues(deletions, Integer.MAX_VALUE)) {
-            last = Math.max(last, pair.modRevision());
-        }
-        return last;
+        long deletion = Math.max(lastDeletion(prefix), lastChange(DELETIONS.startingWith(prefix)));
+        return Math.max(deletion, lastChange(ENTRIES.startingWith(prefix)));
     }
 
     public static KeyRange changesOfKeys(String prefix) {
-        return ConsulKeys.entries(prefix);
+        return ENTRIES.startingWith(prefix).range();
     }
 
     private long lastDeletion(String key) {
         return Math.max(
-                changeRevision(ConsulKeys.OTHER_DELETIONS),
-                changeRevision(ConsulKeys.deletion(ConsulKeys.folder(key))));
+                lastChange(LAST_CHANGES.where(Change.OTHER_DELETIONS)),
+                lastChange(DELETIONS.where(ConsulTables.folderOf(key))));
     }
 
-    /// Returns 0 for a key that does not exist.
-    private long changeRevision(Bytes key) {
-        var pairs = keys.rangeWithoutValues(KeyRange.single(key), 1);
-        return pairs.isEmpty() ? 0 : pairs.getFirst().modRevision();
+    /// Returns 0 if there are no rows. Reads nothing from the disk.
+    private long lastChange(Slice<?, ?> rows) {
+        return rows.scan(keys).mapToLong(Row::modRevision).max().orElse(0);
     }
 
     /// Executes operations that only read.
     public ConsulResponse read(List<KvOperation> operations) {
-        return new KvTransaction(this, null).execute(operations);
+        return new KvTransaction(keys, null).execute(operations);
     }
 
     public @Nullable Versioned<ConsulSession> session(UUID id) {
-        var pair = keys.get(ConsulKeys.session(id));
-        return pair == null ? null : RecordCodec.session(pair);
-    }
-
-    /// The session that ends with this lease; null if it is not one of a session.
-    public @Nullable ConsulSession sessionOf(long lease) {
-        for (Bytes key : keys.leaseKeys(lease)) {
-            var pair = ConsulKeys.isSession(key) ? keys.get(key) : null;
-            if (pair != null) {
-                return RecordCodec.session(pair).value();
-            }
-        }
-        return null;
+        var row = SESSIONS.row(keys, id);
+        return row == null ? null : Versioned.of(row);
     }
 
     public List<Versioned<ConsulSession>> sessions() {
-        return keys.range(KeyRange.prefix(ConsulKeys.SESSIONS), Integer.MAX_VALUE).stream()
-                .map(RecordCodec::session)
-                .toList();
+        return SESSIONS.all().scan(keys).map(Versioned::of).toList();
     }
 
     public long revisionOfSessions() {
-        return changeRevision(ConsulKeys.LAST_SESSION_CHANGE);
+        return lastChange(LAST_CHANGES.where(Change.SESSIONS));
     }
 
     public static KeyRange changesOfSessions() {
-        return KeyRange.single(ConsulKeys.LAST_SESSION_CHANGE);
+        return KeyRange.single(LAST_CHANGES.bytesOf(Change.SESSIONS));
     }
 
-    /// The last 256 events, the oldest first.
+    /// Returns the last 256 events, the oldest first.
     public List<UserEvent> events() {
-        return keys.range(KeyRange.prefix(ConsulKeys.EVENTS), Integer.MAX_VALUE).stream()
-                .map(RecordCodec::event)
-                .toList();
+        return EVENTS.all().values(keys, Integer.MAX_VALUE);
     }
 
     public static KeyRange changesOfEvents() {
-        return KeyRange.prefix(ConsulKeys.EVENTS);
+        return EVENTS.all().range();
     }
 
     public @Nullable Versioned<PreparedQuery> query(UUID id) {
-        var pair = keys.get(ConsulKeys.query(id));
-        return pair == null ? null : RecordCodec.query(pair);
+        var row = QUERIES.row(keys, id);
+        return row == null ? null : Versioned.of(row);
     }
 
     /// Finds the query with this name, else the template with the longest name that it begins with.
@@ -196,34 +167,21 @@ public final class ConsulView {
         return null;
     }
 
-    /// Prefers the exact spelling: earlier builds accepted names that differ only in case.
     @Nullable
     Versioned<PreparedQuery> queryNamed(String name) {
-        var pair = keys.get(ConsulKeys.queryName(name));
-        if (pair == null) {
-            pair = keys.get(ConsulKeys.queryName(AsciiCase.lower(name)));
-        }
-        if (pair == null) {
-            pair = keys.get(ConsulKeys.foldedQueryName(name));
-        }
-        return pair == null ? null : query(ConsulKeys.id(pair.value()));
+        var row = QUERY_NAMES.where(AsciiCase.lower(name)).first(keys);
+        return row == null ? null : query(row.key().id());
     }
 
     public List<Versioned<PreparedQuery>> queries() {
-        return keys.range(KeyRange.prefix(ConsulKeys.QUERIES), Integer.MAX_VALUE).stream()
-                .map(RecordCodec::query)
-                .toList();
+        return QUERIES.all().scan(keys).map(Versioned::of).toList();
     }
 
     public long revisionOfQueries() {
-        return changeRevision(ConsulKeys.LAST_QUERY_CHANGE);
+        return lastChange(LAST_CHANGES.where(Change.QUERIES));
     }
 
     public static KeyRange changesOfQueries() {
-        return KeyRange.single(ConsulKeys.LAST_QUERY_CHANGE);
-    }
-
-    long revision() {
-        return keys.revision();
+        return KeyRange.single(LAST_CHANGES.bytesOf(Change.QUERIES));
     }
 }

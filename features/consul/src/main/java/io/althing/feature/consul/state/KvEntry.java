@@ -1,5 +1,7 @@
 package io.althing.feature.consul.state;
 
+import io.althing.feature.consul.state.ConsulTables.Content;
+import io.althing.platform.state.Row;
 import io.althing.store.data.Bytes;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -18,12 +20,19 @@ public record KvEntry(
         @Nullable UUID session,
         long createRevision,
         long changeRevision) {
-    static KvEntry missing(String key) {
-        return new KvEntry(key, Bytes.EMPTY, 0, 0, null, 0, 0);
+    static KvEntry of(Row<String, Content> row) {
+        return of(row.key(), row.value(), row.createRevision(), row.modRevision());
     }
 
-    KvEntry released() {
-        return new KvEntry(key, value, flags, lockIndex, null, createRevision, changeRevision);
+    static KvEntry of(String key, Content content, long createRevision, long changeRevision) {
+        return new KvEntry(
+                key,
+                content.value(),
+                content.flags(),
+                content.lockIndex(),
+                content.session(),
+                createRevision,
+                changeRevision);
     }
 
     KvEntry withoutValue() {

@@ -1,5 +1,6 @@
 package io.althing.feature.consul.state;
 
+import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Bytes;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +18,7 @@ public record KvOperation(
         Bytes value,
         long flags,
         long index,
-        @Nullable UUID session) {
-    /// Ordinals are on disk: constants are only ever added at the end.
+        @Nullable UUID session) implements Validated {
     public enum Verb {
         SET(true),
         CAS(true),
@@ -44,13 +44,19 @@ public record KvOperation(
             return isWrite;
         }
 
-        boolean isDelete() {
-            return this == DELETE || this == DELETE_TREE || this == DELETE_CAS;
+        boolean takesSpace() {
+            return this == SET || this == CAS || this == LOCK;
         }
     }
 
     /// For verbs that need only a key.
     public static KvOperation of(Verb verb, String key) {
         return new KvOperation(verb, key, Bytes.EMPTY, 0, 0, null);
+    }
+
+    @Override
+    public void validate() {
+        ConsulModule.requireAtMost(ConsulRequest.VALUE_BYTES_MAX, value.length(), "bytes of a value");
+        ConsulModule.requireAtMost(ConsulRequest.KEY_BYTES_MAX, key.length(), "characters of a key");
     }
 }

@@ -2,126 +2,126 @@ package io.althing.feature.consul.state;
 
 import io.althing.feature.consul.state.ConsulResponse.OperationError;
 import io.althing.feature.consul.state.ConsulResponse.Reason;
+import io.althing.feature.consul.state.ConsulTables.Content;
+import io.althing.platform.state.RefusalException;
+import io.althing.store.module.KeyspaceView;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Executes operations on keys: all of them or none. After one that fails, the others are executed,
-/// too, so that the client learns all errors.
+/// Executes operations on keys. After one that fails, the others are executed, too, so that the client
+/// learns all errors. The texts of refusals are those that Consul's clients know.
 final class KvTransaction {
     /// Every member reads the results, only one sends them.
     private static final long RESULT_BYTES_MAX = 32L << 20;
 
     private static final int ENTRY_OVERHEAD_BYTES = 100;
 
+    private final KeyspaceView keys;
     private final ConsulView view;
     private final @Nullable KvWriter writer;
     private long resultBytes;
 
     /// @param writer null if all operations only read
-    KvTransaction(ConsulView view, @Nullable KvWriter writer) {
-        this.view = view;
+    KvTransaction(KeyspaceView keys, @Nullable KvWriter writer) {
+        this.keys = keys;
+        this.view = new ConsulView(keys);
         this.writer = writer;
     }
 
     ConsulResponse execute(List<KvOperation> operations) {
         var results = new ArrayList<List<KvEntry>>(operations.size());
         var errors = new ArrayList<OperationError>();
-        // A write makes all its checks before it changes anything, so a single one needs no savepoint.
-        var savepoint = writer != null && operations.size() > 1 ? writer.savepoint() : null;
         for (int i = 0; i < operations.size(); i++) {
             try {
                 results.add(execute(operations.get(i)));
-            } catch (RefusedException e) {
-                errors.add(new OperationError(i, e.reason));
+            } catch (RefusalException e) {
+                errors.add(new OperationError(i, e.refusal()));
             }
         }
-        if (errors.isEmpty()) {
-            return new ConsulResponse.Done(view.revision(), results);
-        }
-        if (savepoint != null) {
-            savepoint.run();
-        }
-        return new ConsulResponse.Failed(errors);
+        return errors.isEmpty() ? new ConsulResponse.Done(keys.revision(), results) : new ConsulResponse.Failed(errors);
     }
 
-    private List<KvEntry> execute(KvOperation operation) throws RefusedException {
+    private List<KvEntry> execute(KvOperation operation) {
         String key = operation.key();
         return switch (operation.verb()) {
             case GET -> List.of(read(existing(key)));
             case GET_OR_EMPTY -> {
                 var entry = view.entry(key);
-                yield List.of(entry == null ? KvEntry.missing(key) : read(entry));
+                yield List.of(entry == null ? KvEntry.of(key, Content.NONE, 0, 0) : read(entry));
             }
-            case GET_TREE -> readTree(key);
+            case GET_TREE -> view.entries(key).map(this::read).toList();
             case CHECK_INDEX -> {
                 var entry = existing(key);
-                require(entry.changeRevision() == operation.index(), Reason.CHANGED);
+                requireIndex(operation, entry);
                 yield List.of(entry.withoutValue());
             }
-            case CHECK_SESSION -> {
-                var entry = existing(key);
-                var session = operation.session();
-                require(session != null && session.equals(entry.session()), Reason.LOCK_NOT_HELD);
-                yield List.of(entry.withoutValue());
-            }
+            case CHECK_SESSION -> List.of(held(operation, existing(key)).withoutValue());
             case CHECK_NOT_EXISTS -> {
-                require(view.entry(key) == null, Reason.KEY_EXISTS);
+                if (ConsulTables.ENTRIES.contains(keys, key)) {
+                    throw Reason.KEY_EXISTS.because("key \"" + key + "\" exists");
+                }
                 yield List.of();
             }
-            case SET, CAS, LOCK, UNLOCK, DELETE, DELETE_TREE, DELETE_CAS -> {
-                if (writer == null) {
-                    throw new IllegalArgumentException(operation.verb() + " writes: send a request");
+            case SET -> List.of(writer().set(operation, view.entry(key)));
+            case CAS -> {
+                var entry = view.entry(key);
+                requireIndex(operation, entry);
+                yield List.of(writer().set(operation, entry));
+            }
+            case LOCK -> List.of(writer().lock(operation, view.entry(key)));
+            case UNLOCK -> List.of(writer().unlock(operation, held(operation, view.entry(key))));
+            case DELETE -> delete(List.of(key));
+            case DELETE_TREE -> delete(view.keys(key, ""));
+            case DELETE_CAS -> {
+                if (view.entry(key) instanceof KvEntry entry) {
+                    requireIndex(operation, entry);
                 }
-                yield writer.write(operation);
+                yield delete(List.of(key));
             }
         };
     }
 
-    private KvEntry existing(String key) throws RefusedException {
+    private KvWriter writer() {
+        if (writer == null) {
+            throw new IllegalArgumentException("an operation writes: send a request");
+        }
+        return writer;
+    }
+
+    private List<KvEntry> delete(List<String> names) {
+        names.forEach(writer()::delete);
+        return List.of();
+    }
+
+    private KvEntry existing(String key) {
         var entry = view.entry(key);
         if (entry == null) {
-            throw new RefusedException(Reason.NO_SUCH_KEY);
+            throw Reason.NO_SUCH_KEY.because("key \"" + key + "\" doesn't exist");
         }
         return entry;
     }
 
-    private List<KvEntry> readTree(String prefix) throws RefusedException {
-        var entries = new ArrayList<KvEntry>();
-        String last = null;
-        while (true) {
-            // One by one: each may be large.
-            var next = view.entries(prefix, last, 1);
-            if (next.isEmpty()) {
-                return entries;
-            }
-            entries.add(read(next.getFirst()));
-            last = next.getFirst().key();
+    private static void requireIndex(KvOperation operation, @Nullable KvEntry entry) {
+        if (operation.index() != (entry == null ? 0 : entry.changeRevision())) {
+            throw Reason.CHANGED.because("failed to change key \"" + operation.key() + "\", index is stale");
         }
     }
 
-    private KvEntry read(KvEntry entry) throws RefusedException {
+    /// Returns the entry if the session of the operation holds its lock.
+    private static KvEntry held(KvOperation operation, @Nullable KvEntry entry) {
+        if (entry == null || entry.session() == null || !entry.session().equals(operation.session())) {
+            throw Reason.LOCK_NOT_HELD.because("the session does not hold the lock of key \"" + operation.key() + "\"");
+        }
+        return entry;
+    }
+
+    private KvEntry read(KvEntry entry) {
         resultBytes +=
                 ENTRY_OVERHEAD_BYTES + entry.key().length() + entry.value().length();
-        require(resultBytes <= RESULT_BYTES_MAX, Reason.RESULT_TOO_LARGE);
+        if (resultBytes > RESULT_BYTES_MAX) {
+            throw Reason.RESULT_TOO_LARGE.because("the result is too large: read fewer keys");
+        }
         return entry;
-    }
-
-    static void require(boolean holds, Reason otherwise) throws RefusedException {
-        if (!holds) {
-            throw new RefusedException(otherwise);
-        }
-    }
-
-    /// An operation is refused and has changed nothing.
-    static final class RefusedException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        private final Reason reason;
-
-        RefusedException(Reason reason) {
-            super(null, null, false, false);
-            this.reason = reason;
-        }
     }
 }

@@ -1,19 +1,23 @@
 package io.althing.feature.consul.state;
 
+import static io.althing.feature.consul.state.ConsulTables.DELETIONS;
+import static io.althing.feature.consul.state.ConsulTables.ENTRIES;
+import static io.althing.feature.consul.state.ConsulTables.LAST_CHANGES;
+import static io.althing.feature.consul.state.ConsulTables.LOCK_DELAYS;
+
 import io.althing.feature.consul.state.ConsulResponse.Reason;
-import io.althing.feature.consul.state.KvTransaction.RefusedException;
-import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyRange;
-import io.althing.store.data.KeyValue;
+import io.althing.feature.consul.state.ConsulTables.Change;
+import io.althing.feature.consul.state.ConsulTables.Content;
+import io.althing.platform.state.Empty;
 import io.althing.store.module.Workspace;
-import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Writes keys and their locks. A locked key is attached to the lease of its session.
+/// Writes keys and their locks. Its methods return the written entry without its value.
 final class KvWriter {
     /// Deletions are stored by folder, so that blocking queries on other folders do not end. When
-    /// there are too many folders, one record replaces them.
+    /// there are too many folders, one row replaces them.
     static final int DELETION_FOLDERS_MAX = 1_000;
 
     private final Workspace keys;
@@ -22,129 +26,77 @@ final class KvWriter {
         this.keys = keys;
     }
 
-    Runnable savepoint() {
-        return keys.savepoint();
-    }
-
-    /// Executes an operation that writes. Returns the written entry without its value.
-    List<KvEntry> write(KvOperation operation) throws RefusedException {
-        String key = operation.key();
-        var before = operation.verb() == KvOperation.Verb.DELETE_TREE ? null : keys.get(ConsulKeys.entry(key));
-        return switch (operation.verb()) {
-            case SET -> List.of(set(operation, before));
-            case CAS -> {
-                KvTransaction.require(changeRevision(before) == operation.index(), Reason.CHANGED);
-                yield List.of(set(operation, before));
-            }
-            case LOCK -> List.of(lock(operation, before));
-            case UNLOCK -> List.of(unlock(operation, before));
-            case DELETE -> {
-                delete(key);
-                yield List.of();
-            }
-            case DELETE_CAS -> {
-                KvTransaction.require(before == null || before.modRevision() == operation.index(), Reason.CHANGED);
-                delete(key);
-                yield List.of();
-            }
-            case DELETE_TREE -> {
-                keys.rangeWithoutValues(ConsulKeys.entries(key), Integer.MAX_VALUE)
-                        .forEach(pair -> delete(ConsulKeys.text(pair.key())));
-                yield List.of();
-            }
-            case GET, GET_OR_EMPTY, GET_TREE, CHECK_INDEX, CHECK_SESSION, CHECK_NOT_EXISTS ->
-                throw new IllegalArgumentException(operation.verb() + " only reads");
-        };
-    }
-
-    private static long changeRevision(@Nullable KeyValue pair) {
-        return pair == null ? 0 : pair.modRevision();
-    }
-
     /// Locks are advisory: the entry stays locked by its session.
-    private KvEntry set(KvOperation operation, @Nullable KeyValue before) {
-        var session = before == null ? null : RecordCodec.entry(before).session();
-        return put(operation, 0, session, before == null ? 0 : before.lease(), before);
+    KvEntry set(KvOperation operation, @Nullable KvEntry before) {
+        UUID holder = before == null ? null : before.session();
+        return put(operation, 0, holder, ConsulModule.leaseOf(holder, keys), before);
     }
 
-    private KvEntry lock(KvOperation operation, @Nullable KeyValue before) throws RefusedException {
+    KvEntry lock(KvOperation operation, @Nullable KvEntry before) {
         String key = operation.key();
-        var id = operation.session();
-        var session = id == null ? null : keys.get(ConsulKeys.session(id));
+        UUID session = operation.session();
         if (session == null) {
-            throw new RefusedException(Reason.NO_SUCH_SESSION);
+            throw Reason.NO_SUCH_SESSION.because("missing session");
         }
-        KvTransaction.require(keys.count(KeyRange.single(ConsulKeys.lockDelay(key))) == 0, Reason.LOCK_DELAY);
-        var entry = before == null ? KvEntry.missing(key) : RecordCodec.entry(before);
-        var holder = entry.session();
-        KvTransaction.require(holder == null || holder.equals(id), Reason.LOCK_HELD);
-        long lockIndex = holder == null ? entry.lockIndex() + 1 : entry.lockIndex();
-        return put(operation, lockIndex, id, session.lease(), before);
+        long lease = ConsulModule.leaseOf(session, keys);
+        if (LOCK_DELAYS.contains(keys, key)) {
+            throw Reason.LOCK_DELAY.because("failed to lock key \"" + key + "\" due to lock delay");
+        }
+        UUID holder = before == null ? null : before.session();
+        if (holder != null && !holder.equals(session)) {
+            throw Reason.LOCK_HELD.because("failed to lock key \"" + key + "\", lock is already held");
+        }
+        long lockIndex = before == null ? 0 : before.lockIndex();
+        return put(operation, holder == null ? lockIndex + 1 : lockIndex, session, lease, before);
     }
 
-    private KvEntry unlock(KvOperation operation, @Nullable KeyValue before) throws RefusedException {
-        var entry = before == null ? null : RecordCodec.entry(before);
-        var session = operation.session();
-        if (entry == null || session == null || !session.equals(entry.session())) {
-            throw new RefusedException(Reason.LOCK_NOT_HELD);
-        }
-        return put(operation, entry.lockIndex(), null, 0, before);
+    KvEntry unlock(KvOperation operation, KvEntry before) {
+        return put(operation, before.lockIndex(), null, 0, before);
     }
 
     /// Writes the value and flags of an operation. What changes nothing makes no new revision.
     private KvEntry put(
-            KvOperation operation, long lockIndex, @Nullable UUID session, long lease, @Nullable KeyValue before) {
-        long create = before == null ? keys.nextRevision() : before.createRevision();
-        var entry = new KvEntry(
-                operation.key(), operation.value(), operation.flags(), lockIndex, session, create, keys.nextRevision());
-        var value = RecordCodec.encode(entry);
-        if (before != null && before.value().equals(value)) {
-            return RecordCodec.entry(before).withoutValue();
+            KvOperation operation, long lockIndex, @Nullable UUID session, long lease, @Nullable KvEntry before) {
+        String key = operation.key();
+        var content = new Content(operation.value(), operation.flags(), lockIndex, session);
+        long created = before == null ? keys.nextRevision() : before.createRevision();
+        if (before != null && before.equals(KvEntry.of(key, content, created, before.changeRevision()))) {
+            return before.withoutValue();
         }
-        keys.put(ConsulKeys.entry(operation.key()), value, lease);
-        return entry.withoutValue();
+        ENTRIES.put(keys, key, content, lease);
+        return KvEntry.of(key, content, created, keys.nextRevision()).withoutValue();
     }
 
-    private void delete(String key) {
-        var entryKey = ConsulKeys.entry(key);
-        if (keys.count(KeyRange.single(entryKey)) > 0) {
-            keys.delete(entryKey);
-            noteDeletion(key);
-        }
-    }
-
-    private void noteDeletion(String key) {
-        var deletion = ConsulKeys.deletion(ConsulKeys.folder(key));
-        var known = keys.rangeWithoutValues(KeyRange.single(deletion), 1);
-        if (!known.isEmpty() && known.getFirst().modRevision() == keys.nextRevision()) {
+    void delete(String key) {
+        if (!ENTRIES.contains(keys, key)) {
             return;
         }
-        var all = KeyRange.prefix(ConsulKeys.DELETIONS);
-        if (known.isEmpty() && keys.count(all) >= DELETION_FOLDERS_MAX) {
-            keys.rangeWithoutValues(all, Integer.MAX_VALUE).forEach(pair -> keys.delete(pair.key()));
-            keys.put(ConsulKeys.OTHER_DELETIONS, Bytes.EMPTY);
-        } else {
-            keys.put(deletion, Bytes.EMPTY);
+        ENTRIES.delete(keys, key);
+        String folder = ConsulTables.folderOf(key);
+        var known = DELETIONS.where(folder).first(keys);
+        if (known == null && DELETIONS.all().count(keys) >= DELETION_FOLDERS_MAX) {
+            DELETIONS.all().delete(keys, Integer.MAX_VALUE);
+            LAST_CHANGES.add(keys, Change.OTHER_DELETIONS);
+        } else if (known == null || known.modRevision() != keys.nextRevision()) {
+            DELETIONS.add(keys, folder);
         }
     }
 
     /// Releases or deletes the keys that a session has locked, before its lease ends.
     void sessionEnds(ConsulSession session) {
         long delay = 0;
-        for (Bytes key : keys.leaseKeys(session.lease())) {
-            var pair = ConsulKeys.isEntry(key) ? keys.get(key) : null;
-            if (pair == null) {
-                continue;
-            }
-            var entry = RecordCodec.entry(pair);
+        for (String key : ENTRIES.attachedTo(keys, session.lease())) {
             if (session.deletesKeys()) {
-                delete(entry.key());
+                delete(key);
             } else {
-                keys.put(key, RecordCodec.encode(entry.released()));
+                ENTRIES.put(
+                        keys,
+                        key,
+                        Objects.requireNonNull(ENTRIES.get(keys, key)).released());
             }
             if (!session.lockDelay().isZero()) {
                 delay = delay == 0 ? keys.grantLease(session.lockDelay()) : delay;
-                keys.put(ConsulKeys.lockDelay(entry.key()), Bytes.EMPTY, delay);
+                LOCK_DELAYS.put(keys, key, Empty.VALUE, delay);
             }
         }
     }

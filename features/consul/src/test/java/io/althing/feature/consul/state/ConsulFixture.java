@@ -3,11 +3,12 @@ package io.althing.feature.consul.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.feature.consul.state.ConsulResponse.OperationError;
-import io.althing.feature.consul.state.ConsulResponse.Reason;
 import io.althing.feature.consul.state.KvOperation.Verb;
+import io.althing.platform.state.Refusal;
 import io.althing.store.Store;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import io.althing.store.engine.MemoryDirectory;
 import io.althing.store.module.StateMachineModules;
@@ -17,7 +18,7 @@ import java.util.UUID;
 
 /// A store in memory with the module, and short methods for tests.
 final class ConsulFixture {
-    final ConsulModule module = new ConsulModule();
+    final ConsulModule module = ConsulModule.MACHINE;
     final Store store = Store.open(new MemoryDirectory().open(), StateMachineModules.of(module));
     private long index;
     private long lastId;
@@ -28,8 +29,8 @@ final class ConsulFixture {
         return result;
     }
 
-    ConsulResponse send(ConsulRequest request) {
-        return (ConsulResponse) ((CommandResult.ModuleResult) apply(request.command())).response();
+    ModuleResponse send(ConsulRequest request) {
+        return ((CommandResult.ModuleResult) apply(module.command(request))).response();
     }
 
     ConsulView view() {
@@ -45,17 +46,20 @@ final class ConsulFixture {
 
     /// Executes operations of which some fail.
     List<OperationError> errors(KvOperation... operations) {
-        return errors(new ConsulRequest.Execute(List.of(operations)));
-    }
-
-    List<OperationError> errors(ConsulRequest request) {
-        var response = send(request);
+        var response = send(new ConsulRequest.Execute(List.of(operations)));
         assertThat(response).isInstanceOf(ConsulResponse.Failed.class);
         return ((ConsulResponse.Failed) response).errors();
     }
 
-    Reason error(KvOperation operation) {
-        return errors(operation).getFirst().reason();
+    Refusal.Reason error(KvOperation operation) {
+        return errors(operation).getFirst().refusal().reason();
+    }
+
+    /// Sends a request that is refused.
+    Refusal.Reason refusal(ConsulRequest request) {
+        var response = send(request);
+        assertThat(response).isInstanceOf(Refusal.class);
+        return ((Refusal) response).reason();
     }
 
     KvEntry entry(String key) {

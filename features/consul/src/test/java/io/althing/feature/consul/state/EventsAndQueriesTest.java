@@ -3,6 +3,8 @@ package io.althing.feature.consul.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.feature.consul.state.ConsulResponse.Reason;
+import io.althing.platform.state.Refusal;
+import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import java.util.List;
 import java.util.Map;
@@ -61,12 +63,12 @@ class EventsAndQueriesTest {
         return new PreparedQuery(new UUID(7, id), name, session, "token", template, target, "10s");
     }
 
-    private ConsulResponse put(PreparedQuery query, @Nullable String replaces) {
+    private ModuleResponse put(PreparedQuery query, @Nullable String replaces) {
         return consul.send(new ConsulRequest.PutQuery(query, replaces));
     }
 
-    private static ConsulResponse failed(Reason reason) {
-        return ConsulResponse.Failed.of(reason);
+    private Refusal.Reason refusal(PreparedQuery query, @Nullable String replaces) {
+        return consul.refusal(new ConsulRequest.PutQuery(query, replaces));
     }
 
     @Test
@@ -89,9 +91,9 @@ class EventsAndQueriesTest {
     @Test
     void aNameBelongsToOneQuery() {
         put(query(1, "web", false, null), null);
-        assertThat(put(query(2, "web", false, null), null)).isEqualTo(failed(Reason.QUERY_NAME_TAKEN));
-        assertThat(put(query(1, "web", false, null), null)).isEqualTo(failed(Reason.QUERY_EXISTS));
-        assertThat(put(query(3, "db", false, null), "db")).isEqualTo(failed(Reason.NO_SUCH_QUERY));
+        assertThat(refusal(query(2, "web", false, null), null)).isEqualTo(Reason.QUERY_NAME_TAKEN);
+        assertThat(refusal(query(1, "web", false, null), null)).isEqualTo(Reason.QUERY_EXISTS);
+        assertThat(refusal(query(3, "db", false, null), "db")).isEqualTo(Reason.NO_SUCH_QUERY);
 
         put(query(1, "new", false, null), "web");
         assertThat(consul.view().queryFor("web")).isNull();
@@ -111,14 +113,14 @@ class EventsAndQueriesTest {
 
         assertThat(consul.view().queries()).isEmpty();
         assertThat(consul.view().revisionOfQueries()).isGreaterThan(before);
-        assertThat(put(query(1, "web", false, session.id()), null)).isEqualTo(failed(Reason.NO_SUCH_SESSION));
+        assertThat(refusal(query(1, "web", false, session.id()), null)).isEqualTo(Reason.NO_SUCH_SESSION);
     }
 
     @Test
     void aLongNameIsRefusedAndFindsNothing() {
         String longest = "a".repeat(PreparedQuery.NAME_LENGTH_MAX);
         put(query(1, longest, true, null), null);
-        assertThat(put(query(2, "a".repeat(50_000), false, null), null)).isEqualTo(failed(Reason.QUERY_NAME_TOO_LONG));
+        assertThat(refusal(query(2, "a".repeat(50_000), false, null), null)).isEqualTo(Reason.QUERY_NAME_TOO_LONG);
         assertThat(consul.view().queryFor(longest)).isNotNull();
         assertThat(consul.view().queryFor(longest + "a")).isNull();
     }
@@ -127,7 +129,7 @@ class EventsAndQueriesTest {
     void aNameIsTakenInEveryCaseUntilItsQueryIsRenamedOrEnds() {
         var session = consul.session();
         put(query(1, "Web", false, null), null);
-        assertThat(put(query(2, "WEB", false, null), null)).isEqualTo(failed(Reason.QUERY_NAME_TAKEN));
+        assertThat(refusal(query(2, "WEB", false, null), null)).isEqualTo(Reason.QUERY_NAME_TAKEN);
         put(query(1, "Db", false, session.id()), "Web");
         assertThat(consul.view().queryFor("web")).isNull();
         assertThat(consul.view().queryFor("dB")).isNotNull();

@@ -54,7 +54,7 @@ class KvModelTest {
 
     private TreeMap<String, Entry> actual() {
         var actual = new TreeMap<String, Entry>();
-        for (KvEntry entry : consul.view().entries("", null, Integer.MAX_VALUE)) {
+        for (KvEntry entry : consul.view().entries("").toList()) {
             var holder = entry.session() == null ? NO_SESSION : entry.session();
             actual.put(
                     entry.key(),

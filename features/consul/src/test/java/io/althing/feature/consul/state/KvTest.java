@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.althing.feature.consul.state.ConsulResponse.OperationError;
 import io.althing.feature.consul.state.ConsulResponse.Reason;
 import io.althing.feature.consul.state.KvOperation.Verb;
+import io.althing.platform.state.Refusal;
 import io.althing.store.data.Bytes;
 import java.util.Collections;
 import java.util.List;
@@ -66,7 +67,9 @@ class KvTest {
                 set("b", "1"), of(Verb.GET, "c"), of(Verb.GET, "b"), of(Verb.CHECK_NOT_EXISTS, "a"), set("c", "1"));
 
         assertThat(errors)
-                .containsExactly(new OperationError(1, Reason.NO_SUCH_KEY), new OperationError(3, Reason.KEY_EXISTS));
+                .containsExactly(
+                        new OperationError(1, new Refusal(Reason.NO_SUCH_KEY, "key \"c\" doesn't exist")),
+                        new OperationError(3, new Refusal(Reason.KEY_EXISTS, "key \"a\" exists")));
         assertThat(consul.view().keys("", "")).containsExactly("a");
     }
 
@@ -137,10 +140,9 @@ class KvTest {
     @Test
     void tooLargeRequestsAreRefusedBeforeTheyAreWritten() {
         var large = new KvOperation(Verb.SET, "a", Bytes.wrap(new byte[ConsulRequest.VALUE_BYTES_MAX + 1]), 0, 0, null);
-        assertThatThrownBy(() -> new ConsulRequest.Execute(List.of(large)).command())
-                .hasMessageContaining("at most 524288");
+        assertThatThrownBy(() -> consul.done(large)).hasMessageContaining("at most 524288");
         var many = Collections.nCopies(ConsulRequest.OPERATIONS_MAX + 1, set("a", ""));
-        assertThatThrownBy(() -> new ConsulRequest.Execute(many).command()).hasMessageContaining("at most 128");
+        assertThatThrownBy(() -> consul.send(new ConsulRequest.Execute(many))).hasMessageContaining("at most 128");
     }
 
     @Test

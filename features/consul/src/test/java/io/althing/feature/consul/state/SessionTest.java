@@ -130,12 +130,9 @@ class SessionTest {
         assertThat(found).isNotNull();
         assertThat(found.value()).isEqualTo(session);
         assertThat(consul.view().sessions()).containsExactly(found);
-        assertThat(consul.errors(new ConsulRequest.CreateSession(session)))
-                .extracting(ConsulResponse.OperationError::reason)
-                .containsExactly(Reason.SESSION_EXISTS);
-        assertThat(consul.errors(new ConsulRequest.DestroySession(session.id(), "other")))
-                .extracting(ConsulResponse.OperationError::reason)
-                .containsExactly(Reason.NO_SUCH_SESSION);
+        assertThat(consul.refusal(new ConsulRequest.CreateSession(session))).isEqualTo(Reason.SESSION_EXISTS);
+        assertThat(consul.refusal(new ConsulRequest.DestroySession(session.id(), "other")))
+                .isEqualTo(Reason.NO_SUCH_SESSION);
     }
 
     @Test

@@ -1,11 +1,12 @@
 package io.althing.protocol.consul.kv;
 
+import io.althing.feature.consul.state.ConsulModule;
 import io.althing.feature.consul.state.ConsulRequest;
-import io.althing.feature.consul.state.ConsulResponse;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.ModuleResponse;
 import java.math.BigInteger;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -18,21 +19,21 @@ public final class ConsulCommands {
     /// Sends a request on behalf of the caller.
     ///
     /// @param done takes the response, which may be a refusal
-    public static void write(ApiCall call, ConsulRequest request, Consumer<ConsulResponse> done) {
+    public static void write(ApiCall call, ConsulRequest request, Consumer<ModuleResponse> done) {
         call.write(command(request), result -> done.accept(response(result)));
     }
 
     /// @throws ApiException if the request is too large
     public static Command.ModuleRequest command(ConsulRequest request) {
         try {
-            return request.command();
+            return ConsulModule.MACHINE.command(request);
         } catch (IllegalArgumentException e) {
             throw new ApiException(413, "the request is too large: " + e.getMessage());
         }
     }
 
-    private static ConsulResponse response(CommandResult result) {
-        if (result instanceof CommandResult.ModuleResult(var _, ConsulResponse response)) {
+    private static ModuleResponse response(CommandResult result) {
+        if (result instanceof CommandResult.ModuleResult(var _, var response)) {
             return response;
         }
         throw new ApiException(500, "unexpected result: " + result);

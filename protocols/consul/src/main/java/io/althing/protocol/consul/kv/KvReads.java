@@ -4,20 +4,15 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonPrimitive;
 import io.althing.feature.consul.state.ConsulModule;
 import io.althing.feature.consul.state.ConsulView;
-import io.althing.feature.consul.state.KvEntry;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.ApiResponse;
 import io.althing.protocol.consul.http.BlockingQuery;
 import io.althing.protocol.consul.http.ReadPermissions;
-import java.util.List;
 import java.util.Map;
 
 /// Reads of one key, of all below a prefix, or only of their names.
 final class KvReads {
-    /// Values are up to 512 KiB, so few at a time.
-    private static final int PAGE = 16;
-
     private KvReads() {}
 
     static void get(ApiCall call) {
@@ -31,7 +26,11 @@ final class KvReads {
                             .filter(name -> permissions.allows(ConsulView.nameOfKey(name)))
                             .forEach(name -> list.add(new JsonPrimitive(name))));
         } else if (call.has("recurse")) {
-            answerPrefix(call, (list, permissions, view) -> tree(key, list, permissions, view));
+            answerPrefix(
+                    call,
+                    (list, permissions, view) -> view.entries(key)
+                            .filter(entry -> permissions.allows(ConsulView.nameOfKey(entry.key())))
+                            .forEach(entry -> list.add(KvJson.of(entry))));
         } else if (key.isEmpty()) {
             throw ApiException.badRequest("Missing key name");
         } else {
@@ -83,17 +82,5 @@ final class KvReads {
         var list = new JsonArray();
         list.add(KvJson.of(entry));
         return call.json(list);
-    }
-
-    private static void tree(String prefix, JsonList list, ReadPermissions permissions, ConsulView view) {
-        List<KvEntry> page = view.entries(prefix, null, PAGE);
-        while (!page.isEmpty()) {
-            for (KvEntry entry : page) {
-                if (permissions.allows(ConsulView.nameOfKey(entry.key()))) {
-                    list.add(KvJson.of(entry));
-                }
-            }
-            page = view.entries(prefix, page.getLast().key(), PAGE);
-        }
     }
 }

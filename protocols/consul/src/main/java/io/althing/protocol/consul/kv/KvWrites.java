@@ -68,8 +68,8 @@ final class KvWrites {
         ConsulCommands.write(call, new ConsulRequest.Execute(List.of(operation)), response -> {
             boolean isDone = !response.isRefusal();
             if (response instanceof ConsulResponse.Failed(var errors)
-                    && errors.getFirst().reason() == ConsulResponse.Reason.NO_SUCH_SESSION) {
-                throw new ApiException(500, "invalid session \"" + operation.session() + "\"");
+                    && errors.getFirst().refusal().reason() == ConsulResponse.Reason.NO_SUCH_SESSION) {
+                throw new ApiException(500, errors.getFirst().refusal().message());
             }
             call.respond(new JsonPrimitive(isDone));
         });

@@ -177,8 +177,7 @@ final class TransactionCall {
             }
             case ConsulResponse.Failed(var failures) ->
                 failures.forEach(failure -> errors.put(
-                        keyPositions.get(failure.operation()),
-                        text(onKeys.get(failure.operation()), failure.reason())));
+                        keyPositions.get(failure.operation()), failure.refusal().message()));
             case ConsulResponse.Fired _ -> throw new ApiException(500, "unexpected result: " + response);
         }
     }
@@ -216,23 +215,6 @@ final class TransactionCall {
                         found != null && call.permissions().allows(found.name()) ? List.of(found.json()) : List.of());
             }
         }
-    }
-
-    private static String text(KvOperation operation, ConsulResponse.Reason reason) {
-        String key = "key \"" + operation.key() + "\"";
-        return switch (reason) {
-            case NO_SUCH_KEY -> key + " doesn't exist";
-            case KEY_EXISTS -> key + " exists";
-            case CHANGED -> "failed to change " + key + ", index is stale";
-            case LOCK_HELD -> "failed to lock " + key + ", lock is already held";
-            case LOCK_DELAY -> "failed to lock " + key + " due to lock delay";
-            case LOCK_NOT_HELD -> "the session does not hold the lock of " + key;
-            case NO_SUCH_SESSION ->
-                operation.session() == null ? "missing session" : "invalid session \"" + operation.session() + "\"";
-            case RESULT_TOO_LARGE -> "the result is too large: read fewer keys";
-            case SESSION_EXISTS, NO_SUCH_QUERY, QUERY_EXISTS, QUERY_NAME_TAKEN, QUERY_NAME_TOO_LONG ->
-                "refused: " + reason;
-        };
     }
 
     private void respond() {

@@ -4,11 +4,10 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.althing.feature.consul.state.ConsulModule;
 import io.althing.feature.consul.state.ConsulRequest;
-import io.althing.feature.consul.state.ConsulResponse;
-import io.althing.feature.consul.state.ConsulResponse.Reason;
 import io.althing.feature.consul.state.ConsulView;
 import io.althing.feature.consul.state.PreparedQuery;
 import io.althing.feature.consul.state.Versioned;
+import io.althing.platform.state.Refusal;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.ApiRoute;
@@ -16,6 +15,7 @@ import io.althing.protocol.consul.http.BlockingQuery;
 import io.althing.protocol.consul.json.BodySchema;
 import io.althing.protocol.consul.kv.ConsulCommands;
 import io.althing.store.StoreView;
+import io.althing.store.command.ModuleResponse;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -38,7 +38,7 @@ public final class QueryRoutes {
     private static void create(ApiCall call) {
         var query = parse(call, UUID.randomUUID());
         ConsulCommands.write(call, new ConsulRequest.PutQuery(query, null), response -> {
-            check(response, query);
+            check(response);
             var id = new JsonObject();
             id.addProperty("ID", query.id().toString());
             call.respond(id);
@@ -67,7 +67,7 @@ public final class QueryRoutes {
         find(call, before -> {
             var query = parse(call, before.id());
             ConsulCommands.write(call, new ConsulRequest.PutQuery(query, before.name()), response -> {
-                check(response, query);
+                check(response);
                 call.respondOk();
             });
         });
@@ -78,21 +78,14 @@ public final class QueryRoutes {
                 call,
                 query -> ConsulCommands.write(
                         call, new ConsulRequest.DeleteQuery(query.id(), query.name()), response -> {
-                            check(response, query);
+                            check(response);
                             call.respondOk();
                         }));
     }
 
-    private static void check(ConsulResponse response, PreparedQuery query) {
-        if (response instanceof ConsulResponse.Failed(var errors)) {
-            Reason reason = errors.getFirst().reason();
-            throw new ApiException(
-                    500,
-                    switch (reason) {
-                        case QUERY_NAME_TAKEN -> "name \"" + query.name() + "\" aliases an existing query";
-                        case NO_SUCH_SESSION -> "invalid session \"" + query.session() + "\"";
-                        default -> "another client has changed the query: try again";
-                    });
+    private static void check(ModuleResponse response) {
+        if (response instanceof Refusal refusal) {
+            throw new ApiException(500, refusal.message());
         }
     }
 
