@@ -1,5 +1,7 @@
 package io.althing.feature.registry;
 
+import io.althing.platform.controller.ControllerSpec;
+import io.althing.feature.registry.service.nativeapi.DrainConfirmations;
 import io.althing.api.v1.LookActivityResponse;
 import io.althing.feature.registry.service.RegistryMetrics;
 import io.althing.feature.registry.service.datacenter.DatacenterFollowers;
@@ -39,6 +41,11 @@ public final class RegistryFeature implements Feature {
     @Override
     public List<StateMachineModule> stateMachines() {
         return List.of(RegistryModule.MACHINE, DatacentersModule.MACHINE);
+    }
+
+    @Override
+    public List<ControllerSpec> controllers() {
+        return List.of(DrainConfirmations.SPEC);
     }
 
     @Override
@@ -86,10 +93,6 @@ public final class RegistryFeature implements Feature {
             checks.writeMetrics(out);
         }
 
-        @Override
-        public void drain() {
-            services.drain();
-        }
 
         @Override
         public void close() {

@@ -1,5 +1,8 @@
 package io.althing.platform.nativeapi;
 
+import java.util.concurrent.TimeUnit;
+import io.althing.api.v1.SubscribeRequest;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -66,8 +69,8 @@ class DatacentersServiceTest {
                         .build());
     }
 
-    @Test
-    void aListFollowsWhenTheCallerMayReadLess() {
+    /// Registers an instance of `orders`, and lets the user `follower` read all services.
+    private void enableAuthentication() {
         ServicesGrpc.newBlockingStub(fixture.channel())
                 .register(RegisterInstanceRequest.newBuilder()
                         .setInstance(Instance.newBuilder()
@@ -86,20 +89,47 @@ class DatacentersServiceTest {
                         .setRangeEnd(ByteString.copyFromUtf8("service0")))
                 .build());
         auth().authEnable(AuthEnableRequest.getDefaultInstance());
+    }
+
+    @Test
+    void aListFollowsWhenTheCallerMayReadLess() {
+        enableAuthentication();
 
         var list = read(ReadRegistryResponse.getDefaultInstance());
         assertThat(list.getIsList()).isTrue();
         assertThat(list.getOperations().toStringUtf8()).contains("orders");
         assertThat(read(list).getIsList()).isFalse();
 
+revokeRole();
+        var after = read(list);
+        assertThat(after.getIsList()).isTrue();
+        assertThat(after.getOperations().toStringUtf8()).doesNotContain("orders");
+    }
+
+    private void revokeRole() {
         AuthGrpc.newBlockingStub(fixture.channel())
                 .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(token("root")))
                 .userRevokeRole(AuthUserRevokeRoleRequest.newBuilder()
                         .setName("follower")
                         .setRole("reader")
                         .build());
-        var after = read(list);
-        assertThat(after.getIsList()).isTrue();
-        assertThat(after.getOperations().toStringUtf8()).doesNotContain("orders");
+}
+
+    @Test
+    void aSubscriptionEndsWhenItsUserLosesThePermission() throws Exception {
+        enableAuthentication();
+        var call = ServicesGrpc.newBlockingV2Stub(fixture.channel())
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(token("follower")))
+                .withDeadlineAfter(20, TimeUnit.SECONDS)
+                .subscribe();
+        call.write(SubscribeRequest.newBuilder().setService("orders").build());
+        assertThat(call.read().getInstancesList()).hasSize(1);
+
+        revokeRole();
+        assertThatThrownBy(() -> {
+            while (call.read() != null) {
+                // The member reports progress until it ends the call.
+            }
+        }).hasMessageStartingWith("PERMISSION_DENIED");
     }
 }

@@ -7,6 +7,10 @@ import io.althing.store.command.ModuleResponse;
 
 /// The result of a [RegistryRequest].
 public sealed interface RegistryResponse extends ModuleResponse {
+    default boolean isRefusedFor(Reason reason) {
+        return this instanceof Refused refused && refused.reason == reason;
+    }
+
     /// All operations took effect.
     ///
     /// @param revision of the change; that of the last one if nothing changed

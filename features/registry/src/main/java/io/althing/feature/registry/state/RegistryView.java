@@ -62,6 +62,11 @@ public final class RegistryView {
         this.keys = keys;
     }
 
+    /// Returns the revision of this state.
+    public long revision() {
+        return keys.revision();
+    }
+
     /// The key that a caller must be allowed to read or write for a service and its instances.
     public static Bytes serviceName(String service) {
         return Bytes.utf8("service/" + service);

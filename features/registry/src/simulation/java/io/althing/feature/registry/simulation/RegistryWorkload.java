@@ -1,5 +1,7 @@
 package io.althing.feature.registry.simulation;
 
+import io.althing.feature.registry.service.nativeapi.Subscribers;
+import io.althing.simulation.cluster.SimMember;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
@@ -70,6 +72,12 @@ public final class RegistryWorkload implements Workload {
         for (int client = FIRST_CLIENT; client < FIRST_CLIENT + simConditions.registryClients(); client++) {
             open(client, scheduler.randomness().of("registry", client));
         }
+    }
+
+    /// Simulated members have no subscribers, so they confirm each drain at once.
+    @Override
+    public <T> @Nullable T provide(Class<T> type, SimMember member) {
+        return type == Subscribers.class ? type.cast(new Subscribers()) : null;
     }
 
     private boolean isCutOff() {

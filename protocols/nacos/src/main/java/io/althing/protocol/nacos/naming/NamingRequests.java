@@ -1,5 +1,6 @@
 package io.althing.protocol.nacos.naming;
 
+import io.althing.feature.registry.state.RegistryModule;
 import com.alibaba.nacos.api.common.Constants;
 import com.alibaba.nacos.api.naming.pojo.Instance;
 import com.alibaba.nacos.api.naming.pojo.ServiceInfo;
@@ -31,16 +32,19 @@ import org.jspecify.annotations.Nullable;
 
 /// Requests of Nacos' `NamingService`.
 public final class NamingRequests implements AutoCloseable {
+    /// @param clusters as [ServiceReader#instances] takes them
+    private record Followed(ServiceId service, String clusters) {}
+
     private final ProtocolContext context;
     private final ServiceReader reader;
     private final RegistryWrites writes;
     private final Registrations registrations;
-    private final Subscriptions<ServiceSubscription.Key> subscriptions = new Subscriptions<>();
+    private final Subscriptions<Followed> subscriptions = new Subscriptions<>();
 
     public NamingRequests(ProtocolContext context, InstantSource clock) {
         this.context = context;
-        this.reader = new ServiceReader(context.member(), context.watchExecutor(), clock);
-        this.writes = new RegistryWrites(context.member());
+        this.reader = new ServiceReader(context.access(RegistryModule.MACHINE), clock);
+        this.writes = new RegistryWrites(context.access(RegistryModule.MACHINE));
         this.registrations = new Registrations(context, writes);
     }
 
@@ -145,17 +149,13 @@ public final class NamingRequests implements AutoCloseable {
             @Nullable String clusters,
             boolean isHealthyOnly) {
         ServiceId service = ServiceId.of(namespace, group, name);
-        return reader.latest(() -> {
-            reader.checkPermission(caller, service);
-            return reader.read(service, Objects.requireNonNullElse(clusters, ""), isHealthyOnly);
-        });
+        return reader.instances(caller, service, Objects.requireNonNullElse(clusters, ""), isHealthyOnly);
     }
 
     private CompletableFuture<ServiceListResponse> list(Call<ServiceListRequest> call) {
         ServiceListRequest request = call.request();
         String group = Objects.requireNonNullElse(request.getGroupName(), Constants.DEFAULT_GROUP);
-        return reader.latest(() -> {
-            List<String> names = reader.names(call.caller(), ServiceId.namespace(request.getNamespace()), group);
+        return reader.names(call.caller(), ServiceId.namespace(request.getNamespace()), group).thenApply(names -> {
             // Clients ask for all services with one huge page. The response budget limits its memory.
             int size = Math.max(0, request.getPageSize());
             return ServiceListResponse.buildSuccessResponse(
@@ -171,21 +171,17 @@ public final class NamingRequests implements AutoCloseable {
         SubscribeServiceRequest request = call.request();
         ServiceId service = service(request);
         String clusters = Objects.requireNonNullElse(request.getClusters(), "");
-        var key = new ServiceSubscription.Key(service, clusters);
+        var key = new Followed(service, clusters);
         if (!request.isSubscribe()) {
             subscriptions.remove(call.connection(), key);
         }
-        return reader.latest(() -> {
-            reader.checkPermission(call.caller(), service);
+        return reader.instances(call.caller(), service, clusters, false).thenApply(instances -> {
             if (request.isSubscribe()) {
-                subscriptions.add(call.connection(), key, () -> {
-                    var subscription = new ServiceSubscription(context, reader, call.connection(), key);
-                    subscription.follow();
-                    return subscription::end;
-                });
+                Runnable remove = () -> subscriptions.remove(call.connection(), key);
+subscriptions.add(call.connection(), key, () -> reader.follow(call, service, clusters, context.watchExecutor(), remove)::close);
             }
             return new SubscribeServiceResponse(
-                    ResponseCode.SUCCESS.getCode(), "success", reader.read(service, clusters, false));
+                    ResponseCode.SUCCESS.getCode(), "success", instances);
         });
     }
 

@@ -1,5 +1,17 @@
 package io.althing.protocol.nacos.naming;
 
+import io.althing.platform.read.ChangeFeed;
+import io.althing.platform.read.Consistency;
+import io.althing.feature.registry.state.InstanceChange;
+import io.althing.store.module.KeyspaceView;
+import io.althing.platform.read.ReadPermission;
+import io.althing.feature.registry.state.RegistryRequest;
+import io.althing.platform.read.StateAccess;
+import io.althing.platform.read.Subscription;
+import java.util.function.LongSupplier;
+import io.althing.protocol.nacos.connection.ChangeNotifier;
+import io.althing.protocol.nacos.connection.RequestHandler.Call;
+import com.alibaba.nacos.api.naming.remote.request.NotifySubscriberRequest;
 import com.alibaba.nacos.api.naming.pojo.Instance;
 import com.alibaba.nacos.api.naming.pojo.ServiceInfo;
 import io.althing.feature.registry.state.RegistryModule;
@@ -24,50 +36,51 @@ final class ServiceReader {
     /// Clients read a service again after this time if they have heard nothing.
     private static final long CACHE_MILLIS = 10_000;
 
-    private final Member member;
-    private final Executor executor;
+    private final StateAccess<RegistryRequest> access;
     private final InstantSource clock;
 
-    ServiceReader(Member member, Executor executor, InstantSource clock) {
-        this.member = member;
-        this.executor = executor;
+    ServiceReader(StateAccess<RegistryRequest> access, InstantSource clock) {
+        this.access = access;
         this.clock = clock;
     }
 
     /// Reads once everything is applied that was committed before. Without a leader this member
     /// responds with its own state: old addresses are better than none.
-    <T> CompletableFuture<T> latest(Supplier<T> read) {
-        var result = new CompletableFuture<T>();
-        member.awaitLinearizable(_ -> {
-            try {
-                executor.execute(() -> {
-                    try {
-                        result.complete(read.get());
-                    } catch (RuntimeException e) {
-                        result.completeExceptionally(e);
-                    }
-                });
-            } catch (RejectedExecutionException _) {
-                result.completeExceptionally(GrpcErrors.serverStopped());
-            }
-        });
-        return result;
+    private <T> CompletableFuture<T> latest(Caller caller, ReadPermission permission, Function<RegistryView, T> read) {
+        Function<KeyspaceView, T> ofKeys = read.compose(RegistryView::new);
+        return access.read(caller, permission, ofKeys)
+                .exceptionallyCompose(_ -> access.read(caller, permission, Consistency.SERIALIZABLE, ofKeys));
     }
 
-    /// @throws io.grpc.StatusRuntimeException if the caller may not read the service
-    void checkPermission(Caller caller, ServiceId service) {
-        GrpcErrors.throwIfFailed(member.store().authorizer().checkRead(caller, range(service)));
+    private static ReadPermission permission(ServiceId service) {
+        return ReadPermission.of(RegistryView.serviceName(service.registryName()));
     }
 
-    private static KeyRange range(ServiceId service) {
-        return KeyRange.single(RegistryView.serviceName(service.registryName()));
-    }
-
-    /// The instances of a service that are enabled, as this member knows them.
+    /// Returns the instances of a service that are enabled.
     ///
     /// @param clusters names of clusters, separated by commas; empty for all
-    ServiceInfo read(ServiceId service, String clusters, boolean isHealthyOnly) {
-        return read(registry -> read(registry, service, clusters, isHealthyOnly));
+    CompletableFuture<ServiceInfo> instances(Caller caller, ServiceId service, String clusters, boolean isHealthyOnly) {
+        return latest(caller, permission(service), registry -> read(registry, service, clusters, isHealthyOnly));
+    }
+
+    /// Sends the instances of a service now and whenever they change: a client that subscribes once more
+    /// on a new connection ignores the response.
+    ///
+    /// @param onEnd runs if the caller has lost the permission, or the member stops
+    Subscription follow(Call<?> call, ServiceId service, String clusters, Executor executor, Runnable onEnd) {
+        var notifier = new ChangeNotifier(call.connection(), executor, () -> {
+            ServiceInfo info = access.readNow(keys -> read(new RegistryView(keys), service, clusters, false));
+            var request = NotifySubscriberRequest.buildNotifySubscriberRequest(info);
+            request.setNamespace(service.namespace());
+            request.setGroupName(service.group());
+            request.setServiceName(service.name());
+            return request;
+        });
+        LongSupplier revision = () -> access.readNow(KeyspaceView::revision);
+        Subscription subscription = access.follow(call.caller(), permission(service), InstanceChange.range(service.registryName()),
+                revision.getAsLong() + 1, ChangeFeed.waking(notifier::changed, revision), _ -> onEnd.run());
+        notifier.changed();
+        return subscription;
     }
 
     private ServiceInfo read(RegistryView registry, ServiceId service, String clusters, boolean isHealthyOnly) {
@@ -91,25 +104,14 @@ final class ServiceReader {
         return info;
     }
 
-    /// The names of the services in a group that the caller may read, in order.
-    List<String> names(Caller caller, String namespace, String group) {
-        return read(RegistryView::services).keySet().stream()
+    /// Returns the names of the services in a group that the caller may read, in order.
+    CompletableFuture<List<String>> names(Caller caller, String namespace, String group) {
+        return latest(caller, ReadPermission.ANY_USER, registry -> registry.services().keySet().stream()
                 .map(ServiceId::ofRegistry)
                 .filter(service -> service.namespace().equals(namespace)
                         && service.group().equals(group)
-                        && member.store().authorizer().checkRead(caller, range(service)) == null)
+                        && access.mayRead(caller, permission(service)))
                 .map(ServiceId::name)
-                .toList();
-    }
-
-    /// Reads the latest state of this member.
-    private <T> T read(Function<RegistryView, T> read) {
-        while (true) {
-            try {
-                return read.apply(new RegistryView(member.store().keys(RegistryModule.NUMBER)));
-            } catch (VersionCompactedException _) {
-                // There is a later state.
-            }
-        }
+                .toList());
     }
 }

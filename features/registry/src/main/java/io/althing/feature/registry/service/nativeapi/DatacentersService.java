@@ -1,5 +1,15 @@
 package io.althing.feature.registry.service.nativeapi;
 
+import io.althing.platform.read.ChangeFeed;
+import io.althing.store.module.KeyspaceView;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import io.althing.platform.read.ReadPermission;
+import io.althing.feature.registry.state.RegistryRequest;
+import io.althing.platform.read.StateAccess;
+import java.util.concurrent.TimeUnit;
+import com.google.protobuf.ByteString;
+import java.util.function.UnaryOperator;
 import com.google.protobuf.UnsafeByteOperations;
 import io.althing.api.v1.DatacentersGrpc;
 import io.althing.api.v1.ListDatacentersRequest;
@@ -42,13 +52,15 @@ import java.util.function.Predicate;
 public final class DatacentersService extends DatacentersGrpc.DatacentersImplBase {
     private static final long WAIT_MILLIS_MAX = 30_000;
     private static final KeyRange ALL_KEYS = new KeyRange(Bytes.EMPTY, null);
-    private static final long NANOS_PER_MILLI = 1_000_000;
+    
 
     private final ProtocolContext context;
+    private final StateAccess<RegistryRequest> registry;
     private final WaitingCallMetrics waitingCallMetrics = new WaitingCallMetrics();
 
     public DatacentersService(ProtocolContext context) {
         this.context = context;
+this.registry = context.access(RegistryModule.MACHINE);
         context.waitingCalls().register("datacenter", waitingCallMetrics);
     }
 
@@ -83,112 +95,108 @@ public final class DatacentersService extends DatacentersGrpc.DatacentersImplBas
     public void readRegistry(ReadRegistryRequest request, StreamObserver<ReadRegistryResponse> call) {
         Caller caller = AuthenticationInterceptor.currentCaller();
         WaitingCall<ReadRegistryResponse> waiting = context.waitingCalls().movable(call, waitingCallMetrics);
-        UnaryResponses.whenLinearizable(context.member(), waiting, store -> {
-            GrpcErrors.throwIfFailed(store.authorizer().checkAuthenticated(caller));
-            var reading = new Reading(
-                    store,
-                    caller,
-                    context.member().status().clusterId(),
-                    Datacenters.of(context).local(),
-                    store.auth().isEnabled() ? store.auth().revision() : 0);
-            if (reading.isListDue(request)) {
-                try {
-                    context.backgroundExecutor()
-                            .execute(
-                                    () -> UnaryResponses.checked(waiting, () -> waiting.onNext(reading.page(request))));
-                } catch (RejectedExecutionException _) {
-                    throw GrpcErrors.of(Outcome.Reason.OVERLOADED);
-                }
-            } else {
-                await(reading, request, waiting);
-            }
-        });
-    }
-
-    private void await(Reading reading, ReadRegistryRequest request, WaitingCall<ReadRegistryResponse> waiting) {
-        long beginNanos = System.nanoTime();
-        // Linearizable again: a member that has lost its cluster must not confirm an old state.
-        waiting.setTimeout(
-                Math.clamp(request.getWaitMillis(), 1, WAIT_MILLIS_MAX),
-                () -> UnaryResponses.whenLinearizable(
-                        context.member(),
-                        waiting,
-                        _ -> waiting.onNext(reading.response(request.getKnownRevision(), List.of())
-                                .setWaitedMillis(waitedMillis(beginNanos))
-                                .build())));
-        waiting.follow(
-                reading.store.watches(RegistryModule.NUMBER),
-                ALL_KEYS,
-                request.getKnownRevision() + 1,
-                result -> waiting.onNext(reading.changes(result).toBuilder()
-                        .setWaitedMillis(waitedMillis(beginNanos))
-                        .build()));
-    }
-
-    private static long waitedMillis(long beginNanos) {
-        return (System.nanoTime() - beginNanos) / NANOS_PER_MILLI;
+        var reading = new Reading(caller, waiting);
+        registry.read(caller, ReadPermission.ANY_USER, keys -> reading.first(keys, request))
+                .whenComplete((first, failure) -> {
+                    if (failure == null && !first.getIsList()) {
+                        reading.await(first, request.getWaitMillis());
+                    } else {
+                        reading.respond(first, failure);
+                    }
+                });
     }
 
     /// Reads on behalf of one caller.
-    ///
-    /// @param permissions from before it reads: after a change meanwhile, the next request begins a
-    ///     list
-    private record Reading(StoreView store, Caller caller, long cluster, String datacenter, long permissions) {
-        boolean isListDue(ReadRegistryRequest request) {
+    private final class Reading {
+        private final Caller caller;
+        private final WaitingCall<ReadRegistryResponse> call;
+
+        Reading(Caller caller, WaitingCall<ReadRegistryResponse> call) {
+            this.caller = caller;
+            this.call = call;
+        }
+
+        /// Returns a page of the list if one is due; else the response that says that nothing has changed.
+        ReadRegistryResponse first(KeyspaceView keys, ReadRegistryRequest request) {
+            var auth = context.member().store().auth();
             long known = request.getKnownRevision();
-            // A cluster that was restored from a backup may not have reached the revision again.
-            return request.hasAfter()
+            ReadRegistryResponse unchanged = ReadRegistryResponse.newBuilder()
+                    .setCluster(context.member().status().clusterId())
+                    .setDatacenter(Datacenters.of(context).local())
+                    // From before it reads: after a change meanwhile, the next request begins a list.
+                    .setPermissions(auth.isEnabled() ? auth.revision() : 0)
+                    .setRevision(known)
+                    .setOperations(encode(List.of()))
+                    .build();
+            boolean isListDue = request.hasAfter()
                     || known <= 0
-                    || request.getKnownCluster() != cluster
+                    || request.getKnownCluster() != unchanged.getCluster()
                     // What the caller may not read any more has to leave its copy.
-                    || request.hasKnownPermissions() && request.getKnownPermissions() != permissions
-                    || known > store.keys(RegistryModule.NUMBER).revision();
-        }
-
-        private Predicate<Bytes> mayRead() {
-            var authorizer = store.authorizer();
-            return name -> authorizer.checkRead(caller, KeyRange.single(name)) == null;
-        }
-
-        ReadRegistryResponse page(ReadRegistryRequest request) {
-            var keys = store.keys(RegistryModule.NUMBER);
+                    || request.hasKnownPermissions() && request.getKnownPermissions() != unchanged.getPermissions()
+                    // A cluster that was restored from a backup may not have reached the revision again.
+                    || known > keys.revision();
             InstanceId after = request.hasAfter() ? InstanceMessages.id(request.getAfter()) : null;
-            var page = RegistryExport.list(new RegistryView(keys), mayRead(), after);
-            var response = response(keys.revision(), page.operations()).setIsList(true);
+            return isListDue ? page(keys, unchanged, after) : unchanged;
+        }
+
+        void await(ReadRegistryResponse unchanged, long waitMillis) {
+            long beginNanos = System.nanoTime();
+            UnaryOperator<ReadRegistryResponse> timed = response -> response.toBuilder()
+                    .setWaitedMillis(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos))
+                    .build();
+            // Linearizable again: a member that has lost its cluster must not confirm an old state.
+            call.setTimeout(Math.clamp(waitMillis, 1, WAIT_MILLIS_MAX),
+                    () -> registry.read(caller, ReadPermission.ANY_USER, _ -> timed.apply(unchanged)).whenComplete(this::respond));
+            var listener = new ChangeFeed.Listener() {
+                @Override
+                public void changed(List<KeyEvent> events) {
+                    call.onNext(timed.apply(registry.readNow(keys -> changes(keys, unchanged, events))));
+                }
+
+                @Override
+                public long restart() {
+                    ReadRegistryResponse page = registry.readNow(keys -> page(keys, unchanged, null));
+                    call.onNext(timed.apply(page));
+                    return page.getRevision();
+                }
+            };
+            long from = unchanged.getRevision() + 1;
+            call.hold(() -> registry.follow(caller, ReadPermission.ANY_USER, ALL_KEYS, from, listener, call::onError)::close);
+        }
+
+        void respond(ReadRegistryResponse response, @Nullable Throwable failure) {
+            if (failure == null) {
+                call.onNext(response);
+            } else {
+                call.onError(GrpcErrors.of(failure));
+            }
+        }
+
+        private boolean mayRead(Bytes name) {
+            return registry.mayRead(caller, ReadPermission.of(name));
+        }
+
+        private ReadRegistryResponse page(KeyspaceView keys, ReadRegistryResponse unchanged, @Nullable InstanceId after) {
+            var page = RegistryExport.list(new RegistryView(keys), this::mayRead, after);
+            var response = unchanged.toBuilder().setIsList(true).setRevision(keys.revision()).setOperations(encode(page.operations()));
             InstanceId next = page.next();
-            if (next != null) {
-                response.setNext(InstanceMessages.message(next));
-            }
-            return response.build();
+            return (next == null ? response : response.setNext(InstanceMessages.message(next))).build();
         }
 
-        ReadRegistryResponse changes(PollResult result) {
-            if (result instanceof PollResult.Events events) {
-                Set<Changed> changed = new LinkedHashSet<>();
-                for (KeyEvent event : events.keyEvents()) {
-                    Changed each = RegistryView.changed(event.pair().key());
-                    if (each != null) {
-                        changed.add(each);
-                    }
-                }
-                var view = new RegistryView(store.keys(RegistryModule.NUMBER));
-                List<RegistryOperation> operations = RegistryExport.changes(view, mayRead(), changed);
-                if (operations != null) {
-                    long revision = events.keyEvents().getLast().pair().modRevision();
-                    return response(revision, operations).build();
-                }
-            }
-            return page(ReadRegistryRequest.getDefaultInstance());
+        private ReadRegistryResponse changes(KeyspaceView keys, ReadRegistryResponse unchanged, List<KeyEvent> events) {
+            List<Changed> changed = events.stream()
+                    .map(event -> RegistryView.changed(event.pair().key()))
+                    .filter(Objects::nonNull)
+                    .distinct()
+                    .toList();
+            List<RegistryOperation> operations = RegistryExport.changes(new RegistryView(keys), this::mayRead, changed);
+            return operations == null
+                    ? page(keys, unchanged, null)
+                    : unchanged.toBuilder().setRevision(events.getLast().pair().modRevision()).setOperations(encode(operations)).build();
         }
+    }
 
-        ReadRegistryResponse.Builder response(long revision, List<RegistryOperation> operations) {
-            Bytes encoded = RegistryExport.encode(operations);
-            return ReadRegistryResponse.newBuilder()
-                    .setCluster(cluster)
-                    .setDatacenter(datacenter)
-                    .setPermissions(permissions)
-                    .setRevision(revision)
-                    .setOperations(UnsafeByteOperations.unsafeWrap(encoded.array()));
-        }
+    private static ByteString encode(List<RegistryOperation> operations) {
+        return UnsafeByteOperations.unsafeWrap(RegistryExport.encode(operations).array());
     }
 }

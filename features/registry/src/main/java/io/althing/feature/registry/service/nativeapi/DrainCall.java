@@ -1,5 +1,16 @@
 package io.althing.feature.registry.service.nativeapi;
 
+import io.althing.store.auth.Caller;
+import io.althing.platform.read.Consistency;
+import io.althing.store.module.KeyspaceView;
+import io.althing.platform.read.Observed;
+import io.althing.platform.read.Observer;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.read.ReadPermission;
+import io.althing.feature.registry.state.RegistryRequest;
+import io.althing.platform.read.StateAccess;
+import io.grpc.StatusRuntimeException;
+import io.althing.platform.grpc.UnaryResponses;
 import io.althing.api.v1.DrainInstanceResponse;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryView;
@@ -11,52 +22,55 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 
 /// Waits until all members have confirmed that their subscribers know that an instance is draining.
-final class DrainCall {
+final class DrainCall implements Observer<List<Long>> {
     private final Member member;
+    private final StateAccess<RegistryRequest> registry;
     private final InstanceId id;
     private final WaitingCall<DrainInstanceResponse> call;
 
     /// To be created within the call's handler.
-    DrainCall(Member member, WaitingCalls waitingCalls, InstanceId id, StreamObserver<DrainInstanceResponse> call) {
-        this.member = member;
+    DrainCall(ProtocolContext context, InstanceId id, StreamObserver<DrainInstanceResponse> call) {
+        this.member = context.member();
+        this.registry = context.access(RegistryModule.MACHINE);
         this.id = id;
-        this.call = waitingCalls.movable(call, member.metrics().conditionWaits);
+        this.call = context.waitingCalls().movable(call, member.metrics().conditionWaits);
     }
 
     /// To be called once the instance is draining.
     ///
     /// @param waitMillis 0 does not wait
-    void start(long waitMillis) {
-        if (waitMillis <= 0 || missing().isEmpty()) {
-            respond();
+    void start(Caller caller, long waitMillis) {
+        List<Long> missing = registry.readNow(this::missing);
+        if (waitMillis <= 0 || missing.isEmpty()) {
+            respond(missing);
             return;
         }
-        follow();
-        call.setTimeout(waitMillis, this::respond);
+        call.hold(() -> registry.observe(caller, ReadPermission.ANY_USER, Consistency.SERIALIZABLE,
+                keys -> Observed.of(missing(keys), RegistryView.changesOfDrain(id)), this)::close);
+        call.setTimeout(waitMillis, () -> UnaryResponses.checked(call, () -> respond(registry.readNow(this::missing))));
     }
 
-    private void follow() {
-        long from = member.store().keys(RegistryModule.NUMBER).revision() + 1;
-        call.follow(member.store().watches(RegistryModule.NUMBER), RegistryView.changesOfDrain(id), from, _ -> check());
-        check();
-    }
-
-    private void check() {
-        if (missing().isEmpty()) {
-            respond();
+    @Override
+    public void next(List<Long> missing) {
+        if (missing.isEmpty()) {
+            respond(missing);
         }
     }
 
-    private List<Long> missing() {
-        var confirmed = new RegistryView(member.store().keys(RegistryModule.NUMBER)).drainConfirmations(id);
+    @Override
+    public void ended(StatusRuntimeException error) {
+        call.onError(error);
+    }
+
+    private List<Long> missing(KeyspaceView keys) {
+        List<Long> confirmed = new RegistryView(keys).drainConfirmations(id);
         return member.members().stream()
                 .map(Member.MemberView::id)
                 .filter(each -> !confirmed.contains(each))
                 .toList();
     }
 
-    private void respond() {
-        List<Long> missing = missing();
+    private void respond(List<Long> missing) {
         call.onNext(DrainInstanceResponse.newBuilder()
                 .setConfirmed(missing.isEmpty())
                 .addAllMissingMembers(missing)

@@ -1,5 +1,6 @@
 package io.althing.feature.registry.service.nativeapi;
 
+import io.althing.feature.registry.state.RegistryResponse.Reason;
 import io.althing.api.v1.HealthCheck;
 import io.althing.api.v1.InstanceHealth;
 import io.althing.feature.registry.state.Registered;
@@ -52,10 +53,10 @@ final class InstanceMessages {
     static Instance instance(io.althing.api.v1.Instance message) {
         String node = message.getId().getNode();
         if (message.getService().isEmpty() || message.getId().getName().isEmpty()) {
-            throw RegistryErrors.invalid("an instance needs the name of its service and one of its own");
+            throw Reason.INVALID.because("an instance needs the name of its service and one of its own");
         }
         if (node.isEmpty() && message.getHost().isEmpty()) {
-            throw RegistryErrors.invalid("an instance needs a host, or a node that has an address");
+            throw Reason.INVALID.because("an instance needs a host, or a node that has an address");
         }
         int weight = message.hasWeight() ? message.getWeight() : 1;
         return new Instance(
@@ -75,7 +76,7 @@ final class InstanceMessages {
 
     private static int weight(int weight) {
         if (weight < 0 || weight > WEIGHT_MAX) {
-            throw RegistryErrors.invalid("a weight is from 0 to " + WEIGHT_MAX + ", not " + weight);
+            throw Reason.INVALID.because("a weight is from 0 to " + WEIGHT_MAX + ", not " + weight);
         }
         return weight;
     }
@@ -86,7 +87,7 @@ final class InstanceMessages {
             case STARTING -> InstanceState.STARTING;
             case DRAINING -> InstanceState.DRAINING;
             case DOWN -> InstanceState.DOWN;
-            case UNRECOGNIZED -> throw RegistryErrors.invalid("unknown state: upgrade the server");
+            case UNRECOGNIZED -> throw Reason.INVALID.because("unknown state: upgrade the server");
         };
     }
 
@@ -104,7 +105,7 @@ final class InstanceMessages {
             case PASSING -> Health.PASSING;
             case WARNING -> Health.WARNING;
             case CRITICAL -> Health.CRITICAL;
-            case UNRECOGNIZED -> throw RegistryErrors.invalid("unknown health: upgrade the server");
+            case UNRECOGNIZED -> throw Reason.INVALID.because("unknown health: upgrade the server");
         };
     }
 
@@ -125,7 +126,7 @@ final class InstanceMessages {
     static Check check(InstanceId instance, int number, HealthCheck message) {
         long interval = message.getIntervalMillis() == 0 ? INTERVAL_MILLIS : message.getIntervalMillis();
         if (interval < INTERVAL_MIN_MILLIS) {
-            throw RegistryErrors.invalid("the interval of a health check is at least 1 s, not " + interval + " ms");
+            throw Reason.INVALID.because("the interval of a health check is at least 1 s, not " + interval + " ms");
         }
         long timeout = message.getTimeoutMillis() == 0
                 ? Math.min(interval, INTERVAL_MILLIS)
@@ -134,7 +135,7 @@ final class InstanceMessages {
             case HTTP -> CheckKind.HTTP;
             case TCP -> CheckKind.TCP;
             case GRPC -> CheckKind.GRPC;
-            case UNRECOGNIZED -> throw RegistryErrors.invalid("unknown kind of health check: upgrade the server");
+            case UNRECOGNIZED -> throw Reason.INVALID.because("unknown kind of health check: upgrade the server");
         };
         int failures = Math.max(1, message.getFailuresBeforeCritical());
         CheckDefinition definition = new CheckDefinition(

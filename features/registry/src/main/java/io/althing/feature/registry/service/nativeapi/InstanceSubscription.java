@@ -1,5 +1,15 @@
 package io.althing.feature.registry.service.nativeapi;
 
+import io.althing.platform.read.ChangeFeed;
+import io.althing.platform.read.Consistency;
+import io.althing.platform.Datacenters;
+import io.althing.store.module.KeyspaceView;
+import java.util.List;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.read.ReadPermission;
+import io.althing.platform.read.StateAccess;
+import io.althing.platform.read.Subscription;
+import io.althing.feature.registry.state.RegistryResponse.Reason;
 import io.althing.api.v1.ServiceSubscriber;
 import io.althing.api.v1.SubscribeRequest;
 import io.althing.api.v1.SubscribeResponse;
@@ -29,10 +39,8 @@ import org.jspecify.annotations.Nullable;
 
 /// One subscription: sends the instances of a service, then what changes. A client that does not read
 /// for a while gets the last change of each instance when it reads again.
-final class InstanceSubscription implements StreamObserver<SubscribeRequest> {
-    private final Member member;
-    private final String localDatacenter;
-    private final CallbackExecutor executor;
+final class InstanceSubscription implements StreamObserver<SubscribeRequest>, ChangeFeed.Listener {
+    private final ProtocolContext context;
     private final InstanceMessages messages;
     private final Subscribers subscribers;
     private final Caller caller;
@@ -44,24 +52,18 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest> {
     private volatile String service = "";
     private volatile RegistryLocation registry = RegistryLocation.LOCAL;
     private volatile long confirmedRevision;
-    private @Nullable WatchSubscription watch;
+    private @Nullable Subscription watch;
     private long sentRevision;
     private boolean isListDue;
     private boolean isIdle;
     private boolean isOver;
 
-    /// @param localDatacenter the name of this cluster's data centre
-    InstanceSubscription(
-            Member member,
-            String localDatacenter,
-            CallbackExecutor executor,
+    InstanceSubscription(ProtocolContext context,
             InstanceMessages messages,
             Subscribers subscribers,
             Caller caller,
             ServerCallStreamObserver<SubscribeResponse> out) {
-        this.member = member;
-        this.localDatacenter = localDatacenter;
-        this.executor = executor;
+        this.context = context;
         this.messages = messages;
         this.subscribers = subscribers;
         this.caller = caller;
@@ -104,109 +106,96 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest> {
             return;
         }
         if (request.getService().isEmpty()) {
-            fail(RegistryErrors.invalid("the first request of a subscription names a service"));
+            fail(Reason.INVALID.because("the first request of a subscription names a service"));
             return;
         }
         String datacenter = request.getDatacenter().toLowerCase(Locale.ROOT);
         if (!datacenter.matches("[a-z0-9_-]{0,63}")) {
-            fail(RegistryErrors.invalid("'" + datacenter + "' is not the name of a data centre"));
+            fail(Reason.INVALID.because("'" + datacenter + "' is not the name of a data centre"));
             return;
         }
         // One that was not copied yet has no instances. They follow once they are here.
-        RegistryLocation location = datacenter.isEmpty() || datacenter.equals(localDatacenter)
+        registry = datacenter.isEmpty() || datacenter.equals(Datacenters.of(context).local())
                 ? RegistryLocation.LOCAL
                 : RegistryLocation.copyOf(datacenter);
-        registry = location;
+        
         service = request.getService();
         // Before it reads the instances: from now on it delays the confirmation that one is draining.
         subscribers.add(this);
-        Consumer<StoreView> begin = store -> {
-            KeyRange name = KeyRange.single(RegistryView.serviceName(service));
-            GrpcErrors.throwIfFailed(store.authorizer().checkRead(caller, name));
-            try {
-                // Not on the thread that applies entries: after a restart, thousands of clients get lists.
-                executor.executor().execute(() -> start(store, request));
-            } catch (RejectedExecutionException _) {
-                throw GrpcErrors.serverStopped();
-            }
-        };
-        if (location.isCopy()) {
-            // It is old anyway, and can be read without a leader.
-            UnaryResponses.checked(new Failures(), () -> begin.accept(member.store()));
-        } else {
-            UnaryResponses.whenLinearizable(member, new Failures(), begin);
-        }
+        var permission = ReadPermission.of(RegistryView.serviceName(service));
+        access().read(caller, permission, consistencyOf(registry), keys -> first(keys, request))
+                .thenAccept(first -> start(first, permission))
+                .exceptionally(failure -> {
+                    fail(failure);
+                    return null;
+                });
     }
 
-    private synchronized void start(StoreView store, SubscribeRequest request) {
-        if (isOver) {
-            return;
-        }
-        long cluster = member.status().clusterId();
+    /// A copy is old anyway, and can be read without a leader.
+    static Consistency consistencyOf(RegistryLocation location) {
+        return location.isCopy() ? Consistency.SERIALIZABLE : Consistency.LINEARIZABLE;
+    }
+
+    private StateAccess<?> access() {
+        return context.access(registry.stateMachine());
+    }
+
+    private SubscribeResponse first(KeyspaceView keys, SubscribeRequest request) {
+        long cluster = context.member().status().clusterId();
         long known = request.getKnownRevision();
         // A cluster that was restored from a backup may not have reached the revision again.
-        isListDue =
-                known <= 0 || known > store.keys(registry.module()).revision() || request.getKnownCluster() != cluster;
-        var first = response().setCluster(cluster);
-        if (isListDue) {
-            addList(first);
-        } else {
-            sentRevision = known;
-        }
-        out.onNext(first.setRevision(sentRevision).build());
-        follow(sentRevision + 1);
+        boolean isKnown = known > 0 && known <= keys.revision() && request.getKnownCluster() == cluster;
+        return (isKnown ? response().setRevision(known) : list(keys)).setCluster(cluster).build();
     }
 
-    private void addList(SubscribeResponse.Builder response) {
-        var keys = member.store().keys(registry.module());
-        sentRevision = keys.revision();
-        isListDue = false;
-        response.setComplete(true);
+    private SubscribeResponse.Builder list(KeyspaceView keys) {
+        var response = response().setComplete(true).setRevision(keys.revision());
         registry.view(keys).instances(service).forEach(each -> response.addInstances(messages.message(each)));
+        return response;
     }
 
-    private void follow(long from) {
-        watch = new WatchSubscription(
-                member.store().watches(registry.module()),
-                executor,
-                registry.range(InstanceChange.range(service)),
-                from,
-                true,
-                this::onEvents);
-    }
-
-    private synchronized void onEvents(PollResult result) {
-        if (isOver) {
-            return;
+    private synchronized void start(SubscribeResponse first, ReadPermission permission) {
+        if (!isOver) {
+            sentRevision = first.getRevision();
+            out.onNext(first);
+            KeyRange range = registry.range(InstanceChange.range(service));
+            watch = access().follow(caller, permission, range, sentRevision + 1, this, this::fail);
         }
-        if (result instanceof PollResult.Events events) {
-            for (KeyEvent event : events.keyEvents()) {
-                // The list may be newer than the watch.
-                if (event.pair().modRevision() > sentRevision) {
-                    changes.put(event.pair().key(), event);
-                }
+    }
+
+    @Override
+    public synchronized void changed(List<KeyEvent> events) {
+        for (KeyEvent event : events) {
+            // The list may be newer than the watch.
+            if (event.pair().modRevision() > sentRevision) {
+                changes.put(event.pair().key(), event);
             }
-        } else {
-            isListDue = true;
-            if (watch != null) {
-                watch.close();
-            }
-            follow(member.store().keys(registry.module()).revision() + 1);
         }
         send();
+    }
+
+    @Override
+    public synchronized long restart() {
+        long revision = access().readNow(KeyspaceView::revision);
+        isListDue = true;
+        send();
+        return revision;
     }
 
     private synchronized void send() {
         if (isOver || service.isEmpty() || !out.isReady()) {
             return;
         }
-        var response = response();
+        SubscribeResponse.Builder response;
         if (isListDue) {
-            addList(response);
+            response = access().readNow(this::list);
+            sentRevision = response.getRevision();
+            isListDue = false;
         } else if (changes.isEmpty()) {
             return;
         } else {
-            for (KeyEvent event : changes.values()) {
+            response = response();
+for (KeyEvent event : changes.values()) {
                 InstanceChange change = InstanceChange.of(registry.event(event));
                 sentRevision = Math.max(sentRevision, change.revision());
                 if (change.instance() == null) {
@@ -224,7 +213,7 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest> {
 
     private SubscribeResponse.Builder response() {
         return SubscribeResponse.newBuilder()
-                .setStaleMillis(registry.ageMillis(member.store(), System.currentTimeMillis()));
+                .setStaleMillis(registry.ageMillis(context.member().store(), System.currentTimeMillis()));
     }
 
     /// Repeats the revision if nothing was sent since the last call, so that the client knows that its
@@ -250,9 +239,9 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest> {
     }
 
     /// Ends the call with an error.
-    void fail(Throwable cause) {
+    private void fail(Throwable cause) {
         if (end(true)) {
-            out.onError(cause);
+            out.onError(GrpcErrors.of(cause));
         }
     }
 
@@ -271,21 +260,4 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest> {
         return true;
     }
 
-    /// Takes the error of the first read.
-    private final class Failures implements StreamObserver<SubscribeResponse> {
-        @Override
-        public void onNext(SubscribeResponse response) {
-            out.onNext(response);
-        }
-
-        @Override
-        public void onError(Throwable cause) {
-            fail(cause);
-        }
-
-        @Override
-        public void onCompleted() {
-            out.onCompleted();
-        }
-    }
 }

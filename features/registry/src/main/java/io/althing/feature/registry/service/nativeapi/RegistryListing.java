@@ -1,5 +1,7 @@
 package io.althing.feature.registry.service.nativeapi;
 
+import io.althing.store.data.Bytes;
+import java.util.function.Predicate;
 import io.althing.api.v1.FailingCheck;
 import io.althing.api.v1.ListInstancesResponse;
 import io.althing.api.v1.ListNodesResponse;
@@ -26,34 +28,25 @@ import java.util.stream.Collectors;
 
 /// Lists of services and instances in one state of the store.
 final class RegistryListing {
-    private final StoreView store;
-    private final KeyspaceView keys;
-    private final long staleMillis;
     private final RegistryView registry;
-    private final Caller caller;
+    private final long staleMillis;
+    private final Predicate<Bytes> mayRead;
     private final InstanceMessages messages;
 
-    RegistryListing(StoreView store, RegistryLocation location, Caller caller, InstanceMessages messages) {
-        this.store = store;
-        this.keys = store.keys(location.module());
-        this.registry = location.view(keys);
-        this.staleMillis = location.ageMillis(store, System.currentTimeMillis());
-        this.caller = caller;
+    /// @param mayRead whether the caller may read the key of a service or node
+    RegistryListing(RegistryView registry, long staleMillis, Predicate<Bytes> mayRead, InstanceMessages messages) {
+        this.registry = registry;
+        this.staleMillis = staleMillis;
+        this.mayRead = mayRead;
         this.messages = messages;
     }
 
-    /// Lists leave out what the caller may not read, so an anonymous caller would get an empty one.
-    private void requireLogin() {
-        GrpcErrors.throwIfFailed(store.authorizer().checkAuthenticated(caller));
-    }
-
     ListServicesResponse services(String prefix) {
-        requireLogin();
+        
         var response =
-                ListServicesResponse.newBuilder().setRevision(keys.revision()).setStaleMillis(staleMillis);
+                ListServicesResponse.newBuilder().setRevision(registry.revision()).setStaleMillis(staleMillis);
         registry.services().tailMap(prefix).forEach((name, tags) -> {
-            KeyRange permission = KeyRange.single(RegistryView.serviceName(name));
-            if (name.startsWith(prefix) && store.authorizer().checkRead(caller, permission) == null) {
+            if (name.startsWith(prefix) && mayRead.test(RegistryView.serviceName(name))) {
                 var instances = registry.instances(name);
                 response.addServices(ListedService.newBuilder()
                         .setName(name)
@@ -69,13 +62,12 @@ final class RegistryListing {
 
     /// @param label only nodes with this label; empty for all
     ListNodesResponse nodes(String label) {
-        requireLogin();
-        var response = ListNodesResponse.newBuilder().setRevision(keys.revision());
+        
+        var response = ListNodesResponse.newBuilder().setRevision(registry.revision());
         for (Registered<Node> each : registry.nodes()) {
             Node node = each.value();
-            KeyRange permission = KeyRange.single(RegistryView.nodeName(node.name()));
             boolean isWanted = label.isEmpty() || node.labels().containsKey(label);
-            if (isWanted && store.authorizer().checkRead(caller, permission) == null) {
+            if (isWanted && mayRead.test(RegistryView.nodeName(node.name()))) {
                 response.addNodes(node(node));
             }
         }
@@ -110,11 +102,9 @@ final class RegistryListing {
     }
 
     ListInstancesResponse instances(String service) {
-        KeyRange name = KeyRange.single(RegistryView.serviceName(service));
-        GrpcErrors.throwIfFailed(store.authorizer().checkRead(caller, name));
         List<Registered<ServiceInstance>> instances = registry.instances(service);
         var response =
-                ListInstancesResponse.newBuilder().setRevision(keys.revision()).setStaleMillis(staleMillis);
+                ListInstancesResponse.newBuilder().setRevision(registry.revision()).setStaleMillis(staleMillis);
         instances.forEach(each -> response.addInstances(messages.message(each)));
         // Only nodes with an instance that is not healthy can have a failing check.
         Set<InstanceId> unhealthy = instances.stream()

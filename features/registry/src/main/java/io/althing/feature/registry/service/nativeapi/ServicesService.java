@@ -1,5 +1,11 @@
 package io.althing.feature.registry.service.nativeapi;
 
+import java.util.concurrent.CompletableFuture;
+import io.althing.platform.read.ReadPermission;
+import io.althing.feature.registry.state.RegistryRequest;
+import io.althing.feature.registry.service.SharedNodes;
+import io.althing.platform.read.StateAccess;
+import io.grpc.Status;
 import io.althing.api.v1.DeregisterInstanceRequest;
 import io.althing.api.v1.DeregisterInstanceResponse;
 import io.althing.api.v1.DrainInstanceRequest;
@@ -58,132 +64,80 @@ import java.util.function.LongUnaryOperator;
 public final class ServicesService extends ServicesGrpc.ServicesImplBase implements AutoCloseable {
     private static final int PROGRESS_SECONDS = 2;
 
-    /// A node that programs share has no address of its own.
-    private static final String NO_ADDRESS = "0.0.0.0";
-
-    /// Requests of the member itself.
-    private static final Caller MEMBER = Caller.of("root");
-
     private final ProtocolContext context;
-    private final Member member;
-    private final CallbackExecutor watchExecutor;
-    private final Executor backgroundExecutor;
-    private final RegistryCalls calls;
+    private final StateAccess<RegistryRequest> registry;
     private final InstanceMessages messages;
-    private final Subscribers subscribers;
+    private final Subscribers subscribers = new Subscribers();
     private final ScheduledFuture<?> ticks;
 
     /// @param ageMillis returns how old a revision is, as far as this member knows
     public ServicesService(ProtocolContext context, LongUnaryOperator ageMillis) {
         this.context = context;
-        this.member = context.member();
-        this.watchExecutor = CallbackExecutor.on(context.watchExecutor());
-        this.backgroundExecutor = context.backgroundExecutor();
-        this.calls = new RegistryCalls(member);
+        this.registry = context.access(RegistryModule.MACHINE);
         this.messages = new InstanceMessages(ageMillis);
-        this.subscribers = new Subscribers(member, watchExecutor);
-        subscribers.start();
+        context.provide(Subscribers.class, subscribers);
         this.ticks = context.timers()
-                .scheduleAtFixedRate(subscribers::tick, PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
+                .scheduleAtFixedRate(subscribers::sendProgress, PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
     }
 
     @Override
     public void register(RegisterInstanceRequest request, StreamObserver<RegisterInstanceResponse> call) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        calls.checked(call, () -> {
+        UnaryResponses.respond(call, () -> {
             Instance instance = InstanceMessages.instance(request.getInstance());
             InstanceId id = instance.id();
             List<RegistryOperation> operations = new ArrayList<>();
             operations.add(new RegistryOperation.PutInstance(
                     instance, InstanceMessages.state(request.getState()), request.getLease(), RegistryOperation.ANY));
-            RegistryView registry = new RegistryView(member.store().keys(RegistryModule.NUMBER));
             for (int i = 0; i < request.getChecksCount(); i++) {
                 Check check = InstanceMessages.check(id, i + 1, request.getChecks(i));
-                var present = registry.check(check.id());
+                var present = registry.readNow(keys -> new RegistryView(keys).check(check.id()));
                 // Registering it again would forget its health.
                 if (present == null || !present.value().definition().equals(check.definition())) {
                     operations.add(new RegistryOperation.PutCheck(check, RegistryOperation.ANY));
                 }
             }
-            submit(caller, operations, InstanceMessages.isOnOwnNode(request.getInstance()), id, call);
+            var changes = new RegistryRequest(operations);
+            CompletableFuture<RegistryResponse> written = InstanceMessages.isOnOwnNode(request.getInstance())
+                    ? write(changes)
+                    : SharedNodes.write(registry, AuthenticationInterceptor.currentCaller(), id.node(), changes);
+            return written.thenApply(response -> RegisterInstanceResponse.newBuilder()
+                    .setRevision(revisionOf(response))
+                    .setId(InstanceMessages.message(id))
+                    .build());
         });
     }
 
-    /// Creates the node that programs share if it is missing. The caller needs no permission for it.
-    private void submit(
-            Caller caller,
-            List<RegistryOperation> operations,
-            boolean isOnOwnNode,
-            InstanceId id,
-            StreamObserver<RegisterInstanceResponse> call) {
-        calls.submit(
-                caller,
-                operations,
-                call,
-                revision -> UnaryResponses.complete(
-                        call,
-                        RegisterInstanceResponse.newBuilder()
-                                .setRevision(revision)
-                                .setId(InstanceMessages.message(id))
-                                .build()),
-                refused -> {
-                    if (isOnOwnNode || refused.reason() != RegistryResponse.Reason.NO_SUCH_NODE) {
-                        return false;
-                    }
-                    var node = new Node(
-                            id.node(), "", NO_ADDRESS, Collections.emptySortedMap(), Collections.emptySortedMap());
-                    calls.submit(
-                            MEMBER,
-                            new RegistryOperation.PutNode(node, RegistryOperation.ANY),
-                            call,
-                            _ -> submit(caller, operations, true, id, call));
-                    return true;
-                });
+    private CompletableFuture<RegistryResponse> write(RegistryRequest request) {
+        return registry.write(AuthenticationInterceptor.currentCaller(), request, RegistryResponse.class);
+    }
+
+    /// Returns the revision of the change.
+    private CompletableFuture<Long> write(RegistryOperation operation) {
+        return write(RegistryRequest.of(operation)).thenApply(ServicesService::revisionOf);
+    }
+
+    private static long revisionOf(RegistryResponse response) {
+        return switch (response) {
+            case RegistryResponse.Done(var revision) -> revision;
+            case RegistryResponse.Refused refused -> throw refused.exception();
+        };
     }
 
     @Override
     public void deregister(DeregisterInstanceRequest request, StreamObserver<DeregisterInstanceResponse> call) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        calls.checked(call, () -> {
-            var delete =
-                    new RegistryOperation.DeleteInstance(InstanceMessages.id(request.getId()), RegistryOperation.ANY);
-            calls.submit(
-                    caller,
-                    List.of(delete),
-                    call,
-                    revision -> UnaryResponses.complete(
-                            call,
-                            DeregisterInstanceResponse.newBuilder()
-                                    .setRevision(revision)
-                                    .build()),
-                    refused -> {
-                        boolean isGone = refused.reason() == RegistryResponse.Reason.NO_SUCH_INSTANCE;
-                        if (isGone) {
-                            UnaryResponses.complete(call, DeregisterInstanceResponse.getDefaultInstance());
-                        }
-                        return isGone;
-                    });
-        });
+        var delete = new RegistryOperation.DeleteInstance(InstanceMessages.id(request.getId()), RegistryOperation.ANY);
+        UnaryResponses.respond(call, () -> write(RegistryRequest.of(delete)).thenApply(response -> DeregisterInstanceResponse.newBuilder()
+                .setRevision(response.isRefusedFor(RegistryResponse.Reason.NO_SUCH_INSTANCE) ? 0 : revisionOf(response))
+                .build()));
     }
 
     @Override
     public void setState(SetInstanceStateRequest request, StreamObserver<SetInstanceStateResponse> call) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        calls.checked(call, () -> {
+        UnaryResponses.respond(call, () -> {
             RequiredField.check(request.hasState(), "state", "UP, STARTING, DRAINING or DOWN");
-            var set = stateChange(
-                    InstanceMessages.id(request.getId()),
-                    InstanceMessages.state(request.getState()),
-                    request.getByOwner());
-            calls.submit(
-                    caller,
-                    set,
-                    call,
-                    revision -> UnaryResponses.complete(
-                            call,
-                            SetInstanceStateResponse.newBuilder()
-                                    .setRevision(revision)
-                                    .build()));
+            InstanceState state = InstanceMessages.state(request.getState());
+            return write(stateChange(InstanceMessages.id(request.getId()), state, request.getByOwner()))
+                    .thenApply(revision -> SetInstanceStateResponse.newBuilder().setRevision(revision).build());
         });
     }
 
@@ -194,8 +148,7 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
     /// The health is that of a check, which is created with the first report.
     @Override
     public void reportHealth(ReportHealthRequest request, StreamObserver<ReportHealthResponse> call) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        calls.checked(call, () -> {
+        UnaryResponses.respond(call, () -> {
             RequiredField.check(request.hasHealth(), "health", "PASSING, WARNING or CRITICAL");
             InstanceId id = InstanceMessages.id(request.getId());
             Check check = new Check(
@@ -206,94 +159,63 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
                     request.getOutput(),
                     "",
                     CheckDefinition.REPORTED);
-            calls.submit(
-                    caller,
-                    new RegistryOperation.PutCheck(check, RegistryOperation.ANY),
-                    call,
-                    revision -> UnaryResponses.complete(
-                            call,
-                            ReportHealthResponse.newBuilder()
-                                    .setRevision(revision)
-                                    .build()));
+            return write(new RegistryOperation.PutCheck(check, RegistryOperation.ANY))
+                    .thenApply(revision -> ReportHealthResponse.newBuilder().setRevision(revision).build());
         });
     }
 
     @Override
     public void drain(DrainInstanceRequest request, StreamObserver<DrainInstanceResponse> call) {
         Caller caller = AuthenticationInterceptor.currentCaller();
-        calls.checked(call, () -> {
-            InstanceId id = InstanceMessages.id(request.getId());
-            DrainCall drainCall = new DrainCall(member, context.waitingCalls(), id, call);
-            calls.submit(
-                    caller,
-                    stateChange(id, InstanceState.DRAINING, request.getByOwner()),
-                    call,
-                    _ -> drainCall.start(request.getWaitMillis()));
-        });
+        InstanceId id = InstanceMessages.id(request.getId());
+        var drainCall = new DrainCall(context, id, call);
+        write(stateChange(id, InstanceState.DRAINING, request.getByOwner()))
+                .thenRun(() -> drainCall.start(caller, request.getWaitMillis()))
+                .exceptionally(failure -> {
+                    drainCall.ended(GrpcErrors.of(failure));
+                    return null;
+                });
     }
 
     @Override
     public void list(ListServicesRequest request, StreamObserver<ListServicesResponse> call) {
-        list(backgroundExecutor, request.getDatacenter(), call, listing -> listing.services(request.getPrefix()));
+        list(request.getDatacenter(), ReadPermission.ANY_USER, call, listing -> listing.services(request.getPrefix()));
     }
 
     @Override
     public void listNodes(ListNodesRequest request, StreamObserver<ListNodesResponse> call) {
-        list(backgroundExecutor, "", call, listing -> listing.nodes(request.getLabel()));
-    }
-
-    private <T> void list(
-            Executor executor, String datacenter, StreamObserver<T> call, Function<RegistryListing, T> read) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        Consumer<StoreView> list = store -> {
-            RegistryLocation location = location(datacenter, store);
-            try {
-                // With many instances it takes too long for the event loop.
-                executor.execute(() -> UnaryResponses.checked(
-                        call,
-                        () -> UnaryResponses.complete(
-                                call, read.apply(new RegistryListing(store, location, caller, messages)))));
-            } catch (RejectedExecutionException _) {
-                throw GrpcErrors.of(Outcome.Reason.OVERLOADED);
-            }
-        };
-        if (isLocal(datacenter)) {
-            UnaryResponses.whenLinearizable(member, call, list);
-        } else {
-            // A copy is old anyway, and can be read without a leader.
-            UnaryResponses.checked(call, () -> list.accept(member.store()));
-        }
-    }
-
-    private boolean isLocal(String datacenter) {
-        return datacenter.isEmpty()
-                || datacenter.equalsIgnoreCase(Datacenters.of(context).local());
-    }
-
-    private RegistryLocation location(String datacenter, StoreView store) {
-        String local = Datacenters.of(context).local();
-        RegistryLocation location = RegistryLocation.find(datacenter, local, store);
-        if (location == null) {
-            throw RegistryErrors.noSuchDatacenter(datacenter);
-        }
-        return location;
+        list("", ReadPermission.ANY_USER, call, listing -> listing.nodes(request.getLabel()));
     }
 
     @Override
     public void listInstances(ListInstancesRequest request, StreamObserver<ListInstancesResponse> call) {
-        list(
-                watchExecutor.executor(),
-                request.getDatacenter(),
-                call,
-                listing -> listing.instances(request.getService()));
+        var permission = ReadPermission.of(RegistryView.serviceName(request.getService()));
+        list(request.getDatacenter(), permission, call, listing -> listing.instances(request.getService()));
+    }
+
+    private <T> void list(
+            String datacenter, ReadPermission permission, StreamObserver<T> call, Function<RegistryListing, T> read) {
+        Caller caller = AuthenticationInterceptor.currentCaller();
+        UnaryResponses.respond(call, () -> {
+            StoreView store = context.member().store();
+            RegistryLocation location = RegistryLocation.find(datacenter, Datacenters.of(context).local(), store);
+            if (location == null) {
+                throw GrpcErrors.withReason(
+                        Status.NOT_FOUND.withDescription("there is no copy of the services of the data centre " + datacenter
+                                + ": `ctl datacenters` lists those that are followed"),
+                        "NO_SUCH_DATACENTER");
+            }
+            long staleMillis = location.ageMillis(store, System.currentTimeMillis());
+            return context.access(location.stateMachine()).read(caller, permission, InstanceSubscription.consistencyOf(location),
+                    keys -> read.apply(new RegistryListing(location.view(keys), staleMillis,
+                            name -> registry.mayRead(caller, ReadPermission.of(name)), messages)));
+        });
     }
 
     @Override
     public StreamObserver<SubscribeRequest> subscribe(StreamObserver<SubscribeResponse> call) {
         return new InstanceSubscription(
-                member,
-                Datacenters.of(context).local(),
-                watchExecutor,
+                context,
                 messages,
                 subscribers,
                 AuthenticationInterceptor.currentCaller(),
@@ -304,14 +226,8 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
         return subscribers;
     }
 
-    /// Ends the subscriptions before a stop: their clients continue at another member.
-    public void drain() {
-        subscribers.drain();
-    }
-
     @Override
     public void close() {
         ticks.cancel(false);
-        subscribers.close();
     }
 }

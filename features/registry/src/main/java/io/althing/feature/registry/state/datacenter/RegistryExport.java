@@ -103,8 +103,8 @@ public final class RegistryExport {
                 var id = instance.value().definition().id();
                 if (order > 0 || after != null && id.name().compareTo(after.name()) > 0) {
                     export.add(instance.value(), node.value());
-                    if (export.isFull()) {
-                        return new Page(export.operations, id);
+                    // The other cluster learns the place to continue, so it must be allowed to read that.
+                    if (export.isFull() && export.mayRead(instance.value())) { return new Page(export.operations, id);
                     }
                 }
             }

@@ -1,5 +1,6 @@
 package io.althing.feature.registry.state.datacenter;
 
+import io.althing.platform.state.TypedStateMachine;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.platform.state.Subspace;
@@ -60,9 +61,14 @@ public final class RegistryLocation {
         return (known == null ? Datacenter.unknown(datacenter) : known.value()).ageMillis(nowMillis);
     }
 
-    /// The number of the state machine module that has the keys.
+    /// Returns the state machine that has the rows.
+    public TypedStateMachine<?> stateMachine() {
+        return isCopy() ? DatacentersModule.MACHINE : RegistryModule.MACHINE;
+    }
+
+    /// Returns the number of [#stateMachine].
     public int module() {
-        return isCopy() ? DatacentersModule.NUMBER : RegistryModule.NUMBER;
+        return stateMachine().number();
     }
 
     public RegistryView view(StoreView store) {

@@ -214,6 +214,15 @@ class CopyTest {
     }
 
     @Test
+    void aPageDoesNotEndAtAnInstanceThatTheOtherClusterMayNotRead() {
+        register(new RegistryOperation.PutNode(node("n1"), ANY), put("secret", new InstanceId("n1", "secret1")));
+
+        var page = RegistryExport.list(source(), RegistryView.nodeName("n1")::equals, null, 1);
+        assertThat(page.operations()).hasSize(1);
+        assertThat(String.valueOf(page.next())).doesNotContain("secret");
+    }
+
+    @Test
     void anInstanceThatMovesToASecretServiceLeavesTheCopy() {
         Predicate<Bytes> mayRead = RegistryView.serviceName("web")::equals;
         var id = new InstanceId("n1", "i1");

@@ -1,0 +1,35 @@
+package io.althing.feature.registry.service;
+
+import io.althing.store.auth.Caller;
+import java.util.Collections;
+import java.util.concurrent.CompletableFuture;
+import io.althing.platform.controller.ControllerContext;
+import io.althing.feature.registry.state.model.Node;
+import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.RegistryRequest;
+import io.althing.feature.registry.state.RegistryResponse;
+import io.althing.platform.read.StateAccess;
+
+
+/// Registers instances whose programs have no node of their own. Those of a service share one, which
+/// this member creates, so that the permission for the service is enough.
+public final class SharedNodes {
+    /// A shared node has no address of its own.
+    private static final String NO_ADDRESS = "0.0.0.0";
+
+    private SharedNodes() {}
+
+    /// Executes a request, and creates the node first if the request is refused for the lack of it.
+    public static CompletableFuture<RegistryResponse> write(
+            StateAccess<RegistryRequest> registry, Caller caller, String node, RegistryRequest request) {
+        return registry.write(caller, request, RegistryResponse.class).thenCompose(response -> {
+            if (!response.isRefusedFor(RegistryResponse.Reason.NO_SUCH_NODE)) {
+                return CompletableFuture.completedFuture(response);
+            }
+            var shared = new Node(node, "", NO_ADDRESS, Collections.emptySortedMap(), Collections.emptySortedMap());
+            var create = RegistryRequest.of(new RegistryOperation.PutNode(shared, RegistryOperation.ANY));
+            return registry.write(ControllerContext.MEMBER, create, RegistryResponse.class)
+                    .thenCompose(_ -> registry.write(caller, request, RegistryResponse.class));
+        });
+    }
+}
