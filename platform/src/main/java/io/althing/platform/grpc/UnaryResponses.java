@@ -2,6 +2,7 @@ package io.althing.platform.grpc;
 
 import io.althing.node.Member;
 import io.althing.node.Outcome;
+import io.althing.platform.state.RefusalException;
 import io.althing.store.StoreView;
 import io.althing.store.command.CommandResult;
 import io.grpc.StatusRuntimeException;
@@ -68,7 +69,7 @@ public final class UnaryResponses {
         CompletableFuture<T> result;
         try {
             result = request.get();
-        } catch (IllegalArgumentException | StatusRuntimeException e) {
+        } catch (IllegalArgumentException | RefusalException | StatusRuntimeException e) {
             call.onError(GrpcErrors.of(e));
             return;
         }
