@@ -1,18 +1,18 @@
 package io.althing.feature.registry;
 
-import io.althing.platform.controller.ControllerSpec;
-import io.althing.feature.registry.service.nativeapi.DrainConfirmations;
 import io.althing.api.v1.LookActivityResponse;
 import io.althing.feature.registry.service.RegistryMetrics;
 import io.althing.feature.registry.service.datacenter.DatacenterFollowers;
 import io.althing.feature.registry.service.healthcheck.MemberChecks;
 import io.althing.feature.registry.service.healthcheck.MemberLiveness;
 import io.althing.feature.registry.service.nativeapi.DatacentersService;
+import io.althing.feature.registry.service.nativeapi.DrainConfirmations;
 import io.althing.feature.registry.service.nativeapi.ServicesService;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.datacenter.DatacentersModule;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.TargetNetworks;
+import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
@@ -92,7 +92,6 @@ public final class RegistryFeature implements Feature {
                     .sample(services.subscribers().count());
             checks.writeMetrics(out);
         }
-
 
         @Override
         public void close() {

@@ -1,9 +1,7 @@
 package io.althing.platform.nativeapi;
 
-import java.util.concurrent.TimeUnit;
-import io.althing.api.v1.SubscribeRequest;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.althing.api.v1.DatacentersGrpc;
@@ -13,6 +11,7 @@ import io.althing.api.v1.ReadRegistryRequest;
 import io.althing.api.v1.ReadRegistryResponse;
 import io.althing.api.v1.RegisterInstanceRequest;
 import io.althing.api.v1.ServicesGrpc;
+import io.althing.api.v1.SubscribeRequest;
 import io.etcd.jetcd.api.AuthEnableRequest;
 import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.AuthRoleAddRequest;
@@ -24,6 +23,7 @@ import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.Permission;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -100,7 +100,7 @@ class DatacentersServiceTest {
         assertThat(list.getOperations().toStringUtf8()).contains("orders");
         assertThat(read(list).getIsList()).isFalse();
 
-revokeRole();
+        revokeRole();
         var after = read(list);
         assertThat(after.getIsList()).isTrue();
         assertThat(after.getOperations().toStringUtf8()).doesNotContain("orders");
@@ -113,7 +113,7 @@ revokeRole();
                         .setName("follower")
                         .setRole("reader")
                         .build());
-}
+    }
 
     @Test
     void aSubscriptionEndsWhenItsUserLosesThePermission() throws Exception {
@@ -127,9 +127,10 @@ revokeRole();
 
         revokeRole();
         assertThatThrownBy(() -> {
-            while (call.read() != null) {
-                // The member reports progress until it ends the call.
-            }
-        }).hasMessageStartingWith("PERMISSION_DENIED");
+                    while (call.read() != null) {
+                        // The member reports progress until it ends the call.
+                    }
+                })
+                .hasMessageStartingWith("PERMISSION_DENIED");
     }
 }

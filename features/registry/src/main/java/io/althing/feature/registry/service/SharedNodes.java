@@ -1,15 +1,14 @@
 package io.althing.feature.registry.service;
 
-import io.althing.store.auth.Caller;
-import java.util.Collections;
-import java.util.concurrent.CompletableFuture;
-import io.althing.platform.controller.ControllerContext;
-import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryResponse;
+import io.althing.feature.registry.state.model.Node;
+import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.read.StateAccess;
-
+import io.althing.store.auth.Caller;
+import java.util.Collections;
+import java.util.concurrent.CompletableFuture;
 
 /// Registers instances whose programs have no node of their own. Those of a service share one, which
 /// this member creates, so that the permission for the service is enough.

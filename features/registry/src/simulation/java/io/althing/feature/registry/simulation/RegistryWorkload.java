@@ -1,7 +1,6 @@
 package io.althing.feature.registry.simulation;
 
 import io.althing.feature.registry.service.nativeapi.Subscribers;
-import io.althing.simulation.cluster.SimMember;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;

@@ -12,7 +12,7 @@ import java.lang.reflect.Proxy;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-class SpellingIndexTest {
+class SpellingsTest {
     private final RegistryFixture registry = new RegistryFixture();
 
     /// The letter `a` ten times, in upper case where the number has a bit.

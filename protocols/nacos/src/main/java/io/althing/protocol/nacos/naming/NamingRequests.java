@@ -1,6 +1,5 @@
 package io.althing.protocol.nacos.naming;
 
-import io.althing.feature.registry.state.RegistryModule;
 import com.alibaba.nacos.api.common.Constants;
 import com.alibaba.nacos.api.naming.pojo.Instance;
 import com.alibaba.nacos.api.naming.pojo.ServiceInfo;
@@ -18,6 +17,7 @@ import com.alibaba.nacos.api.naming.remote.response.QueryServiceResponse;
 import com.alibaba.nacos.api.naming.remote.response.ServiceListResponse;
 import com.alibaba.nacos.api.naming.remote.response.SubscribeServiceResponse;
 import com.alibaba.nacos.api.remote.response.ResponseCode;
+import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.platform.ProtocolContext;
 import io.althing.protocol.nacos.connection.RequestHandler;
@@ -155,16 +155,17 @@ public final class NamingRequests implements AutoCloseable {
     private CompletableFuture<ServiceListResponse> list(Call<ServiceListRequest> call) {
         ServiceListRequest request = call.request();
         String group = Objects.requireNonNullElse(request.getGroupName(), Constants.DEFAULT_GROUP);
-        return reader.names(call.caller(), ServiceId.namespace(request.getNamespace()), group).thenApply(names -> {
-            // Clients ask for all services with one huge page. The response budget limits its memory.
-            int size = Math.max(0, request.getPageSize());
-            return ServiceListResponse.buildSuccessResponse(
-                    names.size(),
-                    names.stream()
-                            .skip((long) Math.max(0, request.getPageNo() - 1) * size)
-                            .limit(size)
-                            .toList());
-        });
+        return reader.names(call.caller(), ServiceId.namespace(request.getNamespace()), group)
+                .thenApply(names -> {
+                    // Clients ask for all services with one huge page. The response budget limits its memory.
+                    int size = Math.max(0, request.getPageSize());
+                    return ServiceListResponse.buildSuccessResponse(
+                            names.size(),
+                            names.stream()
+                                    .skip((long) Math.max(0, request.getPageNo() - 1) * size)
+                                    .limit(size)
+                                    .toList());
+                });
     }
 
     private CompletableFuture<SubscribeServiceResponse> subscribe(Call<SubscribeServiceRequest> call) {
@@ -178,10 +179,12 @@ public final class NamingRequests implements AutoCloseable {
         return reader.instances(call.caller(), service, clusters, false).thenApply(instances -> {
             if (request.isSubscribe()) {
                 Runnable remove = () -> subscriptions.remove(call.connection(), key);
-subscriptions.add(call.connection(), key, () -> reader.follow(call, service, clusters, context.watchExecutor(), remove)::close);
+                subscriptions.add(
+                        call.connection(),
+                        key,
+                        () -> reader.follow(call, service, clusters, context.watchExecutor(), remove)::close);
             }
-            return new SubscribeServiceResponse(
-                    ResponseCode.SUCCESS.getCode(), "success", instances);
+            return new SubscribeServiceResponse(ResponseCode.SUCCESS.getCode(), "success", instances);
         });
     }
 

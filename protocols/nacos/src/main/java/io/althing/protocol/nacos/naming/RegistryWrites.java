@@ -1,21 +1,15 @@
 package io.althing.protocol.nacos.naming;
 
 import io.althing.feature.registry.service.SharedNodes;
-import io.althing.platform.read.StateAccess;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryResponse;
-import io.althing.feature.registry.state.model.Node;
-import io.althing.node.Member;
-import io.althing.node.Outcome;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.read.StateAccess;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
-import io.althing.store.command.CommandResult;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -36,29 +30,34 @@ final class RegistryWrites {
         if (operations.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        return SharedNodes.write(registry, caller, node, new RegistryRequest(operations)).thenCompose(response -> {
-            if (!(response instanceof RegistryResponse.Refused refused)) {
-                return CompletableFuture.completedFuture(null);
-            }
-            if (refused.reason() != RegistryResponse.Reason.NO_SUCH_INSTANCE) {
-                throw error(refused);
-            }
-            List<RegistryOperation> others = new ArrayList<>(operations);
-            others.remove(refused.operation());
-            return write(caller, node, others);
-        });
+        return SharedNodes.write(registry, caller, node, new RegistryRequest(operations))
+                .thenCompose(response -> {
+                    if (!(response instanceof RegistryResponse.Refused refused)) {
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    if (refused.reason() != RegistryResponse.Reason.NO_SUCH_INSTANCE) {
+                        throw error(refused);
+                    }
+                    List<RegistryOperation> others = new ArrayList<>(operations);
+                    others.remove(refused.operation());
+                    return write(caller, node, others);
+                });
     }
 
     private static RuntimeException error(RegistryResponse.Refused refused) {
         return switch (refused.reason()) {
-            case INVALID -> new IllegalArgumentException("a name or number is not valid: \""
-                        + refused.name() + "\"; names have 1 to 512 characters, ports and weights are at most 65,535");
-            case TOO_LARGE -> new IllegalArgumentException("too large: an instance can have 64 KiB of"
-                        + " metadata, and a batch " + RegistryRequest.OPERATIONS_MAX + " instances");
-            case TOO_MANY_SPELLINGS -> new IllegalArgumentException(RegistryRequest.SPELLINGS_MAX + " services have the name \""
-                                + refused.name() + "\" in other cases: use one of their spellings");
+            case INVALID ->
+                new IllegalArgumentException("a name or number is not valid: \"" + refused.name()
+                        + "\"; names have 1 to 512 characters, ports and weights are at most 65,535");
+            case TOO_LARGE ->
+                new IllegalArgumentException("too large: an instance can have 64 KiB of" + " metadata, and a batch "
+                        + RegistryRequest.OPERATIONS_MAX + " instances");
+            case TOO_MANY_SPELLINGS ->
+                new IllegalArgumentException(RegistryRequest.SPELLINGS_MAX + " services have the name \""
+                        + refused.name() + "\" in other cases: use one of their spellings");
             case NO_SUCH_LEASE -> refusal("the connection was lost: connect again");
-            case NO_SUCH_NODE, NO_SUCH_INSTANCE, NO_SUCH_CHECK, CHANGED, CHECK_IS_CRITICAL -> refusal(refused.reason() + " " + refused.name());
+            case NO_SUCH_NODE, NO_SUCH_INSTANCE, NO_SUCH_CHECK, CHANGED, CHECK_IS_CRITICAL ->
+                refusal(refused.reason() + " " + refused.name());
         };
     }
 

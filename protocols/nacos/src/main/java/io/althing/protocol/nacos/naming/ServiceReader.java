@@ -1,35 +1,28 @@
 package io.althing.protocol.nacos.naming;
 
-import io.althing.platform.read.ChangeFeed;
-import io.althing.platform.read.Consistency;
-import io.althing.feature.registry.state.InstanceChange;
-import io.althing.store.module.KeyspaceView;
-import io.althing.platform.read.ReadPermission;
-import io.althing.feature.registry.state.RegistryRequest;
-import io.althing.platform.read.StateAccess;
-import io.althing.platform.read.Subscription;
-import java.util.function.LongSupplier;
-import io.althing.protocol.nacos.connection.ChangeNotifier;
-import io.althing.protocol.nacos.connection.RequestHandler.Call;
-import com.alibaba.nacos.api.naming.remote.request.NotifySubscriberRequest;
 import com.alibaba.nacos.api.naming.pojo.Instance;
 import com.alibaba.nacos.api.naming.pojo.ServiceInfo;
-import io.althing.feature.registry.state.RegistryModule;
+import com.alibaba.nacos.api.naming.remote.request.NotifySubscriberRequest;
+import io.althing.feature.registry.state.InstanceChange;
+import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryView;
-import io.althing.node.Member;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.read.ChangeFeed;
+import io.althing.platform.read.Consistency;
+import io.althing.platform.read.ReadPermission;
+import io.althing.platform.read.StateAccess;
+import io.althing.platform.read.Subscription;
+import io.althing.protocol.nacos.connection.ChangeNotifier;
+import io.althing.protocol.nacos.connection.RequestHandler.Call;
 import io.althing.store.auth.Caller;
-import io.althing.store.data.KeyRange;
-import io.althing.store.module.VersionCompactedException;
+import io.althing.store.module.KeyspaceView;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.function.LongSupplier;
 
 /// Reads services for Nacos' clients.
 final class ServiceReader {
@@ -77,8 +70,13 @@ final class ServiceReader {
             return request;
         });
         LongSupplier revision = () -> access.readNow(KeyspaceView::revision);
-        Subscription subscription = access.follow(call.caller(), permission(service), InstanceChange.range(service.registryName()),
-                revision.getAsLong() + 1, ChangeFeed.waking(notifier::changed, revision), _ -> onEnd.run());
+        Subscription subscription = access.follow(
+                call.caller(),
+                permission(service),
+                InstanceChange.range(service.registryName()),
+                revision.getAsLong() + 1,
+                ChangeFeed.waking(notifier::changed, revision),
+                _ -> onEnd.run());
         notifier.changed();
         return subscription;
     }
@@ -106,12 +104,15 @@ final class ServiceReader {
 
     /// Returns the names of the services in a group that the caller may read, in order.
     CompletableFuture<List<String>> names(Caller caller, String namespace, String group) {
-        return latest(caller, ReadPermission.ANY_USER, registry -> registry.services().keySet().stream()
-                .map(ServiceId::ofRegistry)
-                .filter(service -> service.namespace().equals(namespace)
-                        && service.group().equals(group)
-                        && access.mayRead(caller, permission(service)))
-                .map(ServiceId::name)
-                .toList());
+        return latest(
+                caller,
+                ReadPermission.ANY_USER,
+                registry -> registry.services().keySet().stream()
+                        .map(ServiceId::ofRegistry)
+                        .filter(service -> service.namespace().equals(namespace)
+                                && service.group().equals(group)
+                                && access.mayRead(caller, permission(service)))
+                        .map(ServiceId::name)
+                        .toList());
     }
 }

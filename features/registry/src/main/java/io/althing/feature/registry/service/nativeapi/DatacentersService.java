@@ -1,15 +1,6 @@
 package io.althing.feature.registry.service.nativeapi;
 
-import io.althing.platform.read.ChangeFeed;
-import io.althing.store.module.KeyspaceView;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.althing.platform.read.ReadPermission;
-import io.althing.feature.registry.state.RegistryRequest;
-import io.althing.platform.read.StateAccess;
-import java.util.concurrent.TimeUnit;
 import com.google.protobuf.ByteString;
-import java.util.function.UnaryOperator;
 import com.google.protobuf.UnsafeByteOperations;
 import io.althing.api.v1.DatacentersGrpc;
 import io.althing.api.v1.ListDatacentersRequest;
@@ -19,6 +10,7 @@ import io.althing.api.v1.ReadRegistryResponse;
 import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.RegistryView.Changed;
 import io.althing.feature.registry.state.datacenter.Datacenter;
@@ -26,33 +18,34 @@ import io.althing.feature.registry.state.datacenter.DatacentersView;
 import io.althing.feature.registry.state.datacenter.RegistryExport;
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.feature.registry.state.model.InstanceId;
-import io.althing.node.Outcome;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.Datacenters;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.UnaryResponses;
+import io.althing.platform.read.ChangeFeed;
+import io.althing.platform.read.ReadPermission;
+import io.althing.platform.read.StateAccess;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.module.KeyspaceView;
 import io.althing.store.watch.KeyEvent;
-import io.althing.store.watch.StoreWatcher.PollResult;
 import io.grpc.stub.StreamObserver;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Predicate;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// althing.v1.Datacenters.
 public final class DatacentersService extends DatacentersGrpc.DatacentersImplBase {
     private static final long WAIT_MILLIS_MAX = 30_000;
     private static final KeyRange ALL_KEYS = new KeyRange(Bytes.EMPTY, null);
-    
 
     private final ProtocolContext context;
     private final StateAccess<RegistryRequest> registry;
@@ -60,7 +53,7 @@ public final class DatacentersService extends DatacentersGrpc.DatacentersImplBas
 
     public DatacentersService(ProtocolContext context) {
         this.context = context;
-this.registry = context.access(RegistryModule.MACHINE);
+        this.registry = context.access(RegistryModule.MACHINE);
         context.waitingCalls().register("datacenter", waitingCallMetrics);
     }
 
@@ -145,8 +138,10 @@ this.registry = context.access(RegistryModule.MACHINE);
                     .setWaitedMillis(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos))
                     .build();
             // Linearizable again: a member that has lost its cluster must not confirm an old state.
-            call.setTimeout(Math.clamp(waitMillis, 1, WAIT_MILLIS_MAX),
-                    () -> registry.read(caller, ReadPermission.ANY_USER, _ -> timed.apply(unchanged)).whenComplete(this::respond));
+            call.setTimeout(
+                    Math.clamp(waitMillis, 1, WAIT_MILLIS_MAX),
+                    () -> registry.read(caller, ReadPermission.ANY_USER, _ -> timed.apply(unchanged))
+                            .whenComplete(this::respond));
             var listener = new ChangeFeed.Listener() {
                 @Override
                 public void changed(List<KeyEvent> events) {
@@ -161,7 +156,8 @@ this.registry = context.access(RegistryModule.MACHINE);
                 }
             };
             long from = unchanged.getRevision() + 1;
-            call.hold(() -> registry.follow(caller, ReadPermission.ANY_USER, ALL_KEYS, from, listener, call::onError)::close);
+            call.hold(() ->
+                    registry.follow(caller, ReadPermission.ANY_USER, ALL_KEYS, from, listener, call::onError)::close);
         }
 
         void respond(ReadRegistryResponse response, @Nullable Throwable failure) {
@@ -176,9 +172,13 @@ this.registry = context.access(RegistryModule.MACHINE);
             return registry.mayRead(caller, ReadPermission.of(name));
         }
 
-        private ReadRegistryResponse page(KeyspaceView keys, ReadRegistryResponse unchanged, @Nullable InstanceId after) {
+        private ReadRegistryResponse page(
+                KeyspaceView keys, ReadRegistryResponse unchanged, @Nullable InstanceId after) {
             var page = RegistryExport.list(new RegistryView(keys), this::mayRead, after);
-            var response = unchanged.toBuilder().setIsList(true).setRevision(keys.revision()).setOperations(encode(page.operations()));
+            var response = unchanged.toBuilder()
+                    .setIsList(true)
+                    .setRevision(keys.revision())
+                    .setOperations(encode(page.operations()));
             InstanceId next = page.next();
             return (next == null ? response : response.setNext(InstanceMessages.message(next))).build();
         }
@@ -192,7 +192,10 @@ this.registry = context.access(RegistryModule.MACHINE);
             List<RegistryOperation> operations = RegistryExport.changes(new RegistryView(keys), this::mayRead, changed);
             return operations == null
                     ? page(keys, unchanged, null)
-                    : unchanged.toBuilder().setRevision(events.getLast().pair().modRevision()).setOperations(encode(operations)).build();
+                    : unchanged.toBuilder()
+                            .setRevision(events.getLast().pair().modRevision())
+                            .setOperations(encode(operations))
+                            .build();
         }
     }
 

@@ -1,23 +1,22 @@
 package io.althing.feature.registry.service.nativeapi;
 
-import io.althing.store.auth.Caller;
-import io.althing.platform.read.Consistency;
-import io.althing.store.module.KeyspaceView;
-import io.althing.platform.read.Observed;
-import io.althing.platform.read.Observer;
-import io.althing.platform.ProtocolContext;
-import io.althing.platform.read.ReadPermission;
-import io.althing.feature.registry.state.RegistryRequest;
-import io.althing.platform.read.StateAccess;
-import io.grpc.StatusRuntimeException;
-import io.althing.platform.grpc.UnaryResponses;
 import io.althing.api.v1.DrainInstanceResponse;
 import io.althing.feature.registry.state.RegistryModule;
+import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.node.Member;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.grpc.UnaryResponses;
+import io.althing.platform.read.Consistency;
+import io.althing.platform.read.Observed;
+import io.althing.platform.read.Observer;
+import io.althing.platform.read.ReadPermission;
+import io.althing.platform.read.StateAccess;
 import io.althing.platform.waiting.WaitingCall;
-import io.althing.platform.waiting.WaitingCalls;
+import io.althing.store.auth.Caller;
+import io.althing.store.module.KeyspaceView;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 
@@ -45,8 +44,12 @@ final class DrainCall implements Observer<List<Long>> {
             respond(missing);
             return;
         }
-        call.hold(() -> registry.observe(caller, ReadPermission.ANY_USER, Consistency.SERIALIZABLE,
-                keys -> Observed.of(missing(keys), RegistryView.changesOfDrain(id)), this)::close);
+        call.hold(() -> registry.observe(
+                caller,
+                ReadPermission.ANY_USER,
+                Consistency.SERIALIZABLE,
+                keys -> Observed.of(missing(keys), RegistryView.changesOfDrain(id)),
+                this)::close);
         call.setTimeout(waitMillis, () -> UnaryResponses.checked(call, () -> respond(registry.readNow(this::missing))));
     }
 

@@ -1,32 +1,32 @@
 package io.althing.feature.registry.service.nativeapi;
 
-
-import java.util.ArrayList;
-import io.althing.platform.read.ChangeFeed;
-import java.util.concurrent.CompletableFuture;
-import io.althing.platform.controller.Controller;
-import io.althing.platform.controller.ControllerContext;
-import io.althing.platform.controller.ControllerSpec;
 import io.althing.feature.registry.state.InstanceChange;
-import io.althing.feature.registry.state.model.InstanceId;
-import io.althing.feature.registry.state.model.InstanceState;
-import io.althing.store.watch.KeyEvent;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryView;
+import io.althing.feature.registry.state.model.InstanceId;
+import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.ServiceInstance;
-import java.util.concurrent.TimeUnit;
+import io.althing.platform.controller.Controller;
+import io.althing.platform.controller.ControllerContext;
+import io.althing.platform.controller.ControllerSpec;
+import io.althing.platform.read.ChangeFeed;
+import io.althing.store.watch.KeyEvent;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Notes in the registry that all [Subscribers] of this member know that an instance is draining.
 public final class DrainConfirmations implements Controller, ChangeFeed.Listener {
-    public static final ControllerSpec SPEC = ControllerSpec.atEveryMember("drain-confirmations", DrainConfirmations::new);
+    public static final ControllerSpec SPEC =
+            ControllerSpec.atEveryMember("drain-confirmations", DrainConfirmations::new);
 
     /// A client whose connection broke gets the list from another member within this time, if at all.
     private static final long LOST_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -59,7 +59,8 @@ public final class DrainConfirmations implements Controller, ChangeFeed.Listener
             var registry = new RegistryView(keys);
             draining.clear();
             for (String service : registry.services().keySet()) {
-                registry.instances(service).forEach(each -> note(each.value().definition().id(), each.value(), each.changeRevision()));
+                registry.instances(service)
+                        .forEach(each -> note(each.value().definition().id(), each.value(), each.changeRevision()));
             }
             return keys.revision();
         });
@@ -89,7 +90,8 @@ public final class DrainConfirmations implements Controller, ChangeFeed.Listener
         var confirmations = new ArrayList<CompletableFuture<?>>();
         draining.forEach((id, drain) -> {
             if (!lostNanos.containsKey(drain.service) && subscribers.allKnow(drain.service, drain.revision)) {
-                var confirmation = new RegistryOperation.ConfirmDrain(id, context.member().status().memberId());
+                var confirmation = new RegistryOperation.ConfirmDrain(
+                        id, context.member().status().memberId());
                 confirmations.add(context.write(RegistryModule.MACHINE, RegistryRequest.of(confirmation))
                         .thenRun(() -> draining.remove(id, drain)));
             }

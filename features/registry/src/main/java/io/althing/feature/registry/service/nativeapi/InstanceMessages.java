@@ -1,9 +1,9 @@
 package io.althing.feature.registry.service.nativeapi;
 
-import io.althing.feature.registry.state.RegistryResponse.Reason;
 import io.althing.api.v1.HealthCheck;
 import io.althing.api.v1.InstanceHealth;
 import io.althing.feature.registry.state.Registered;
+import io.althing.feature.registry.state.RegistryResponse.Reason;
 import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.CheckDefinition;
 import io.althing.feature.registry.state.model.CheckId;

@@ -1,40 +1,32 @@
 package io.althing.feature.registry.service.nativeapi;
 
-import io.althing.platform.read.ChangeFeed;
-import io.althing.platform.read.Consistency;
-import io.althing.platform.Datacenters;
-import io.althing.store.module.KeyspaceView;
-import java.util.List;
-import io.althing.platform.ProtocolContext;
-import io.althing.platform.read.ReadPermission;
-import io.althing.platform.read.StateAccess;
-import io.althing.platform.read.Subscription;
-import io.althing.feature.registry.state.RegistryResponse.Reason;
 import io.althing.api.v1.ServiceSubscriber;
 import io.althing.api.v1.SubscribeRequest;
 import io.althing.api.v1.SubscribeResponse;
 import io.althing.feature.registry.state.InstanceChange;
+import io.althing.feature.registry.state.RegistryResponse.Reason;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
-import io.althing.node.Member;
+import io.althing.platform.Datacenters;
+import io.althing.platform.ProtocolContext;
 import io.althing.platform.grpc.GrpcErrors;
-import io.althing.platform.grpc.UnaryResponses;
-import io.althing.platform.waiting.CallbackExecutor;
-import io.althing.platform.waiting.WatchSubscription;
-import io.althing.store.StoreView;
+import io.althing.platform.read.ChangeFeed;
+import io.althing.platform.read.Consistency;
+import io.althing.platform.read.ReadPermission;
+import io.althing.platform.read.StateAccess;
+import io.althing.platform.read.Subscription;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.RequestOrigin;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.module.KeyspaceView;
 import io.althing.store.watch.KeyEvent;
-import io.althing.store.watch.StoreWatcher.PollResult;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One subscription: sends the instances of a service, then what changes. A client that does not read
@@ -58,7 +50,8 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
     private boolean isIdle;
     private boolean isOver;
 
-    InstanceSubscription(ProtocolContext context,
+    InstanceSubscription(
+            ProtocolContext context,
             InstanceMessages messages,
             Subscribers subscribers,
             Caller caller,
@@ -115,10 +108,11 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
             return;
         }
         // One that was not copied yet has no instances. They follow once they are here.
-        registry = datacenter.isEmpty() || datacenter.equals(Datacenters.of(context).local())
+        registry = datacenter.isEmpty()
+                        || datacenter.equals(Datacenters.of(context).local())
                 ? RegistryLocation.LOCAL
                 : RegistryLocation.copyOf(datacenter);
-        
+
         service = request.getService();
         // Before it reads the instances: from now on it delays the confirmation that one is draining.
         subscribers.add(this);
@@ -145,7 +139,9 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
         long known = request.getKnownRevision();
         // A cluster that was restored from a backup may not have reached the revision again.
         boolean isKnown = known > 0 && known <= keys.revision() && request.getKnownCluster() == cluster;
-        return (isKnown ? response().setRevision(known) : list(keys)).setCluster(cluster).build();
+        return (isKnown ? response().setRevision(known) : list(keys))
+                .setCluster(cluster)
+                .build();
     }
 
     private SubscribeResponse.Builder list(KeyspaceView keys) {
@@ -195,7 +191,7 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
             return;
         } else {
             response = response();
-for (KeyEvent event : changes.values()) {
+            for (KeyEvent event : changes.values()) {
                 InstanceChange change = InstanceChange.of(registry.event(event));
                 sentRevision = Math.max(sentRevision, change.revision());
                 if (change.instance() == null) {
@@ -259,5 +255,4 @@ for (KeyEvent event : changes.values()) {
         subscribers.remove(this, isLost);
         return true;
     }
-
 }

@@ -1,7 +1,5 @@
 package io.althing.feature.registry.service.nativeapi;
 
-import io.althing.store.data.Bytes;
-import java.util.function.Predicate;
 import io.althing.api.v1.FailingCheck;
 import io.althing.api.v1.ListInstancesResponse;
 import io.althing.api.v1.ListNodesResponse;
@@ -10,20 +8,16 @@ import io.althing.api.v1.ListedNode;
 import io.althing.api.v1.ListedService;
 import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.RegistryView;
-import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.registry.state.model.ServiceInstance;
-import io.althing.platform.grpc.GrpcErrors;
-import io.althing.store.StoreView;
-import io.althing.store.auth.Caller;
-import io.althing.store.data.KeyRange;
-import io.althing.store.module.KeyspaceView;
+import io.althing.store.data.Bytes;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// Lists of services and instances in one state of the store.
@@ -42,9 +36,10 @@ final class RegistryListing {
     }
 
     ListServicesResponse services(String prefix) {
-        
-        var response =
-                ListServicesResponse.newBuilder().setRevision(registry.revision()).setStaleMillis(staleMillis);
+
+        var response = ListServicesResponse.newBuilder()
+                .setRevision(registry.revision())
+                .setStaleMillis(staleMillis);
         registry.services().tailMap(prefix).forEach((name, tags) -> {
             if (name.startsWith(prefix) && mayRead.test(RegistryView.serviceName(name))) {
                 var instances = registry.instances(name);
@@ -62,7 +57,7 @@ final class RegistryListing {
 
     /// @param label only nodes with this label; empty for all
     ListNodesResponse nodes(String label) {
-        
+
         var response = ListNodesResponse.newBuilder().setRevision(registry.revision());
         for (Registered<Node> each : registry.nodes()) {
             Node node = each.value();
@@ -103,8 +98,9 @@ final class RegistryListing {
 
     ListInstancesResponse instances(String service) {
         List<Registered<ServiceInstance>> instances = registry.instances(service);
-        var response =
-                ListInstancesResponse.newBuilder().setRevision(registry.revision()).setStaleMillis(staleMillis);
+        var response = ListInstancesResponse.newBuilder()
+                .setRevision(registry.revision())
+                .setStaleMillis(staleMillis);
         instances.forEach(each -> response.addInstances(messages.message(each)));
         // Only nodes with an instance that is not healthy can have a failing check.
         Set<InstanceId> unhealthy = instances.stream()

@@ -1,11 +1,5 @@
 package io.althing.feature.registry.service.nativeapi;
 
-import java.util.concurrent.CompletableFuture;
-import io.althing.platform.read.ReadPermission;
-import io.althing.feature.registry.state.RegistryRequest;
-import io.althing.feature.registry.service.SharedNodes;
-import io.althing.platform.read.StateAccess;
-import io.grpc.Status;
 import io.althing.api.v1.DeregisterInstanceRequest;
 import io.althing.api.v1.DeregisterInstanceResponse;
 import io.althing.api.v1.DrainInstanceRequest;
@@ -25,8 +19,10 @@ import io.althing.api.v1.SetInstanceStateRequest;
 import io.althing.api.v1.SetInstanceStateResponse;
 import io.althing.api.v1.SubscribeRequest;
 import io.althing.api.v1.SubscribeResponse;
+import io.althing.feature.registry.service.SharedNodes;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryResponse;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
@@ -35,28 +31,24 @@ import io.althing.feature.registry.state.model.CheckDefinition;
 import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.InstanceState;
-import io.althing.feature.registry.state.model.Node;
-import io.althing.node.Member;
-import io.althing.node.Outcome;
 import io.althing.platform.Datacenters;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.RequiredField;
 import io.althing.platform.grpc.UnaryResponses;
-import io.althing.platform.waiting.CallbackExecutor;
+import io.althing.platform.read.ReadPermission;
+import io.althing.platform.read.StateAccess;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
+import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 
@@ -90,9 +82,8 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
                     instance, InstanceMessages.state(request.getState()), request.getLease(), RegistryOperation.ANY));
             for (int i = 0; i < request.getChecksCount(); i++) {
                 Check check = InstanceMessages.check(id, i + 1, request.getChecks(i));
-                var present = registry.readNow(keys -> new RegistryView(keys).check(check.id()));
                 // Registering it again would forget its health.
-                if (present == null || !present.value().definition().equals(check.definition())) {
+                if (!registry.readNow(keys -> isRegistered(check, new RegistryView(keys)))) {
                     operations.add(new RegistryOperation.PutCheck(check, RegistryOperation.ANY));
                 }
             }
@@ -105,6 +96,11 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
                     .setId(InstanceMessages.message(id))
                     .build());
         });
+    }
+
+    private static boolean isRegistered(Check check, RegistryView view) {
+        var present = view.check(check.id());
+        return present != null && present.value().definition().equals(check.definition());
     }
 
     private CompletableFuture<RegistryResponse> write(RegistryRequest request) {
@@ -126,9 +122,15 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
     @Override
     public void deregister(DeregisterInstanceRequest request, StreamObserver<DeregisterInstanceResponse> call) {
         var delete = new RegistryOperation.DeleteInstance(InstanceMessages.id(request.getId()), RegistryOperation.ANY);
-        UnaryResponses.respond(call, () -> write(RegistryRequest.of(delete)).thenApply(response -> DeregisterInstanceResponse.newBuilder()
-                .setRevision(response.isRefusedFor(RegistryResponse.Reason.NO_SUCH_INSTANCE) ? 0 : revisionOf(response))
-                .build()));
+        UnaryResponses.respond(
+                call,
+                () -> write(RegistryRequest.of(delete))
+                        .thenApply(response -> DeregisterInstanceResponse.newBuilder()
+                                .setRevision(
+                                        response.isRefusedFor(RegistryResponse.Reason.NO_SUCH_INSTANCE)
+                                                ? 0
+                                                : revisionOf(response))
+                                .build()));
     }
 
     @Override
@@ -137,7 +139,9 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
             RequiredField.check(request.hasState(), "state", "UP, STARTING, DRAINING or DOWN");
             InstanceState state = InstanceMessages.state(request.getState());
             return write(stateChange(InstanceMessages.id(request.getId()), state, request.getByOwner()))
-                    .thenApply(revision -> SetInstanceStateResponse.newBuilder().setRevision(revision).build());
+                    .thenApply(revision -> SetInstanceStateResponse.newBuilder()
+                            .setRevision(revision)
+                            .build());
         });
     }
 
@@ -160,7 +164,9 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
                     "",
                     CheckDefinition.REPORTED);
             return write(new RegistryOperation.PutCheck(check, RegistryOperation.ANY))
-                    .thenApply(revision -> ReportHealthResponse.newBuilder().setRevision(revision).build());
+                    .thenApply(revision -> ReportHealthResponse.newBuilder()
+                            .setRevision(revision)
+                            .build());
         });
     }
 
@@ -198,28 +204,34 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
         Caller caller = AuthenticationInterceptor.currentCaller();
         UnaryResponses.respond(call, () -> {
             StoreView store = context.member().store();
-            RegistryLocation location = RegistryLocation.find(datacenter, Datacenters.of(context).local(), store);
+            RegistryLocation location =
+                    RegistryLocation.find(datacenter, Datacenters.of(context).local(), store);
             if (location == null) {
                 throw GrpcErrors.withReason(
-                        Status.NOT_FOUND.withDescription("there is no copy of the services of the data centre " + datacenter
-                                + ": `ctl datacenters` lists those that are followed"),
+                        Status.NOT_FOUND.withDescription("there is no copy of the services of the data centre "
+                                + datacenter + ": `ctl datacenters` lists those that are followed"),
                         "NO_SUCH_DATACENTER");
             }
             long staleMillis = location.ageMillis(store, System.currentTimeMillis());
-            return context.access(location.stateMachine()).read(caller, permission, InstanceSubscription.consistencyOf(location),
-                    keys -> read.apply(new RegistryListing(location.view(keys), staleMillis,
-                            name -> registry.mayRead(caller, ReadPermission.of(name)), messages)));
+            return context.access(location.stateMachine())
+                    .read(
+                            caller,
+                            permission,
+                            InstanceSubscription.consistencyOf(location),
+                            keys -> read.apply(new RegistryListing(
+                                    location.view(keys),
+                                    staleMillis,
+                                    name -> registry.mayRead(caller, ReadPermission.of(name)),
+                                    messages)));
         });
     }
 
     @Override
     public StreamObserver<SubscribeRequest> subscribe(StreamObserver<SubscribeResponse> call) {
         return new InstanceSubscription(
-                context,
-                messages,
-                subscribers,
-                AuthenticationInterceptor.currentCaller(),
-                (ServerCallStreamObserver<SubscribeResponse>) call);
+                context, messages, subscribers, AuthenticationInterceptor.currentCaller(), (ServerCallStreamObserver<
+                                SubscribeResponse>)
+                        call);
     }
 
     public Subscribers subscribers() {

@@ -1,31 +1,12 @@
 package io.althing.feature.registry.service.nativeapi;
 
 import io.althing.api.v1.ServiceSubscriber;
-import io.althing.feature.registry.state.InstanceChange;
-import io.althing.feature.registry.state.RegistryModule;
-import io.althing.feature.registry.state.RegistryOperation;
-import io.althing.feature.registry.state.RegistryRequest;
-import io.althing.feature.registry.state.RegistryView;
-import io.althing.feature.registry.state.model.InstanceId;
-import io.althing.feature.registry.state.model.InstanceState;
-import io.althing.feature.registry.state.model.ServiceInstance;
-import io.althing.node.Member;
-import io.althing.node.Outcome;
-import io.althing.platform.grpc.GrpcErrors;
-import io.althing.platform.waiting.CallbackExecutor;
-import io.althing.platform.waiting.WatchSubscription;
-import io.althing.store.auth.Caller;
-import io.althing.store.watch.KeyEvent;
-import io.althing.store.watch.StoreWatcher.PollResult;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /// The subscriptions at this member, and what their clients know. Any thread.
 public final class Subscribers {
@@ -84,7 +65,8 @@ public final class Subscribers {
 
     /// Returns whether all subscribers of a service use the state of a revision, or a later one.
     synchronized boolean allKnow(String service, long revision) {
-        if (subscriptions.getOrDefault(service, Set.of()).stream().anyMatch(each -> each.confirmedRevision() < revision)) {
+        if (subscriptions.getOrDefault(service, Set.of()).stream()
+                .anyMatch(each -> each.confirmedRevision() < revision)) {
             awaited.add(service);
             return false;
         }

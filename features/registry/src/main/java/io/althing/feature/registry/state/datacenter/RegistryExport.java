@@ -104,7 +104,8 @@ public final class RegistryExport {
                 if (order > 0 || after != null && id.name().compareTo(after.name()) > 0) {
                     export.add(instance.value(), node.value());
                     // The other cluster learns the place to continue, so it must be allowed to read that.
-                    if (export.isFull() && export.mayRead(instance.value())) { return new Page(export.operations, id);
+                    if (export.isFull() && export.mayRead(instance.value())) {
+                        return new Page(export.operations, id);
                     }
                 }
             }

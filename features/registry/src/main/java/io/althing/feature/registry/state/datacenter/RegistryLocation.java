@@ -1,9 +1,9 @@
 package io.althing.feature.registry.state.datacenter;
 
-import io.althing.platform.state.TypedStateMachine;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.platform.state.Subspace;
+import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.StoreView;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
