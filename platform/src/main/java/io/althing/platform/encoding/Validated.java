@@ -7,5 +7,6 @@ package io.althing.platform.encoding;
 /// decoded, and a rule that a later build tightens would then stop every member.
 public interface Validated {
     /// @throws IllegalArgumentException that names the limit; the client gets its message
+    /// @throws io.althing.platform.state.RefusalException instead, if clients need a reason
     void validate();
 }

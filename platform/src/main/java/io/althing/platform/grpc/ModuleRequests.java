@@ -21,21 +21,27 @@ public final class ModuleRequests {
     /// @param result makes it from the module's response, or throws a [StatusRuntimeException]; see
     ///     [#unexpected] for responses that are not the module's own
     public static <T> CompletableFuture<T> send(Member member, Command command, Function<ModuleResponse, T> result) {
-        var future = new CompletableFuture<T>();
-        member.write(command, outcome -> {
-            try {
-                future.complete(result.apply(response(outcome)));
-            } catch (StatusRuntimeException e) {
-                future.completeExceptionally(e);
-            }
-        });
-        return future;
+        return sendForResult(member, command, applied -> result.apply(applied.response()));
     }
 
     /// Returns the response of a state machine. It fails with a [StatusRuntimeException], also for a
     /// [Refusal].
     public static CompletableFuture<ModuleResponse> send(Member member, Command command) {
         return send(member, command, ModuleRequests::accepted);
+    }
+
+    /// Like [#send], for a result that also needs the revision after the request.
+    public static <T> CompletableFuture<T> sendForResult(
+            Member member, Command command, Function<CommandResult.ModuleResult, T> result) {
+        var future = new CompletableFuture<T>();
+        member.write(command, outcome -> {
+            try {
+                future.complete(result.apply(resultOf(outcome)));
+            } catch (StatusRuntimeException e) {
+                future.completeExceptionally(e);
+            }
+        });
+        return future;
     }
 
     /// Returns a response, such as one from the result of a batch.
@@ -49,9 +55,9 @@ public final class ModuleRequests {
         };
     }
 
-    private static ModuleResponse response(Outcome<CommandResult> outcome) {
+    private static CommandResult.ModuleResult resultOf(Outcome<CommandResult> outcome) {
         return switch (outcome) {
-            case Outcome.Answered<CommandResult>(CommandResult.ModuleResult(var _, var response)) -> response;
+            case Outcome.Answered<CommandResult>(CommandResult.ModuleResult result) -> result;
             case Outcome.Answered<CommandResult>(CommandResult.Failed(var _, var failure)) ->
                 throw GrpcErrors.of(failure);
             case Outcome.Answered<CommandResult>(var other) ->

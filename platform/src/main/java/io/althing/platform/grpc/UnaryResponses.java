@@ -55,12 +55,12 @@ public final class UnaryResponses {
         call.onCompleted();
     }
 
-    /// Runs a request; an exception with a gRPC status ends the call.
+    /// Runs a request; a refusal or an exception with a gRPC status ends the call.
     public static void checked(StreamObserver<?> call, Runnable request) {
         try {
             request.run();
-        } catch (StatusRuntimeException e) {
-            call.onError(e);
+        } catch (RefusalException | StatusRuntimeException e) {
+            call.onError(GrpcErrors.of(e));
         }
     }
 

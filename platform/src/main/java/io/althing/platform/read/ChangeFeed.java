@@ -36,8 +36,13 @@ public final class ChangeFeed implements AutoCloseable {
 
     /// @param from the first revision of interest
     public ChangeFeed(WatchHub hub, Executor executor, KeyRange range, long from, Listener listener) {
+        this(hub, CallbackExecutor.on(executor), range, from, listener);
+    }
+
+    /// @param executor may call the listener on the thread that applies the log
+    public ChangeFeed(WatchHub hub, CallbackExecutor executor, KeyRange range, long from, Listener listener) {
         this.hub = hub;
-        this.executor = CallbackExecutor.on(executor);
+        this.executor = executor;
         this.range = range;
         this.listener = listener;
         open(from);

@@ -15,6 +15,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -39,11 +40,17 @@ public final class StateAccess<O> {
     /// @param response the type of the response to this operation. The future completes on the thread that
     ///     applies the log, so what depends on it must be short
     public <R extends ModuleResponse> CompletableFuture<R> write(Caller caller, O operation, Class<R> response) {
+        return write(caller, operation, response, (received, _) -> received);
+    }
+
+    /// @param result makes the result from the response and the revision after the operation
+    public <R extends ModuleResponse, T> CompletableFuture<T> write(
+            Caller caller, O operation, Class<R> response, BiFunction<R, Long, T> result) {
         try {
-            return ModuleRequests.send(
+            return ModuleRequests.sendForResult(
                     readers.member,
                     stateMachine.command(caller, operation),
-                    received -> response.cast(ModuleRequests.accepted(received)));
+                    applied -> result.apply(response.cast(ModuleRequests.accepted(applied.response())), applied.revision()));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(GrpcErrors.of(e));
         }

@@ -134,6 +134,15 @@ class StateAccessTest {
     }
 
     @Test
+    void aWriteCanReturnItsRevision() {
+        long before = member.store().revision();
+        var write = new Notes.Write("b", "root", "text");
+        assertThat(notes.write(ROOT, write, Notes.Done.class, (_, revision) -> revision)
+                        .join())
+                .isEqualTo(before + 1);
+    }
+
+    @Test
     void readsAndWritesNeedTheirPermissionAndFailWithTheCause() {
         assertThat(notes.read(ANN, PERMISSION, keys -> text(keys, "a")).join()).isEqualTo("first");
         assertThat(errorOf(notes.read(ANN, ReadPermission.ROOT, _ -> ""))).startsWith("PERMISSION_DENIED");
