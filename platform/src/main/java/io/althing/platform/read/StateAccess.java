@@ -50,7 +50,8 @@ public final class StateAccess<O> {
             return ModuleRequests.sendForResult(
                     readers.member,
                     stateMachine.command(caller, operation),
-                    applied -> result.apply(response.cast(ModuleRequests.accepted(applied.response())), applied.revision()));
+                    applied -> result.apply(
+                            response.cast(ModuleRequests.accepted(applied.response())), applied.revision()));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(GrpcErrors.of(e));
         }

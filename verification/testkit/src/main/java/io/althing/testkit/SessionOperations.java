@@ -1,6 +1,5 @@
 package io.althing.testkit;
 
-import io.althing.feature.coordination.state.CoordinationCodec;
 import io.althing.feature.coordination.state.CoordinationModule;
 import io.althing.feature.coordination.state.CoordinationQueries;
 import io.althing.feature.coordination.state.CoordinationRequest;
@@ -44,7 +43,7 @@ final class SessionOperations {
         for (ResourceType resourceType : ResourceType.values()) {
             ResourceRequest resourceRequest = new ResourceRequest(resourceType, Bytes.utf8(name), 1);
             for (CoordinationQueries.Holder holder :
-                    look().status(resourceRequest, HOLDERS_MAX).holders()) {
+                    look().status(resourceRequest.id(), HOLDERS_MAX).holders()) {
                 if (holder.ownerId().session() == session) {
                     forceRelease(resourceRequest, holder);
                     taken++;
@@ -66,8 +65,8 @@ final class SessionOperations {
 
     private void forceRelease(ResourceRequest resourceRequest, CoordinationQueries.Holder holder) {
         CoordinationRequest force =
-                new CoordinationRequest.ForceRelease(holder.ownerId(), resourceRequest, holder.token(), NAME);
-        Outcome<CommandResult> taken = await(reply -> leader.write(CoordinationCodec.toCommand(force), reply));
+                new CoordinationRequest.ForceRelease(holder.ownerId(), resourceRequest.id(), holder.token(), NAME);
+        Outcome<CommandResult> taken = await(reply -> leader.write(CoordinationModule.MACHINE.command(force), reply));
         boolean isTaken = taken
                 instanceof
                 Outcome.Answered<CommandResult>(CommandResult.ModuleResult(var _, CoordinationResponse.Done _));

@@ -9,15 +9,12 @@ import io.althing.feature.coordination.state.CoordinationModule;
 import io.althing.feature.coordination.state.CoordinationQueries;
 import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
-import io.althing.platform.activity.RevisionTimes;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.settings.ProtocolSettings;
-import io.althing.platform.waiting.CallbackExecutor;
 import io.althing.store.module.StateMachineModule;
 import io.grpc.BindableService;
-import java.time.InstantSource;
 import java.util.List;
 
 /// Sessions, locks, elections, counters, worker numbers and rate limits.
@@ -29,7 +26,7 @@ public final class CoordinationFeature implements Feature {
 
     @Override
     public List<StateMachineModule> stateMachines() {
-        return List.of(new CoordinationModule());
+        return List.of(CoordinationModule.MACHINE);
     }
 
     @Override
@@ -43,20 +40,18 @@ public final class CoordinationFeature implements Feature {
     private record Running(ProtocolContext context) implements RunningFeature {
         @Override
         public List<BindableService> nativeServices() {
-            Member member = context.member();
-            RevisionTimes times = context.revisionTimes();
-            var callbacks = CallbackExecutor.on(context.watchExecutor());
             return List.of(
-                    new SessionsService(member, times),
-                    new LocksService(member, times, callbacks, context.waitingCalls()),
-                    new CountersService(member, times, context.waitingCalls()),
-                    new WorkerNumbersService(member),
-                    new RateLimitsService(member, InstantSource.system()));
+                    new SessionsService(context),
+                    new LocksService(context),
+                    new CountersService(context),
+                    new WorkerNumbersService(context),
+                    new RateLimitsService(context));
         }
 
         @Override
         public void writeMetrics(PrometheusText out) {
-            var totals = new CoordinationQueries(context.member().store().keys(CoordinationModule.NUMBER)).totals();
+            var totals =
+                    context.access(CoordinationModule.MACHINE).readNow(keys -> new CoordinationQueries(keys).totals());
             out.gauge("althing_sessions", "Current sessions.").sample(totals.sessions());
             out.gauge("althing_claimants", "Claimants, counted once for each resource that they hold or wait for.")
                     .sample(totals.holds(), "state", "holding")

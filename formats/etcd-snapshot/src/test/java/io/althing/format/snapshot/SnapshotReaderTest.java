@@ -3,7 +3,6 @@ package io.althing.format.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.althing.feature.coordination.state.CoordinationCodec;
 import io.althing.feature.coordination.state.CoordinationModule;
 import io.althing.feature.coordination.state.CoordinationQueries;
 import io.althing.feature.coordination.state.CoordinationRequest;
@@ -112,7 +111,7 @@ class SnapshotReaderTest {
             acquire(original, "third", 3);
             // The last revision only deletes.
             var cancel = new CoordinationRequest.Cancel(new OwnerId(1, "third"), 3, List.of(LOCK), false);
-            apply(original, CoordinationCodec.toCommand(cancel));
+            apply(original, CoordinationModule.MACHINE.command(cancel));
             original.publish();
             var engine = new MemoryDirectory().open();
             SnapshotReader.read(
@@ -128,16 +127,16 @@ class SnapshotReaderTest {
                         .isEqualTo(original.keys(CoordinationModule.NUMBER).range(everything, 100))
                         .isNotEmpty();
                 long token = new CoordinationQueries(copy.keys(CoordinationModule.NUMBER))
-                        .status(LOCK, 1)
+                        .status(LOCK.id(), 1)
                         .holders()
                         .getFirst()
                         .token();
                 var release = new CoordinationRequest.Release(new OwnerId(1, "first"), 4, List.of(LOCK), false);
                 var applied = copy.applied();
-                copy.apply(applied.term(), applied.index() + 1, List.of(CoordinationCodec.toCommand(release)));
+                copy.apply(applied.term(), applied.index() + 1, List.of(CoordinationModule.MACHINE.command(release)));
                 copy.publish();
                 var next = new CoordinationQueries(copy.keys(CoordinationModule.NUMBER))
-                        .status(LOCK, 1)
+                        .status(LOCK.id(), 1)
                         .holders()
                         .getFirst();
                 assertThat(next.ownerId().owner()).isEqualTo("second");
@@ -203,7 +202,7 @@ class SnapshotReaderTest {
     private void acquire(Store store, String owner, long request) {
         var ask = new CoordinationRequest.Acquire(
                 new OwnerId(1, owner), request, List.of(LOCK), CoordinationRequest.AcquireOptions.WAIT, Bytes.EMPTY);
-        apply(store, CoordinationCodec.toCommand(ask));
+        apply(store, CoordinationModule.MACHINE.command(ask));
     }
 
     @Test

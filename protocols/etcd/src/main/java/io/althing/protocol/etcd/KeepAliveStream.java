@@ -1,5 +1,6 @@
 package io.althing.protocol.etcd;
 
+import io.althing.feature.coordination.service.SessionsService;
 import io.althing.feature.coordination.state.CoordinationModule;
 import io.althing.feature.coordination.state.CoordinationQueries;
 import io.althing.node.Member;
@@ -52,7 +53,8 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
     @Override
     public void onNext(LeaseKeepAliveRequest request) {
-        Failure refusal = CoordinationModule.checkRenewal(member.store(), caller, request.getID());
+        Failure refusal = SessionsService.toRenew(member, request.getID())
+                .check(member.store().authorizer(), caller);
         if (refusal != null) {
             fail(GrpcErrors.of(refusal));
             return;

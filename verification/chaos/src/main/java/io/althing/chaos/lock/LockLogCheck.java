@@ -1,17 +1,17 @@
 package io.althing.chaos.lock;
 
-import io.althing.feature.coordination.state.CoordinationKeys;
 import io.althing.feature.coordination.state.CoordinationQueries;
 import io.althing.feature.coordination.state.CoordinationQueries.Holder;
 import io.althing.feature.coordination.state.CoordinationQueries.QueuedOwner;
+import io.althing.feature.coordination.state.CoordinationTables;
 import io.althing.feature.coordination.state.OwnerId;
+import io.althing.feature.coordination.state.ResourceId;
 import io.althing.feature.coordination.state.ResourceRequest;
+import io.althing.platform.state.Table;
 import io.althing.simulation.check.Checks;
 import io.althing.simulation.check.KeyspaceReplay;
 import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyRange;
 import io.althing.store.watch.KeyEvent;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -32,7 +32,6 @@ final class LockLogCheck {
     /// The hold has not ended.
     static final long OPEN = Long.MAX_VALUE;
 
-    private static final String SESSION = "session/";
     private static final CoordinationQueries.ResourceStatus NOTHING =
             new CoordinationQueries.ResourceStatus(0, 0, 0, List.of(), List.of());
 
@@ -106,19 +105,20 @@ final class LockLogCheck {
         keys.follow(keyEvents);
         Set<ContendedResource> touched = EnumSet.noneOf(ContendedResource.class);
         for (KeyEvent keyEvent : keyEvents) {
-            String key = new String(keyEvent.pair().key().array(), StandardCharsets.ISO_8859_1);
+            Bytes key = keyEvent.pair().key();
             for (ContendedResource what : ContendedResource.values()) {
-                if (isOf(what.whole(), key)) {
+                if (isOf(what.whole().id(), key)) {
                     touched.add(what);
                 }
             }
-            if (keyEvent.isDelete() && key.startsWith(SESSION)) {
-                sessionEnded(HexFormat.fromHexDigitsToLong(key.substring(SESSION.length())));
+            if (keyEvent.isDelete() && CoordinationTables.SESSIONS.has(key)) {
+                sessionEnded(CoordinationTables.SESSIONS.keyOf(key));
             }
         }
         for (ContendedResource what : touched) {
             CoordinationQueries.ResourceStatus before = resourceStatuses.getOrDefault(what, NOTHING);
-            CoordinationQueries.ResourceStatus after = coordinationQueries.status(what.whole(), 1_000);
+            CoordinationQueries.ResourceStatus after =
+                    coordinationQueries.status(what.whole().id(), 1_000);
             resourceStatuses.put(what, after);
             requireNotExceeded(what, after);
             line(what, before, after);
@@ -127,22 +127,20 @@ final class LockLogCheck {
     }
 
     /// Whether a key belongs to a holder or a queued request.
-    private static boolean isOf(ResourceRequest resourceRequest, String key) {
-        String hold =
-                new String(CoordinationKeys.allHolds(resourceRequest).from().array(), StandardCharsets.ISO_8859_1);
-        String rest = hold.substring("hold".length());
-        return key.startsWith(rest, "hold".length()) && (key.startsWith("hold") || key.startsWith("line"));
+    private static boolean isOf(ResourceId resource, Bytes key) {
+        return CoordinationTables.HOLDS.where(resource).range().contains(key)
+                || CoordinationTables.QUEUES.where(resource).range().contains(key);
     }
 
     private void sessionEnded(long session) {
         sessionEnds.put(session, revision);
         String hex = HexFormat.of().toHexDigits(session);
-        for (String folder : List.of("mine/", "wait/")) {
-            KeyRange its = new KeyRange(Bytes.utf8(folder + hex + "/"), Bytes.utf8(folder + hex + "0"));
+        for (Table<?, ?> table : List.of(CoordinationTables.SESSION_HOLDS, CoordinationTables.WAITS)) {
+            var its = table.where(session);
             Checks.require(
-                    keys.count(its) == 0,
+                    its.isEmpty(keys),
                     () -> "session " + hex + " ended at revision " + revision + ", but these keys remain: "
-                            + keys.range(its, 10));
+                            + its.rows(keys, 10));
         }
     }
 

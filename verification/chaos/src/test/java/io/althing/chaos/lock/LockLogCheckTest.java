@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.feature.coordination.state.CoordinationRequest;
+import io.althing.feature.coordination.state.CoordinationTables;
+import io.althing.platform.state.Table;
 import io.althing.store.watch.KeyEvent;
 import java.util.List;
 import java.util.SortedMap;
@@ -28,8 +30,8 @@ class LockLogCheckTest {
         lockLogCheck.follow(claims);
     }
 
-    private static boolean isOf(KeyEvent keyEvent, String folder) {
-        return keyEvent.pair().key().toString().startsWith(folder);
+    private static boolean isOf(KeyEvent keyEvent, Table<?, ?> table) {
+        return table.has(keyEvent.pair().key());
     }
 
     @Test
@@ -65,7 +67,8 @@ class LockLogCheckTest {
     @Test
     void keysOfAnEndedSessionAreFound() {
         lockScenario.acquire(1, ContendedResource.ELECTION).expire(1);
-        assertThatThrownBy(() -> followWithout(lockScenario.revision(), each -> isOf(each, "mine/")))
+        assertThatThrownBy(() ->
+                        followWithout(lockScenario.revision(), each -> isOf(each, CoordinationTables.SESSION_HOLDS)))
                 .hasMessageContaining("these keys remain");
     }
 
@@ -75,7 +78,8 @@ class LockLogCheckTest {
                 .acquire(1, ContendedResource.UNFAIR)
                 .acquire(2, ContendedResource.UNFAIR)
                 .release(1, ContendedResource.UNFAIR);
-        assertThatThrownBy(() -> followWithout(lockScenario.revision(), each -> isOf(each, "hold/") && each.isDelete()))
+        assertThatThrownBy(() -> followWithout(
+                        lockScenario.revision(), each -> isOf(each, CoordinationTables.HOLDS) && each.isDelete()))
                 .hasMessageContaining("two owners hold unfair");
     }
 
@@ -87,10 +91,10 @@ class LockLogCheckTest {
                 .release(1, ContendedResource.FAIR);
         assertThatThrownBy(() -> followWithout(
                         lockScenario.revision(),
-                        each -> isOf(each, "hold/") && !each.isDelete()
-                                || isOf(each, "line/")
-                                || isOf(each, "wait/")
-                                || isOf(each, "head/")))
+                        each -> isOf(each, CoordinationTables.HOLDS) && !each.isDelete()
+                                || isOf(each, CoordinationTables.QUEUES)
+                                || isOf(each, CoordinationTables.WAITS)
+                                || isOf(each, CoordinationTables.RESOURCES)))
                 .hasMessageContaining("fair is free");
     }
 

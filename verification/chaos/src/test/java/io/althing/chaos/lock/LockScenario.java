@@ -1,6 +1,5 @@
 package io.althing.chaos.lock;
 
-import io.althing.feature.coordination.state.CoordinationCodec;
 import io.althing.feature.coordination.state.CoordinationModule;
 import io.althing.feature.coordination.state.CoordinationQueries;
 import io.althing.feature.coordination.state.CoordinationRequest;
@@ -35,7 +34,7 @@ final class LockScenario {
     }
 
     void send(CoordinationRequest coordinationRequest) {
-        apply(CoordinationCodec.toCommand(coordinationRequest));
+        apply(CoordinationModule.MACHINE.command(coordinationRequest));
     }
 
     LockScenario acquire(long session, ContendedResource what) {
@@ -66,7 +65,7 @@ final class LockScenario {
     /// The exclusive hold of the session.
     LockHold hold(long session, ContendedResource what) {
         CoordinationQueries.Holder holder = new CoordinationQueries(store.keys(CoordinationModule.NUMBER))
-                .status(what.whole(), 1)
+                .status(what.whole().id(), 1)
                 .holders()
                 .getFirst();
         return new LockHold(what, session, holder.token());

@@ -22,6 +22,7 @@ import io.etcd.jetcd.api.AuthRoleAddRequest;
 import io.etcd.jetcd.api.AuthRoleGrantPermissionRequest;
 import io.etcd.jetcd.api.AuthUserAddRequest;
 import io.etcd.jetcd.api.AuthUserGrantRoleRequest;
+import io.etcd.jetcd.api.AuthUserRevokeRoleRequest;
 import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;
@@ -155,6 +156,21 @@ class SessionOwnersTest {
         assertThatThrownBy(() -> keepAlive("cleo", session)).hasMessage(DENIED);
         assertThat(keepLeaseAlive("bob", session).isOk()).isTrue();
         assertThat(keepLeaseAlive("cleo", session).getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
+    }
+
+    @Test
+    void anObserverIsStoppedWhenItsUserLosesThePermission() {
+        var observed = as("bob", fixture.locks())
+                .withDeadlineAfter(20, TimeUnit.SECONDS)
+                .observe(LookRequest.newBuilder().setName("jobs/1").build());
+        assertThat(observed.next().getHoldersList()).isEmpty();
+        as("root", AuthGrpc.newBlockingStub(fixture.channel()))
+                .userRevokeRole(AuthUserRevokeRoleRequest.newBuilder()
+                        .setName("bob")
+                        .setRole("worker")
+                        .build());
+        acquire("ann", open("ann"));
+        assertThatThrownBy(observed::next).hasMessage(DENIED);
     }
 
     @Test

@@ -1,5 +1,9 @@
 package io.althing.feature.coordination.service;
 
+import static io.althing.feature.coordination.state.CoordinationTables.COUNTERS;
+import static io.althing.platform.authentication.AuthenticationInterceptor.currentCaller;
+import static io.althing.platform.grpc.UnaryResponses.respond;
+
 import io.althing.api.v1.AwaitCounterRequest;
 import io.althing.api.v1.AwaitCounterResponse;
 import io.althing.api.v1.ChangeCounterRequest;
@@ -10,60 +14,44 @@ import io.althing.api.v1.GetCounterRequest;
 import io.althing.api.v1.GetCounterResponse;
 import io.althing.api.v1.ListCountersRequest;
 import io.althing.api.v1.ListCountersResponse;
-import io.althing.feature.coordination.state.CoordinationKeys;
 import io.althing.feature.coordination.state.CoordinationModule;
 import io.althing.feature.coordination.state.CoordinationQueries;
+import io.althing.feature.coordination.state.CoordinationReason;
 import io.althing.feature.coordination.state.CoordinationRequest;
 import io.althing.feature.coordination.state.CoordinationResponse;
-import io.althing.feature.coordination.state.InvalidArgumentException;
-import io.althing.node.Member;
-import io.althing.platform.activity.RevisionTimes;
-import io.althing.platform.authentication.AuthenticationInterceptor;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.ProtocolContext;
 import io.althing.platform.grpc.RequiredField;
 import io.althing.platform.grpc.UnaryResponses;
-import io.althing.platform.waiting.WaitingCalls;
-import io.althing.store.auth.Caller;
+import io.althing.platform.read.ReadPermission;
+import io.althing.platform.read.StateAccess;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.module.KeyspaceView;
 import io.grpc.stub.StreamObserver;
+import java.util.function.Function;
 
 /// althing.v1.Counters.
 public final class CountersService extends CountersGrpc.CountersImplBase {
-    private final Member member;
-    private final RevisionTimes times;
-    private final CoordinationCalls calls;
-    private final WaitingCalls waitingCalls;
+    private final ProtocolContext context;
+    private final StateAccess<CoordinationRequest> access;
 
-    public CountersService(Member member, RevisionTimes times, WaitingCalls waitingCalls) {
-        this.member = member;
-        this.times = times;
-        this.calls = new CoordinationCalls(member);
-        this.waitingCalls = waitingCalls;
+    public CountersService(ProtocolContext context) {
+        this.context = context;
+        this.access = context.access(CoordinationModule.MACHINE);
     }
 
     @Override
     public void change(ChangeCounterRequest request, StreamObserver<ChangeCounterResponse> call) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        calls.checked(call, () -> {
+        respond(call, () -> {
             RequiredField.check(request.hasChange(), "change", "ADD, SET, COMPARE_AND_SET or COUNT_DOWN");
-            CoordinationRequest.ChangeCounter counterChange = new CoordinationRequest.ChangeCounter(
+            var change = new CoordinationRequest.ChangeCounter(
                     Bytes.utf8(request.getName()),
                     request.getRequest(),
                     change(request.getChange()),
                     request.getOperand(),
                     request.getExpected());
-            calls.submit(caller, counterChange, call, (result, revision) -> {
-                CoordinationResponse.CounterChanged changed = (CoordinationResponse.CounterChanged) result;
-                UnaryResponses.complete(
-                        call,
-                        ChangeCounterResponse.newBuilder()
-                                .setBefore(changed.before())
-                                .setAfter(changed.after())
-                                .setChanged(changed.isDone())
-                                .setRevision(revision)
-                                .build());
-            });
+            return access.write(
+                    currentCaller(), change, CoordinationResponse.CounterChanged.class, CountersService::response);
         });
     }
 
@@ -73,58 +61,53 @@ public final class CountersService extends CountersGrpc.CountersImplBase {
             case SET -> CoordinationRequest.CounterChange.SET;
             case COMPARE_AND_SET -> CoordinationRequest.CounterChange.COMPARE_AND_SET;
             case COUNT_DOWN -> CoordinationRequest.CounterChange.COUNT_DOWN;
-            case UNRECOGNIZED -> throw InvalidArgumentException.because("unknown kind of change: upgrade the server");
+            case UNRECOGNIZED -> throw CoordinationReason.INVALID.because("unknown kind of change: upgrade the server");
         };
+    }
+
+    private static ChangeCounterResponse response(CoordinationResponse.CounterChanged changed, long revision) {
+        return ChangeCounterResponse.newBuilder()
+                .setBefore(changed.before())
+                .setAfter(changed.after())
+                .setChanged(changed.isDone())
+                .setRevision(revision)
+                .build();
     }
 
     @Override
     public void get(GetCounterRequest request, StreamObserver<GetCounterResponse> call) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        calls.checked(call, () -> {
+        respond(call, () -> {
             Bytes name = ResourceMessages.name(request.getName());
-            UnaryResponses.respondLinearizable(member, call, store -> {
-                GrpcErrors.throwIfFailed(store.authorizer().checkRead(caller, KeyRange.single(name)));
-                var keys = store.keys(CoordinationModule.NUMBER);
-                return GetCounterResponse.newBuilder()
-                        .setNumber(new CoordinationQueries(keys).counter(name))
-                        .setRevision(keys.revision())
-                        .build();
-            });
+            return access.read(
+                    currentCaller(),
+                    ReadPermission.of(name),
+                    keys -> GetCounterResponse.newBuilder()
+                            .setNumber(new CoordinationQueries(keys).counter(name))
+                            .setRevision(keys.revision())
+                            .build());
         });
     }
 
     @Override
     public void list(ListCountersRequest request, StreamObserver<ListCountersResponse> call) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        calls.checked(
-                call,
-                () -> calls.respondLinearizable(
-                        call, store -> new ListResponses(store, caller, times).counters(request)));
+        ListResponses.serve(context, call, lists -> lists.counters(request));
     }
 
     @Override
     public void await(AwaitCounterRequest request, StreamObserver<AwaitCounterResponse> call) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        calls.checked(call, () -> {
+        UnaryResponses.checked(call, () -> {
             Bytes name = ResourceMessages.name(request.getName());
-            var conditionCall = new ConditionCall<>(
-                    member,
-                    waitingCalls,
-                    KeyRange.single(CoordinationKeys.count(name)),
-                    keys -> new CoordinationQueries(keys).counter(name) <= request.getAtMost(),
-                    keys -> {
-                        long number = new CoordinationQueries(keys).counter(name);
-                        return AwaitCounterResponse.newBuilder()
-                                .setReached(number <= request.getAtMost())
-                                .setNumber(number)
-                                .setRevision(keys.revision())
-                                .build();
-                    },
-                    call);
-            UnaryResponses.whenLinearizable(member, call, store -> {
-                GrpcErrors.throwIfFailed(store.authorizer().checkRead(caller, KeyRange.single(name)));
-                conditionCall.start(request.getWaitMillis());
-            });
+            Function<KeyspaceView, AwaitCounterResponse> response = keys -> {
+                long number = new CoordinationQueries(keys).counter(name);
+                return AwaitCounterResponse.newBuilder()
+                        .setReached(number <= request.getAtMost())
+                        .setNumber(number)
+                        .setRevision(keys.revision())
+                        .build();
+            };
+            KeyRange counter = COUNTERS.where(name).range();
+            new StateWaits(context)
+                    .await(name, counter, request.getWaitMillis(), response, AwaitCounterResponse::getReached, call);
         });
     }
 }

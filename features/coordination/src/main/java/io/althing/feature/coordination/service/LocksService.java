@@ -1,5 +1,11 @@
 package io.althing.feature.coordination.service;
 
+import static io.althing.feature.coordination.state.CoordinationReason.require;
+import static io.althing.feature.coordination.state.CoordinationTables.HOLDS;
+import static io.althing.feature.coordination.state.CoordinationTables.OPEN_BARRIERS;
+import static io.althing.platform.authentication.AuthenticationInterceptor.currentCaller;
+import static io.althing.platform.grpc.UnaryResponses.respond;
+
 import io.althing.api.v1.AcquireRequest;
 import io.althing.api.v1.AcquireResponse;
 import io.althing.api.v1.AwaitRequest;
@@ -19,258 +25,191 @@ import io.althing.api.v1.ReleaseResponse;
 import io.althing.api.v1.ResizeRequest;
 import io.althing.api.v1.ResizeResponse;
 import io.althing.api.v1.ResourceState;
-import io.althing.feature.coordination.state.CoordinationKeys;
 import io.althing.feature.coordination.state.CoordinationModule;
 import io.althing.feature.coordination.state.CoordinationQueries;
+import io.althing.feature.coordination.state.CoordinationReason;
 import io.althing.feature.coordination.state.CoordinationRequest;
 import io.althing.feature.coordination.state.CoordinationResponse;
-import io.althing.feature.coordination.state.InvalidArgumentException;
+import io.althing.feature.coordination.state.ResourceId;
 import io.althing.feature.coordination.state.ResourceRequest;
 import io.althing.feature.coordination.state.ResourceType;
-import io.althing.node.Member;
-import io.althing.platform.activity.RevisionTimes;
-import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.ProtocolContext;
 import io.althing.platform.grpc.ByteStrings;
-import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.PageLimit;
 import io.althing.platform.grpc.UnaryResponses;
-import io.althing.platform.waiting.CallbackExecutor;
-import io.althing.platform.waiting.WaitingCalls;
-import io.althing.store.auth.Caller;
-import io.althing.store.cluster.AuditAction;
+import io.althing.platform.read.Observed;
+import io.althing.platform.read.ReadPermission;
+import io.althing.platform.read.StateAccess;
+import io.althing.platform.state.Slice;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import java.util.Locale;
 import java.util.Objects;
-import java.util.function.Predicate;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /// althing.v1.Locks.
 public final class LocksService extends LocksGrpc.LocksImplBase {
-    private final Member member;
-    private final RevisionTimes times;
-    private final CoordinationCalls calls;
-    private final CallbackExecutor executor;
-    private final WaitingCalls waitingCalls;
+    private final ProtocolContext context;
+    private final StateAccess<CoordinationRequest> access;
 
-    public LocksService(Member member, RevisionTimes times, CallbackExecutor executor, WaitingCalls waitingCalls) {
-        this.member = member;
-        this.times = times;
-        this.calls = new CoordinationCalls(member);
-        this.executor = executor;
-        this.waitingCalls = waitingCalls;
+    public LocksService(ProtocolContext context) {
+        this.context = context;
+        this.access = context.access(CoordinationModule.MACHINE);
     }
 
     @Override
     public void acquire(AcquireRequest request, StreamObserver<AcquireResponse> call) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        calls.checked(
-                call,
-                () -> new AcquireCall(
-                                member,
-                                waitingCalls,
-                                caller,
-                                ResourceMessages.acquire(request),
-                                request.getWaitMillis(),
-                                call)
-                        .start());
+        UnaryResponses.checked(call, () -> new AcquireCall(context, request, call).start());
     }
 
     @Override
     public void release(ReleaseRequest request, StreamObserver<ReleaseResponse> call) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        calls.checked(call, () -> {
-            CoordinationRequest.Release release = new CoordinationRequest.Release(
+        respond(call, () -> {
+            var release = new CoordinationRequest.Release(
                     ResourceMessages.ownerId(request.getClaimant()),
                     ResourceMessages.requestNumber(request.getRequest()),
                     ResourceMessages.resources(request.getResourcesList()),
                     request.getRetry());
-            calls.submit(
-                    caller,
+            return access.write(
+                    currentCaller(),
                     release,
-                    call,
-                    (result, revision) -> UnaryResponses.complete(
-                            call,
-                            ReleaseResponse.newBuilder()
-                                    .setHeld(result instanceof CoordinationResponse.Released(var isHeld) && isHeld)
-                                    .setRevision(revision)
-                                    .build()));
+                    CoordinationResponse.Released.class,
+                    (released, revision) -> ReleaseResponse.newBuilder()
+                            .setHeld(released.isHeld())
+                            .setRevision(revision)
+                            .build());
         });
     }
 
     @Override
     public void cancel(CancelRequest request, StreamObserver<CancelResponse> call) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        calls.checked(call, () -> {
-            CoordinationRequest.Cancel cancel = new CoordinationRequest.Cancel(
+        respond(call, () -> {
+            var cancel = new CoordinationRequest.Cancel(
                     ResourceMessages.ownerId(request.getClaimant()),
                     ResourceMessages.requestNumber(request.getRequest()),
                     ResourceMessages.resources(request.getResourcesList()),
                     request.getGiveBack());
-            calls.submit(caller, cancel, call, (result, revision) -> {
+            return access.write(currentCaller(), cancel, CoordinationResponse.class, (result, revision) -> {
                 CancelResponse.Builder response = CancelResponse.newBuilder().setRevision(revision);
                 if (result instanceof CoordinationResponse.Granted(var tokens)) {
                     response.setAcquired(true).addAllTokens(tokens);
                 }
-                UnaryResponses.complete(call, response.build());
+                return response.build();
             });
         });
     }
 
     @Override
     public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> call) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        calls.checked(call, () -> {
-            ResourceRequest election =
-                    new ResourceRequest(ResourceType.ELECTION, Bytes.utf8(request.getElection()), ResourceRequest.ALL);
-            CoordinationRequest.Proclaim proclaim = new CoordinationRequest.Proclaim(
-                    ResourceMessages.ownerId(request.getClaimant()), election, ByteStrings.toBytes(request.getValue()));
-            calls.submit(
-                    caller,
-                    proclaim,
-                    call,
-                    (result, revision) -> UnaryResponses.complete(
-                            call,
-                            ProclaimResponse.newBuilder().setRevision(revision).build()));
-        });
+        var proclaim = new CoordinationRequest.Proclaim(
+                ResourceMessages.ownerId(request.getClaimant()),
+                Bytes.utf8(request.getElection()),
+                ByteStrings.toBytes(request.getValue()));
+        respond(
+                call,
+                () -> write(
+                        proclaim,
+                        revision -> ProclaimResponse.newBuilder()
+                                .setRevision(revision)
+                                .build()));
     }
 
     @Override
     public void resize(ResizeRequest request, StreamObserver<ResizeResponse> call) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        calls.checked(call, () -> {
-            ResourceRequest semaphore = new ResourceRequest(
-                    ResourceType.SEMAPHORE, Bytes.utf8(request.getSemaphore()), request.getPermits());
-            calls.submit(
-                    caller,
-                    new CoordinationRequest.ResizeSemaphore(semaphore),
-                    call,
-                    (result, revision) -> UnaryResponses.complete(
-                            call,
-                            ResizeResponse.newBuilder().setRevision(revision).build()));
+        var resize = new CoordinationRequest.ResizeSemaphore(
+                new ResourceRequest(ResourceType.SEMAPHORE, Bytes.utf8(request.getSemaphore()), request.getPermits()));
+        respond(
+                call,
+                () -> write(
+                        resize,
+                        revision -> ResizeResponse.newBuilder()
+                                .setRevision(revision)
+                                .build()));
+    }
+
+    @Override
+    public void forceRelease(ForceReleaseRequest request, StreamObserver<ForceReleaseResponse> call) {
+        respond(call, () -> {
+            var force = new CoordinationRequest.ForceRelease(
+                    ResourceMessages.ownerId(request.getClaimant()),
+                    ResourceMessages.resourceId(request.getKind(), request.getName()),
+                    request.getToken(),
+                    Objects.requireNonNullElse(currentCaller().user(), ""));
+            return write(
+                    force,
+                    revision -> ForceReleaseResponse.newBuilder()
+                            .setRevision(revision)
+                            .build());
         });
+    }
+
+    /// @param response is made from the revision after the request
+    private <A> CompletableFuture<A> write(CoordinationRequest request, Function<Long, A> response) {
+        return access.write(
+                currentCaller(), request, CoordinationResponse.Done.class, (_, revision) -> response.apply(revision));
     }
 
     @Override
     public void await(AwaitRequest request, StreamObserver<AwaitResponse> call) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        calls.checked(call, () -> {
-            ResourceRequest resource =
-                    new ResourceRequest(ResourceMessages.kind(request.getKind()), Bytes.utf8(request.getName()), 1);
+        UnaryResponses.checked(call, () -> {
+            ResourceId resource = ResourceMessages.resourceId(request.getKind(), request.getName());
             boolean isForOpening = switch (request.getUntil()) {
                 case OPEN -> true;
                 case FREE -> false;
                 case UNRECOGNIZED ->
-                    throw InvalidArgumentException.because(
+                    throw CoordinationReason.INVALID.because(
                             "unknown value of `until`: use OPEN or FREE, or upgrade the server");
             };
-            if (isForOpening && resource.resourceType() != ResourceType.BARRIER) {
-                throw InvalidArgumentException.because(
-                        "only a barrier opens: wait until the resource is free, or acquire it");
-            }
-            Predicate<KeyspaceView> condition = keys -> isForOpening
-                    ? new CoordinationQueries(keys).isOpen(resource)
-                    : new CoordinationQueries(keys)
-                            .status(resource, 1)
-                            .holders()
-                            .isEmpty();
-            var conditionCall = new ConditionCall<>(
-                    member,
-                    waitingCalls,
-                    isForOpening
-                            ? KeyRange.single(CoordinationKeys.open(resource))
-                            : CoordinationKeys.allHolds(resource),
-                    condition,
-                    keys -> AwaitResponse.newBuilder()
-                            .setReached(condition.test(keys))
-                            .setRevision(keys.revision())
-                            .build(),
-                    call);
-            UnaryResponses.whenLinearizable(member, call, store -> {
-                GrpcErrors.throwIfFailed(store.authorizer().checkRead(caller, KeyRange.single(resource.name())));
-                conditionCall.start(request.getWaitMillis());
-            });
+            require(
+                    !isForOpening || resource.resourceType() == ResourceType.BARRIER,
+                    "only a barrier opens: wait until the resource is free, or acquire it");
+            Slice<?, ?> rows = isForOpening ? OPEN_BARRIERS.where(resource.name()) : HOLDS.where(resource);
+            Function<KeyspaceView, AwaitResponse> response = keys -> AwaitResponse.newBuilder()
+                    .setReached(
+                            isForOpening ? new CoordinationQueries(keys).isOpen(resource.name()) : rows.isEmpty(keys))
+                    .setRevision(keys.revision())
+                    .build();
+            new StateWaits(context)
+                    .await(
+                            resource.name(),
+                            rows.range(),
+                            request.getWaitMillis(),
+                            response,
+                            AwaitResponse::getReached,
+                            call);
         });
     }
 
     @Override
     public void look(LookRequest request, StreamObserver<ResourceState> call) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        calls.checked(call, () -> {
-            ResourceRequest resource = resource(request);
-            UnaryResponses.respondLinearizable(member, call, store -> {
-                GrpcErrors.throwIfFailed(store.authorizer().checkRead(caller, KeyRange.single(resource.name())));
-                return state(resource, limit(request));
-            });
+        respond(call, () -> {
+            ResourceId resource = ResourceMessages.resourceId(request.getKind(), request.getName());
+            return access.read(
+                    currentCaller(), ReadPermission.of(resource.name()), keys -> state(keys, resource, request));
         });
     }
 
     @Override
     public void observe(LookRequest request, StreamObserver<ResourceState> call) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        calls.checked(call, () -> {
-            ResourceRequest resource = resource(request);
-            var out = (ServerCallStreamObserver<ResourceState>) call;
-            ResourceObserver observer =
-                    new ResourceObserver(member, executor, resource, () -> state(resource, limit(request)), out);
-            UnaryResponses.whenLinearizable(member, call, store -> {
-                GrpcErrors.throwIfFailed(store.authorizer().checkRead(caller, KeyRange.single(resource.name())));
-                observer.start();
-            });
+        UnaryResponses.checked(call, () -> {
+            ResourceId resource = ResourceMessages.resourceId(request.getKind(), request.getName());
+            KeyRange holds = HOLDS.where(resource).range();
+            access.stream(
+                    currentCaller(),
+                    ReadPermission.of(resource.name()),
+                    keys -> Observed.of(state(keys, resource, request), holds),
+                    call);
         });
     }
 
-    private static ResourceRequest resource(LookRequest request) {
-        return new ResourceRequest(ResourceMessages.kind(request.getKind()), Bytes.utf8(request.getName()), 1);
-    }
-
-    private static int limit(LookRequest request) {
-        return PageLimit.of(request.getLimit());
-    }
-
-    private ResourceState state(ResourceRequest resource, int limit) {
-        var keys = member.store().keys(CoordinationModule.NUMBER);
-        return new ResourceMessages(keys, times).state(new CoordinationQueries(keys).status(resource, limit));
+    private ResourceState state(KeyspaceView keys, ResourceId resource, LookRequest request) {
+        return new ResourceMessages(keys, context.revisionTimes()).state(resource, PageLimit.of(request.getLimit()));
     }
 
     @Override
     public void list(ListResourcesRequest request, StreamObserver<ListResourcesResponse> call) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        calls.checked(
-                call,
-                () -> calls.respondLinearizable(
-                        call, store -> new ListResponses(store, caller, times).resources(request)));
-    }
-
-    @Override
-    public void forceRelease(ForceReleaseRequest request, StreamObserver<ForceReleaseResponse> call) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        calls.checked(call, () -> {
-            ResourceRequest resource =
-                    new ResourceRequest(ResourceMessages.kind(request.getKind()), Bytes.utf8(request.getName()), 1);
-            CoordinationRequest.ForceRelease forceRelease = new CoordinationRequest.ForceRelease(
-                    ResourceMessages.ownerId(request.getClaimant()),
-                    resource,
-                    request.getToken(),
-                    Objects.requireNonNullElse(caller.user(), ""));
-            AuditAction auditAction = new AuditAction(
-                    "lock.force-release",
-                    request.getKind().name().toLowerCase(Locale.ROOT) + " " + request.getName(),
-                    "held by " + request.getClaimant().getOwner() + " in session "
-                            + Long.toHexString(request.getClaimant().getSession()) + " with token "
-                            + request.getToken());
-            calls.submit(
-                    caller,
-                    forceRelease,
-                    auditAction,
-                    call,
-                    (result, revision) -> UnaryResponses.complete(
-                            call,
-                            ForceReleaseResponse.newBuilder()
-                                    .setRevision(revision)
-                                    .build()));
-        });
+        ListResponses.serve(context, call, lists -> lists.resources(request));
     }
 }

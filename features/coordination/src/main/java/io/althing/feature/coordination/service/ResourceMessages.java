@@ -1,16 +1,19 @@
 package io.althing.feature.coordination.service;
 
+import static io.althing.feature.coordination.state.CoordinationReason.require;
+
 import io.althing.api.v1.AcquireRequest;
+import io.althing.api.v1.Claimant;
 import io.althing.api.v1.Holder;
 import io.althing.api.v1.Resource;
 import io.althing.api.v1.ResourceKind;
 import io.althing.api.v1.ResourceState;
 import io.althing.api.v1.Waiter;
 import io.althing.feature.coordination.state.CoordinationQueries;
+import io.althing.feature.coordination.state.CoordinationReason;
 import io.althing.feature.coordination.state.CoordinationRequest;
-import io.althing.feature.coordination.state.InvalidArgumentException;
 import io.althing.feature.coordination.state.OwnerId;
-import io.althing.feature.coordination.state.ResourceListing;
+import io.althing.feature.coordination.state.ResourceId;
 import io.althing.feature.coordination.state.ResourceRequest;
 import io.althing.feature.coordination.state.ResourceType;
 import io.althing.platform.activity.RevisionTimes;
@@ -21,7 +24,7 @@ import java.util.List;
 
 /// Converts messages to requests of the coordination state machine, and its state to messages.
 ///
-/// An invalid message throws an [InvalidArgumentException].
+/// An invalid message is refused as [CoordinationReason#INVALID].
 final class ResourceMessages {
     private final KeyspaceView keys;
     private final RevisionTimes times;
@@ -48,16 +51,13 @@ final class ResourceMessages {
                 ByteStrings.toBytes(request.getValue()));
     }
 
-    static OwnerId ownerId(io.althing.api.v1.Claimant claimant) {
+    static OwnerId ownerId(Claimant claimant) {
         return new OwnerId(claimant.getSession(), claimant.getOwner());
     }
 
     /// Returns the number of a request. Without a number, a client could not safely repeat it.
     static long requestNumber(long request) {
-        if (request == 0) {
-            throw InvalidArgumentException.because(
-                    "the request has no number: give each request of a claimant a new one");
-        }
+        require(request != 0, "the request has no number: give each request of a claimant a new one");
         return request;
     }
 
@@ -66,29 +66,37 @@ final class ResourceMessages {
     }
 
     private static ResourceRequest resource(Resource resource) {
-        ResourceType type = kind(resource.getKind());
+        ResourceType type = type(resource.getKind());
         int permits = resource.getPermits();
         boolean isLock = type == ResourceType.LOCK || type == ResourceType.ELECTION;
-        if (isLock && permits > 1) {
-            throw InvalidArgumentException.because(
-                    permits + " permits of a lock: use 0 for exclusive or 1 for shared access");
-        }
+        require(!isLock || permits <= 1, permits + " permits of a lock: use 0 for exclusive or 1 for shared access");
         boolean isExclusive = permits == 0 && isLock;
         return new ResourceRequest(type, Bytes.utf8(resource.getName()), isExclusive ? ResourceRequest.ALL : permits);
     }
 
-    /// Checks the name of something that is not a resource, such as a counter.
-    static Bytes name(String name) {
-        return new ResourceRequest(ResourceType.LOCK, Bytes.utf8(name), 1).name();
+    /// Checks a name for a read. The names in a write are checked before it is proposed.
+    static Bytes name(String text) {
+        Bytes name = Bytes.utf8(text);
+        ResourceId.validateName(name);
+        return name;
     }
 
-    static ResourceType kind(ResourceKind kind) {
+    static ResourceId resourceId(ResourceKind kind, String name) {
+        return new ResourceId(type(kind), name(name));
+    }
+
+    static ResourceKind kind(ResourceType type) {
+        return ResourceKind.valueOf(type.name());
+    }
+
+    static ResourceType type(ResourceKind kind) {
         return switch (kind) {
             case LOCK -> ResourceType.LOCK;
             case SEMAPHORE -> ResourceType.SEMAPHORE;
             case ELECTION -> ResourceType.ELECTION;
             case BARRIER -> ResourceType.BARRIER;
-            case UNRECOGNIZED -> throw InvalidArgumentException.because("unknown kind of resource: upgrade the server");
+            case UNRECOGNIZED ->
+                throw CoordinationReason.INVALID.because("unknown kind of resource: upgrade the server");
         };
     }
 
@@ -97,11 +105,10 @@ final class ResourceMessages {
         return times.firstSeenMillis(revision, nowMillis);
     }
 
-    private String label(OwnerId owner) {
-        return new ResourceListing(keys, any -> true).label(owner.session());
-    }
-
-    ResourceState state(CoordinationQueries.ResourceStatus status) {
+    /// @param limit at most so many holders and so many waiting owners
+    ResourceState state(ResourceId resource, int limit) {
+        var queries = new CoordinationQueries(keys);
+        var status = queries.status(resource, limit);
         ResourceState.Builder message = ResourceState.newBuilder()
                 .setRevision(keys.revision())
                 .setPermits(status.permits())
@@ -114,7 +121,7 @@ final class ResourceMessages {
                     .setAlone(holder.exclusive())
                     .setShared(holder.shared())
                     .setSinceMillis(since(holder.token()))
-                    .setLabel(label(holder.ownerId()))
+                    .setLabel(queries.labelOf(holder.ownerId().session()))
                     .setValue(ByteStrings.toByteString(holder.value())));
         }
         for (CoordinationQueries.QueuedOwner each : status.inLine()) {
@@ -124,13 +131,13 @@ final class ResourceMessages {
                     .setPermits(each.units() == ResourceRequest.ALL ? 0 : each.units())
                     .setPriority(each.priority())
                     .setSinceMillis(since(each.place()))
-                    .setLabel(label(each.ownerId())));
+                    .setLabel(queries.labelOf(each.ownerId().session())));
         }
         return message.build();
     }
 
-    private static io.althing.api.v1.Claimant claimant(OwnerId owner) {
-        return io.althing.api.v1.Claimant.newBuilder()
+    private static Claimant claimant(OwnerId owner) {
+        return Claimant.newBuilder()
                 .setSession(owner.session())
                 .setOwner(owner.owner())
                 .build();

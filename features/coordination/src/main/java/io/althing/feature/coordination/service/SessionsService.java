@@ -1,5 +1,9 @@
 package io.althing.feature.coordination.service;
 
+import static io.althing.feature.coordination.state.CoordinationReason.require;
+import static io.althing.platform.authentication.AuthenticationInterceptor.currentCaller;
+import static io.althing.platform.grpc.UnaryResponses.respond;
+
 import io.althing.api.v1.CloseSessionRequest;
 import io.althing.api.v1.CloseSessionResponse;
 import io.althing.api.v1.KeepSessionAliveRequest;
@@ -15,119 +19,123 @@ import io.althing.api.v1.SessionClaim;
 import io.althing.api.v1.SessionsGrpc;
 import io.althing.feature.coordination.state.CoordinationModule;
 import io.althing.feature.coordination.state.CoordinationQueries;
+import io.althing.feature.coordination.state.CoordinationReason;
 import io.althing.feature.coordination.state.CoordinationRequest;
-import io.althing.feature.coordination.state.InvalidArgumentException;
+import io.althing.feature.coordination.state.CoordinationResponse;
 import io.althing.feature.coordination.state.OwnerId;
-import io.althing.feature.coordination.state.ResourceRequest;
+import io.althing.feature.coordination.state.ResourceId;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
-import io.althing.platform.activity.RevisionTimes;
-import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.ProtocolContext;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.LeaseRules;
 import io.althing.platform.grpc.UnaryResponses;
-import io.althing.store.StoreView;
+import io.althing.platform.read.ReadPermission;
+import io.althing.platform.read.StateAccess;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
-import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceView;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /// althing.v1.Sessions. A session is a lease with a label, a lock delay and the user who opened it.
 public final class SessionsService extends SessionsGrpc.SessionsImplBase {
     private static final long DEFAULT_TTL_SECONDS = 30;
     private static final int CLAIMS_MAX = 1000;
 
+    private final ProtocolContext context;
     private final Member member;
-    private final RevisionTimes times;
-    private final CoordinationCalls calls;
+    private final StateAccess<CoordinationRequest> access;
 
-    public SessionsService(Member member, RevisionTimes times) {
-        this.member = member;
-        this.times = times;
-        this.calls = new CoordinationCalls(member);
+    public SessionsService(ProtocolContext context) {
+        this.context = context;
+        this.member = context.member();
+        this.access = context.access(CoordinationModule.MACHINE);
+    }
+
+    /// Returns the permission to renew a lease, which may be a session. No caller may renew a lease that
+    /// a state machine has granted for itself.
+    public static ReadPermission toRenew(Member member, long lease) {
+        return (authorizer, caller) -> {
+            KeyspaceView keys = member.store().keys(CoordinationModule.NUMBER);
+            return keys.hasLease(lease) && !keys.hasClientLease(lease)
+                    ? CommandResult.Failure.LEASE_NOT_FOUND
+                    : authorizer.checkLeaseRenewal(caller, lease, new CoordinationQueries(keys).userOf(lease));
+        };
     }
 
     @Override
     public void open(OpenSessionRequest request, StreamObserver<OpenSessionResponse> call) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        calls.checked(call, () -> {
+        Caller caller = currentCaller();
+        UnaryResponses.checked(call, () -> {
             long id = member.randomId();
-            String user = caller.user();
             var description = new CoordinationRequest.DescribeSession(
-                    id, request.getLockDelaySeconds(), request.getLabel(), user == null ? "" : user);
+                    id,
+                    request.getLockDelaySeconds(),
+                    request.getLabel(),
+                    Objects.requireNonNullElse(caller.user(), ""));
+            // An invalid request must not leave a lease behind.
+            description.validate();
             Command.GrantLease grant = LeaseRules.grant(
                     member, id, request.getTtlSeconds() == 0 ? DEFAULT_TTL_SECONDS : request.getTtlSeconds());
-            member.write(
-                    grant.onBehalfOf(caller),
-                    UnaryResponses.onSuccess(
-                            call,
-                            _ -> calls.submit(
-                                    caller,
-                                    description,
-                                    call,
-                                    (_, _) -> UnaryResponses.complete(
-                                            call,
-                                            OpenSessionResponse.newBuilder()
-                                                    .setSession(id)
-                                                    .setTtlSeconds(grant.ttl().toSeconds())
-                                                    .build()))));
+            var opened = OpenSessionResponse.newBuilder()
+                    .setSession(id)
+                    .setTtlSeconds(grant.ttl().toSeconds())
+                    .build();
+            Supplier<CompletableFuture<OpenSessionResponse>> describe =
+                    () -> access.write(caller, description, CoordinationResponse.Done.class, (_, _) -> opened);
+            member.write(grant.onBehalfOf(caller), UnaryResponses.onSuccess(call, _ -> respond(call, describe)));
         });
     }
 
     @Override
     public void keepAlive(KeepSessionAliveRequest request, StreamObserver<KeepSessionAliveResponse> call) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
+        long session = request.getSession();
         UnaryResponses.checked(call, () -> {
-            GrpcErrors.throwIfFailed(CoordinationModule.checkRenewal(member.store(), caller, request.getSession()));
-            member.keepAlive(request.getSession(), outcome -> {
+            access.require(currentCaller(), toRenew(member, session));
+            member.keepAlive(session, outcome -> {
                 switch (outcome) {
                     case Outcome.Answered<Long>(var ttlSeconds)
-                    when ttlSeconds > 0 ->
-                        UnaryResponses.complete(
-                                call,
-                                KeepSessionAliveResponse.newBuilder()
-                                        .setTtlSeconds(ttlSeconds)
-                                        .setTakenRevision(new CoordinationQueries(
-                                                        member.store().keys(CoordinationModule.NUMBER))
-                                                .forcedReleaseRevision(request.getSession()))
-                                        .build());
-                    case Outcome.Answered<Long>(var _) ->
-                        call.onError(CoordinationErrors.sessionLost(request.getSession()));
-                    case Outcome.Unavailable<Long>(var reason, var isDefinite) -> call.onError(GrpcErrors.of(reason));
+                    when ttlSeconds > 0 -> UnaryResponses.complete(call, renewed(session, ttlSeconds));
+                    case Outcome.Answered<Long>(var _) -> call.onError(sessionLost(session));
+                    case Outcome.Unavailable<Long>(var reason, var _) -> call.onError(GrpcErrors.of(reason));
                 }
             });
         });
     }
 
+    private KeepSessionAliveResponse renewed(long session, long ttlSeconds) {
+        return KeepSessionAliveResponse.newBuilder()
+                .setTtlSeconds(ttlSeconds)
+                .setTakenRevision(access.readNow(keys -> new CoordinationQueries(keys).forcedReleaseRevision(session)))
+                .build();
+    }
+
     @Override
     public void review(ReviewClaimsRequest request, StreamObserver<ReviewClaimsResponse> call) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        calls.checked(call, () -> {
-            if (request.getClaimsCount() > CLAIMS_MAX) {
-                throw InvalidArgumentException.because(
-                        request.getClaimsCount() + " claims in one request: send at most " + CLAIMS_MAX);
-            }
-            calls.respondLinearizable(call, store -> {
-                GrpcErrors.throwIfFailed(CoordinationModule.checkRenewal(member.store(), caller, request.getSession()));
-                return review(request, store);
-            });
+        respond(call, () -> {
+            require(
+                    request.getClaimsCount() <= CLAIMS_MAX,
+                    request.getClaimsCount() + " claims in one request: send at most " + CLAIMS_MAX);
+            return access.read(currentCaller(), toRenew(member, request.getSession()), keys -> review(request, keys));
         });
     }
 
-    private static ReviewClaimsResponse review(ReviewClaimsRequest request, StoreView store) {
-        KeyspaceView keys = store.keys(CoordinationModule.NUMBER);
+    private static ReviewClaimsResponse review(ReviewClaimsRequest request, KeyspaceView keys) {
         if (!keys.hasLease(request.getSession())) {
-            throw CoordinationErrors.sessionLost(request.getSession());
+            throw sessionLost(request.getSession());
         }
         CoordinationQueries queries = new CoordinationQueries(keys);
         var response = ReviewClaimsResponse.newBuilder().setRevision(keys.revision());
         for (int i = 0; i < request.getClaimsCount(); i++) {
             SessionClaim claim = request.getClaims(i);
-            ResourceRequest resource =
-                    new ResourceRequest(ResourceMessages.kind(claim.getKind()), Bytes.utf8(claim.getName()), 1);
+            ResourceId resource = ResourceMessages.resourceId(claim.getKind(), claim.getName());
             OwnerId owner = new OwnerId(request.getSession(), claim.getOwner());
+            owner.validate();
             if (!queries.isHeld(resource, owner, claim.getToken())) {
                 String by = queries.forceReleasedBy(resource, owner, claim.getToken());
                 response.addMissing(MissingClaim.newBuilder()
@@ -141,28 +149,25 @@ public final class SessionsService extends SessionsGrpc.SessionsImplBase {
 
     @Override
     public void list(ListSessionsRequest request, StreamObserver<ListSessionsResponse> call) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        calls.checked(
-                call,
-                () -> calls.respondLinearizable(
-                        call, store -> new ListResponses(store, caller, times).sessions(request)));
+        ListResponses.serve(context, call, lists -> lists.sessions(request));
     }
 
     @Override
     public void close(CloseSessionRequest request, StreamObserver<CloseSessionResponse> call) {
-        long session = request.getSession();
-        member.write(
-                new Command.RevokeLease(session).onBehalfOf(AuthenticationInterceptor.currentCaller()), outcome -> {
-                    if (outcome instanceof Outcome.Answered<CommandResult>(CommandResult.Failed failed)
-                            && failed.failure() == CommandResult.Failure.LEASE_NOT_FOUND) {
-                        call.onError(CoordinationErrors.sessionLost(session));
-                    } else {
-                        UnaryResponses.onSuccess(
-                                        call,
-                                        revoked -> UnaryResponses.complete(
-                                                call, CloseSessionResponse.getDefaultInstance()))
-                                .accept(outcome);
-                    }
-                });
+        var reply =
+                UnaryResponses.respondWith(call, CommandResult.class, _ -> CloseSessionResponse.getDefaultInstance());
+        member.write(new Command.RevokeLease(request.getSession()).onBehalfOf(currentCaller()), outcome -> {
+            if (outcome instanceof Outcome.Answered<CommandResult>(CommandResult.Failed failed)
+                    && failed.failure() == CommandResult.Failure.LEASE_NOT_FOUND) {
+                call.onError(sessionLost(request.getSession()));
+            } else {
+                reply.accept(outcome);
+            }
+        });
+    }
+
+    private static StatusRuntimeException sessionLost(long session) {
+        return GrpcErrors.of(CoordinationReason.SESSION_LOST.because(
+                "session " + Long.toHexString(session) + " has expired or was closed: open another one"));
     }
 }

@@ -1,61 +1,56 @@
 package io.althing.feature.coordination.service;
 
+import static io.althing.platform.authentication.AuthenticationInterceptor.currentCaller;
+import static io.althing.platform.grpc.UnaryResponses.respond;
+
 import io.althing.api.v1.ReserveWorkerRequest;
 import io.althing.api.v1.TakeWorkerRequest;
 import io.althing.api.v1.WorkerNumbersGrpc;
 import io.althing.api.v1.WorkerResponse;
+import io.althing.feature.coordination.state.CoordinationModule;
 import io.althing.feature.coordination.state.CoordinationRequest;
-import io.althing.feature.coordination.state.CoordinationResponse;
-import io.althing.node.Member;
-import io.althing.platform.authentication.AuthenticationInterceptor;
-import io.althing.platform.grpc.UnaryResponses;
+import io.althing.feature.coordination.state.CoordinationResponse.WorkerNumberGranted;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.read.StateAccess;
 import io.althing.store.data.Bytes;
 import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
 
 /// althing.v1.WorkerNumbers.
 public final class WorkerNumbersService extends WorkerNumbersGrpc.WorkerNumbersImplBase {
-    private final CoordinationCalls calls;
+    private final StateAccess<CoordinationRequest> access;
 
-    public WorkerNumbersService(Member member) {
-        this.calls = new CoordinationCalls(member);
+    public WorkerNumbersService(ProtocolContext context) {
+        this.access = context.access(CoordinationModule.MACHINE);
     }
 
     @Override
     public void take(TakeWorkerRequest request, StreamObserver<WorkerResponse> call) {
-        calls.checked(
-                call,
-                () -> submit(
-                        call,
-                        new CoordinationRequest.AcquireWorkerNumber(
-                                ResourceMessages.ownerId(request.getClaimant()),
-                                Bytes.utf8(request.getPool()),
-                                request.getLimit())));
+        var acquire = new CoordinationRequest.AcquireWorkerNumber(
+                ResourceMessages.ownerId(request.getClaimant()), Bytes.utf8(request.getPool()), request.getLimit());
+        respond(call, () -> write(acquire));
     }
 
     @Override
     public void reserve(ReserveWorkerRequest request, StreamObserver<WorkerResponse> call) {
-        calls.checked(
-                call,
-                () -> submit(
-                        call,
-                        new CoordinationRequest.RenewWorkerNumber(
-                                ResourceMessages.ownerId(request.getClaimant()),
-                                Bytes.utf8(request.getPool()),
-                                request.getNumber(),
-                                request.getUntilMillis(),
-                                request.getGiveBack())));
+        var renew = new CoordinationRequest.RenewWorkerNumber(
+                ResourceMessages.ownerId(request.getClaimant()),
+                Bytes.utf8(request.getPool()),
+                request.getNumber(),
+                request.getUntilMillis(),
+                request.getGiveBack());
+        respond(call, () -> write(renew));
     }
 
-    private void submit(StreamObserver<WorkerResponse> call, CoordinationRequest request) {
-        calls.submit(AuthenticationInterceptor.currentCaller(), request, call, (result, revision) -> {
-            CoordinationResponse.WorkerNumberGranted granted = (CoordinationResponse.WorkerNumberGranted) result;
-            UnaryResponses.complete(
-                    call,
-                    WorkerResponse.newBuilder()
-                            .setNumber(granted.number())
-                            .setReservedMillis(granted.reservedMillis())
-                            .setRevision(revision)
-                            .build());
-        });
+    private CompletableFuture<WorkerResponse> write(CoordinationRequest request) {
+        return access.write(
+                currentCaller(),
+                request,
+                WorkerNumberGranted.class,
+                (granted, revision) -> WorkerResponse.newBuilder()
+                        .setNumber(granted.number())
+                        .setReservedMillis(granted.reservedMillis())
+                        .setRevision(revision)
+                        .build());
     }
 }

@@ -1,43 +1,33 @@
 package io.althing.feature.coordination.state;
 
-import io.althing.store.StoreView;
-import io.althing.store.auth.Caller;
-import io.althing.store.command.Command;
-import io.althing.store.command.CommandResult.Failure;
+import static io.althing.feature.coordination.state.CoordinationTables.HOLDS;
+import static io.althing.feature.coordination.state.CoordinationTables.QUEUES;
+import static io.althing.feature.coordination.state.CoordinationTables.RESOURCES;
+import static io.althing.feature.coordination.state.CoordinationTables.SESSIONS;
+import static io.althing.feature.coordination.state.CoordinationTables.SESSION_HOLDS;
+import static io.althing.feature.coordination.state.CoordinationTables.WAITS;
+
+import io.althing.feature.coordination.state.CoordinationTables.SessionDescription;
+import io.althing.platform.state.TypedStateMachine;
+import io.althing.store.auth.RangePermission;
+import io.althing.store.cluster.AuditAction;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceOptions;
 import io.althing.store.module.KeyspaceView;
-import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.Workspace;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The state machine of locks, semaphores, elections, barriers, counters, worker numbers and rate
 /// limits.
-public final class CoordinationModule implements StateMachineModule {
+public final class CoordinationModule extends TypedStateMachine<CoordinationRequest> {
     /// Of the module and its keyspace, in the log and on disk.
     public static final int NUMBER = 1;
 
-    /// Returns why a caller may not renew a lease; null if it may. The lease may be a session.
-    public static @Nullable Failure checkRenewal(StoreView store, Caller caller, long lease) {
-        KeyspaceView keys = store.keys(NUMBER);
-        if (keys.hasLease(lease) && !keys.hasClientLease(lease)) {
-            return Failure.LEASE_NOT_FOUND;
-        }
-        if (!store.auth().isEnabled()) {
-            return null;
-        }
-        return store.authorizer().checkLeaseRenewal(caller, lease, new CoordinationQueries(keys).userOf(lease));
-    }
+    public static final CoordinationModule MACHINE = new CoordinationModule();
 
-    @Override
-    public int number() {
-        return NUMBER;
-    }
-
-    @Override
-    public String name() {
-        return "coordination";
+    private CoordinationModule() {
+        super(NUMBER, "coordination", CoordinationRequest.class, CoordinationTables.ALL);
     }
 
     /// Each request reads several small values.
@@ -47,19 +37,16 @@ public final class CoordinationModule implements StateMachineModule {
     }
 
     @Override
-    public CoordinationResponse apply(Command.ModuleRequest moduleRequest, Workspace keys) {
-        var lockManager = new LockManager(keys);
-        var request = CoordinationCodec.decode(moduleRequest.names(), moduleRequest.request());
+    protected CoordinationResponse execute(CoordinationRequest request, Workspace keys) {
         long caller = sessionOf(request);
         if (keys.hasLease(caller) && !keys.hasClientLease(caller)) {
-            return Rejections.sessionLost(caller);
+            throw Rejections.sessionLost(caller);
         }
+        var lockManager = new LockManager(keys);
         return switch (request) {
             case CoordinationRequest.DescribeSession(var session, var delay, var label, var user) -> {
-                if (!keys.hasLease(session)) {
-                    yield Rejections.sessionLost(session);
-                }
-                keys.put(CoordinationKeys.session(session), new SessionRecord(delay, label, user).encode());
+                Rejections.requireSession(keys, session);
+                SESSIONS.put(keys, session, new SessionDescription(delay, label, user));
                 yield new CoordinationResponse.Done();
             }
             case CoordinationRequest.Acquire ask -> lockManager.acquire(ask);
@@ -69,13 +56,13 @@ public final class CoordinationModule implements StateMachineModule {
             case CoordinationRequest.ResizeSemaphore(var semaphore) -> lockManager.resize(semaphore);
             case CoordinationRequest.ForceRelease ask -> lockManager.forceRelease(ask);
             case CoordinationRequest.ChangeCounter ask -> Counters.change(ask, keys);
-            case CoordinationRequest.TakePermits ask -> RateLimits.spend(ask, keys);
-            case CoordinationRequest.AcquireWorkerNumber ask -> new WorkerNumbers(keys).take(ask);
-            case CoordinationRequest.RenewWorkerNumber ask -> new WorkerNumbers(keys).keep(ask);
+            case CoordinationRequest.TakePermits ask -> RateLimits.take(ask, keys.timeMillis(), keys);
+            case CoordinationRequest.AcquireWorkerNumber ask -> WorkerNumbers.acquire(ask, keys);
+            case CoordinationRequest.RenewWorkerNumber ask -> WorkerNumbers.renew(ask, keys);
         };
     }
 
-    /// The session that makes a request; 0 for a request without one.
+    /// Returns the session that makes a request; 0 for a request without one.
     private static long sessionOf(CoordinationRequest request) {
         return switch (request) {
             case CoordinationRequest.DescribeSession ask -> ask.session();
@@ -93,9 +80,34 @@ public final class CoordinationModule implements StateMachineModule {
     }
 
     @Override
+    protected List<RangePermission> permissionsOf(CoordinationRequest request, KeyspaceView keys) {
+        return RangePermission.writing(request.names());
+    }
+
+    @Override
+    protected boolean takesSpace(CoordinationRequest request) {
+        return request instanceof CoordinationRequest.Acquire
+                || request instanceof CoordinationRequest.DescribeSession
+                || request instanceof CoordinationRequest.ChangeCounter
+                || request instanceof CoordinationRequest.TakePermits
+                || request instanceof CoordinationRequest.AcquireWorkerNumber;
+    }
+
+    @Override
+    protected @Nullable AuditAction auditOf(CoordinationRequest request) {
+        return request instanceof CoordinationRequest.ForceRelease(var who, var resource, long token, var _)
+                ? new AuditAction(
+                        "lock.force-release",
+                        resource.resourceType().word() + " " + resource.name(),
+                        "held by " + who.owner() + " in session " + Long.toHexString(who.session()) + " with token "
+                                + token)
+                : null;
+    }
+
+    @Override
     public void leaseEnded(long lease, boolean isExpiry, Workspace keys) {
         new LockManager(keys).leaseEnded(lease, isExpiry);
-        new WorkerNumbers(keys).leaseEnded(lease);
+        WorkerNumbers.sessionEnded(lease, keys);
     }
 
     @Override
@@ -104,7 +116,38 @@ public final class CoordinationModule implements StateMachineModule {
     }
 
     @Override
-    public void checkInvariants(KeyspaceView keys) {
-        new CoordinationInvariants(keys).check();
+    protected void check(KeyspaceView keys) {
+        int holders = 0;
+        for (var row : RESOURCES.all().rows(keys, Integer.MAX_VALUE)) {
+            checkResource(row.key(), row.value(), keys);
+            holders += row.value().holders();
+        }
+        require(HOLDS.all().count(keys) == holders, "each hold belongs to a resource");
+        require(SESSION_HOLDS.all().count(keys) == holders, "each hold belongs to a session");
+    }
+
+    private static void checkResource(ResourceId resource, ResourceUsage usage, KeyspaceView keys) {
+        long units = 0;
+        var holds = HOLDS.where(resource).rows(keys, Integer.MAX_VALUE);
+        for (var row : holds) {
+            units += row.value().units();
+            require(keys.hasLease(row.key().ownerId().session()), resource + ": the session of a holder exists");
+            require(
+                    row.value().exclusive() == 0 || holds.size() == 1,
+                    resource + ": an exclusive holder is the only one");
+        }
+        require(units == usage.heldUnits(), resource + ": held units are counted");
+        require(holds.size() == usage.holders(), resource + ": holders are counted");
+        var queue = QUEUES.where(resource).values(keys, Integer.MAX_VALUE);
+        require(queue.size() == usage.waiting(), resource + ": waiting requests are counted");
+        for (OwnerId who : queue) {
+            require(WAITS.contains(keys, who), resource + ": each entry of the queue has its request");
+        }
+    }
+
+    private static void require(boolean holds, String invariant) {
+        if (!holds) {
+            throw new IllegalStateException("an invariant does not hold: " + invariant);
+        }
     }
 }

@@ -1,17 +1,32 @@
 package io.althing.feature.coordination.state;
 
+import static io.althing.feature.coordination.state.CoordinationTables.COUNTERS;
+import static io.althing.feature.coordination.state.CoordinationTables.FORCED_RELEASES;
+import static io.althing.feature.coordination.state.CoordinationTables.HOLDS;
+import static io.althing.feature.coordination.state.CoordinationTables.OPEN_BARRIERS;
+import static io.althing.feature.coordination.state.CoordinationTables.QUEUES;
+import static io.althing.feature.coordination.state.CoordinationTables.RESOURCES;
+import static io.althing.feature.coordination.state.CoordinationTables.SESSIONS;
+import static io.althing.feature.coordination.state.CoordinationTables.SESSION_HOLDS;
+import static io.althing.feature.coordination.state.CoordinationTables.SESSION_WORKERS;
+import static io.althing.feature.coordination.state.CoordinationTables.TIMERS;
+import static io.althing.feature.coordination.state.CoordinationTables.WAITS;
+import static io.althing.feature.coordination.state.CoordinationTables.WORKERS;
+
+import io.althing.feature.coordination.state.CoordinationTables.HoldKey;
+import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the state of resources, sessions and counters.
-public final class CoordinationQueries extends ResourceReader {
+public final class CoordinationQueries {
     private final KeyspaceView keys;
 
     public CoordinationQueries(KeyspaceView keys) {
-        super(keys);
         this.keys = keys;
     }
 
@@ -36,48 +51,39 @@ public final class CoordinationQueries extends ResourceReader {
     }
 
     /// @param limit at most so many holders and so many waiting owners
-    public ResourceStatus status(ResourceRequest resourceRequest, int limit) {
-        var resourceState = knownResourceState(resourceRequest);
-        if (resourceState == null) {
+    public ResourceStatus status(ResourceId resource, int limit) {
+        ResourceUsage usage = RESOURCES.get(keys, resource);
+        if (usage == null) {
             return new ResourceStatus(0, 0, 0, List.of(), List.of());
         }
         var holders = new ArrayList<Holder>();
-        for (var pair : keys.range(CoordinationKeys.allHolds(resourceRequest), limit)) {
-            var resourceHold = ResourceHold.decode(pair.value());
+        for (var row : HOLDS.where(resource).rows(keys, limit)) {
+            ResourceHold hold = row.value();
             holders.add(new Holder(
-                    CoordinationKeys.holder(resourceRequest, pair.key()),
-                    resourceHold.token(),
-                    resourceHold.exclusive(),
-                    resourceHold.shared(),
-                    resourceHold.request(),
-                    resourceHold.value()));
+                    row.key().ownerId(), hold.token(), hold.exclusive(), hold.shared(), hold.request(), hold.value()));
         }
         var inLine = new ArrayList<QueuedOwner>();
-        for (var pair : keys.range(CoordinationKeys.queue(resourceRequest), limit)) {
-            var who = CoordinationKeys.waiter(pair.value());
-            var queuedRequest = waiter(who);
-            if (queuedRequest != null) {
-                inLine.add(inLine(resourceRequest, who, queuedRequest));
+        for (OwnerId who : QUEUES.where(resource).values(keys, limit)) {
+            if (WAITS.get(keys, who) instanceof QueuedRequest(long place, var ask)) {
+                int units = ask.resources().stream()
+                        .filter(each -> each.id().equals(resource))
+                        .mapToInt(ResourceRequest::units)
+                        .sum();
+                inLine.add(new QueuedOwner(
+                        who, place, ask.request(), units, ask.options().priority()));
             }
         }
-        int permits = resourceRequest.resourceType().isSized() ? resourceState.capacity() : 0;
-        return new ResourceStatus(permits, resourceState.holders(), resourceState.waiting(), holders, inLine);
+        int permits = resource.resourceType().isSized() ? usage.capacity() : 0;
+        return new ResourceStatus(permits, usage.holders(), usage.waiting(), holders, inLine);
     }
 
-    /// Whether the request would wait behind at least so many others now.
+    /// Returns whether the request would wait behind at least so many others now.
     public boolean mustWaitBehind(CoordinationRequest.Acquire ask, int others) {
         if (!ask.options().waits() || ask.options().barges() || ask.options().priority() != 0) {
             return false;
         }
-        for (ResourceRequest resourceRequest : ask.resources()) {
-            var resourceState = knownResourceState(resourceRequest);
-            if (resourceState != null
-                    && resourceState.waiting() >= others
-                    && holding(resourceRequest, ask.ownerId()) == null) {
-                return true;
-            }
-        }
-        return false;
+        return ask.resources().stream()
+                .anyMatch(each -> usage(each.id()).waiting() >= others && hold(each.id(), ask.ownerId()) == null);
     }
 
     /// Numbers of sessions, holds, waiting owners, counters and worker numbers.
@@ -87,95 +93,112 @@ public final class CoordinationQueries extends ResourceReader {
     /// @param workers worker numbers that were ever taken
     public record Totals(int sessions, int holds, int waiting, int counters, int workers) {}
 
-    /// Cheap, however many there are.
+    /// Costs little, however many there are.
     public Totals totals() {
         return new Totals(
-                keys.count(CoordinationKeys.all("session")),
-                keys.count(CoordinationKeys.all("hold")),
-                keys.count(CoordinationKeys.all("wait")),
-                keys.count(CoordinationKeys.all("count")),
-                keys.count(CoordinationKeys.all("worker")));
+                SESSIONS.all().count(keys),
+                HOLDS.all().count(keys),
+                WAITS.all().count(keys),
+                COUNTERS.all().count(keys),
+                WORKERS.all().count(keys));
     }
 
-    private static QueuedOwner inLine(ResourceRequest resourceRequest, OwnerId who, QueuedRequest queuedRequest) {
-        int units = 0;
-        for (ResourceRequest each : queuedRequest.ask().resources()) {
-            units = each.isSameResource(resourceRequest) ? each.units() : units;
-        }
-        var ask = queuedRequest.ask();
-        return new QueuedOwner(
-                who, queuedRequest.place(), ask.request(), units, ask.options().priority());
-    }
-
-    /// The value of a counter; 0 if it was never changed.
+    /// Returns the value of a counter; 0 if it was never changed.
     public long counter(Bytes name) {
-        return Counters.number(keys, name);
+        return Counters.read(keys, name).number();
     }
 
-    /// Whether a barrier is open.
-    public boolean isOpen(ResourceRequest barrier) {
-        return value(CoordinationKeys.open(barrier)) != null;
+    public boolean isOpen(Bytes barrier) {
+        return OPEN_BARRIERS.contains(keys, barrier);
     }
 
-    /// The current outcome of a request that had to wait.
-    public CoordinationResponse outcome(CoordinationRequest.Acquire ask) {
-        var queuedRequest = waiter(ask.ownerId());
-        if (queuedRequest != null && queuedRequest.ask().request() == ask.request()) {
-            return new CoordinationResponse.Waiting(queuedRequest.place());
+    /// Returns the current outcome of a request that had to wait: a [CoordinationResponse], or a
+    /// refusal if its session has ended.
+    public ModuleResponse outcome(CoordinationRequest.Acquire ask) {
+        var queued = WAITS.get(keys, ask.ownerId());
+        if (queued != null && queued.ask().request() == ask.request()) {
+            return new CoordinationResponse.Waiting(queued.place());
         }
-        var granted = granted(ask);
+        var granted = granted(ask.ownerId(), ask.request(), ask.resources());
         if (granted != null) {
             return granted;
         }
         return keys.hasLease(ask.ownerId().session())
                 ? new CoordinationResponse.Cancelled()
-                : Rejections.sessionLost(ask.ownerId().session());
+                : Rejections.sessionLost(ask.ownerId().session()).refusal();
     }
 
-    /// The user of a session; null if it is no session or the user is not known.
+    /// Returns the label of a session; empty if it has none or does not exist.
+    public String labelOf(long session) {
+        var description = SESSIONS.get(keys, session);
+        return description == null ? "" : description.label();
+    }
+
+    /// Returns the user of a session; null if it is no session or the user is not known.
     public @Nullable String userOf(long session) {
-        var value = value(CoordinationKeys.session(session));
-        String user = value == null ? "" : SessionRecord.decode(value).user();
-        return user.isEmpty() ? null : user;
+        var description = SESSIONS.get(keys, session);
+        return description == null || description.user().isEmpty() ? null : description.user();
     }
 
-    /// The revision of the last forced release of a session; 0 if there was none.
+    /// Returns the revision of the last forced release of a session; 0 if there was none.
     public long forcedReleaseRevision(long session) {
-        var pair = keys.get(CoordinationKeys.forcedReleases(session));
-        return pair == null ? 0 : pair.modRevision();
+        var row = FORCED_RELEASES.row(keys, session);
+        return row == null ? 0 : row.modRevision();
     }
 
-    /// Whether the owner still holds the resource with this token.
-    public boolean isHeld(ResourceRequest resourceRequest, OwnerId who, long token) {
-        var resourceHold = holding(resourceRequest, who);
-        return resourceHold != null && resourceHold.token() == token;
+    /// Returns whether the owner still holds the resource with this token.
+    public boolean isHeld(ResourceId resource, OwnerId who, long token) {
+        var hold = hold(resource, who);
+        return hold != null && hold.token() == token;
     }
 
-    /// The user who released by force what the owner held with this token: empty if the user is not
-    /// known; null if there was no forced release, or it is not stored any more.
-    public @Nullable String forceReleasedBy(ResourceRequest resourceRequest, OwnerId who, long token) {
-        return ForcedReleases.decode(value(CoordinationKeys.forcedReleases(who.session())))
-                .releasedBy(resourceRequest, who.owner(), token);
+    /// Returns the user who released by force what the owner held with this token: empty if the user
+    /// is not known; null if there was no forced release, or it is not stored any more.
+    public @Nullable String forceReleasedBy(ResourceId resource, OwnerId who, long token) {
+        return ForcedReleases.of(keys, who.session()).releasedBy(resource, who, token);
     }
 
-    /// The names that a lease holds, waits for, or has worker numbers of.
-    public List<Bytes> namesOf(long lease) {
+    /// Returns the names that a lease holds, waits for, or has worker numbers of.
+    List<Bytes> namesOf(long lease) {
         var names = new ArrayList<Bytes>();
-        var timer = value(CoordinationKeys.timer(lease));
-        if (timer != null) {
-            names.addAll(QueuedRequest.decode(timer).ask().names());
+        if (TIMERS.get(keys, lease) instanceof CoordinationRequest.Acquire timed) {
+            names.addAll(timed.names());
         }
-        for (var pair : keys.range(CoordinationKeys.allWaits(lease), Integer.MAX_VALUE)) {
-            names.addAll(QueuedRequest.decode(pair.value()).ask().names());
-        }
-        for (var pair : keys.range(CoordinationKeys.sessionHolds(lease), Integer.MAX_VALUE)) {
-            names.add(CoordinationKeys.sessionHold(lease, pair.key())
-                    .resourceRequest()
-                    .name());
-        }
-        for (var pair : keys.range(CoordinationKeys.sessionWorkerNumbers(lease), Integer.MAX_VALUE)) {
-            names.add(CoordinationKeys.pool(CoordinationKeys.worker(pair.key())));
-        }
+        int all = Integer.MAX_VALUE;
+        WAITS.where(lease)
+                .values(keys, all)
+                .forEach(each -> names.addAll(each.ask().names()));
+        SESSION_HOLDS
+                .where(lease)
+                .keys(keys, all)
+                .forEach(each -> names.add(each.resource().name()));
+        SESSION_WORKERS
+                .where(lease)
+                .keys(keys, all)
+                .forEach(each -> names.add(each.worker().pool()));
         return names;
+    }
+
+    ResourceUsage usage(ResourceId resource) {
+        return Objects.requireNonNullElse(RESOURCES.get(keys, resource), ResourceUsage.FREE);
+    }
+
+    @Nullable
+    ResourceHold hold(ResourceId resource, OwnerId who) {
+        return HOLDS.get(keys, new HoldKey(resource, who));
+    }
+
+    /// Returns the response to a request that was granted already; null if it was not.
+    @Nullable
+    CoordinationResponse granted(OwnerId who, long request, List<ResourceRequest> resources) {
+        var tokens = new ArrayList<Long>();
+        for (ResourceRequest each : resources) {
+            var hold = hold(each.id(), who);
+            if (hold == null || hold.request() != request) {
+                return null;
+            }
+            tokens.add(hold.token());
+        }
+        return new CoordinationResponse.Granted(tokens);
     }
 }

@@ -1,5 +1,8 @@
 package io.althing.feature.coordination.state;
 
+import static io.althing.feature.coordination.state.CoordinationReason.require;
+
+import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Bytes;
 import java.util.Comparator;
 import java.util.List;
@@ -7,7 +10,7 @@ import java.util.TreeSet;
 
 /// A request to the coordination module. Each is one command of the log and has one
 /// [CoordinationResponse].
-public sealed interface CoordinationRequest {
+public sealed interface CoordinationRequest extends Validated {
     /// The largest number of resources in one request.
     int PARTS_MAX = 256;
 
@@ -16,12 +19,11 @@ public sealed interface CoordinationRequest {
     /// The longest hold or lock delay: ten years.
     long SECONDS_MAX = 315_360_000L;
 
-    /// The names that the request affects.
-    default List<Bytes> names() {
-        return resources().stream().map(ResourceRequest::name).toList();
-    }
+    /// Returns the names that the request affects. A caller needs the permission to write each.
+    List<Bytes> names();
 
-    List<ResourceRequest> resources();
+    @Override
+    default void validate() {}
 
     /// Sets lock delay, label and user of a session, whose lease exists.
     ///
@@ -34,16 +36,16 @@ public sealed interface CoordinationRequest {
             this(session, lockDelaySeconds, label, "");
         }
 
-        public DescribeSession {
-            InvalidArgumentException.unless(
+        @Override
+        public void validate() {
+            require(
                     lockDelaySeconds >= 0 && lockDelaySeconds <= SECONDS_MAX,
                     "a lock delay of " + lockDelaySeconds + " s: choose one from 0 to " + SECONDS_MAX);
-            InvalidArgumentException.unless(
-                    label.length() <= 256, "the label has more than 256 characters: use a shorter one");
+            require(label.length() <= 256, "the label has more than 256 characters: use a shorter one");
         }
 
         @Override
-        public List<ResourceRequest> resources() {
+        public List<Bytes> names() {
             return List.of();
         }
     }
@@ -57,10 +59,18 @@ public sealed interface CoordinationRequest {
     record Acquire(OwnerId ownerId, long request, List<ResourceRequest> resources, AcquireOptions options, Bytes value)
             implements CoordinationRequest {
         public Acquire {
-            resources = distinct(resources);
-            InvalidArgumentException.unless(
-                    value.length() <= VALUE_BYTES_MAX,
-                    "the value has " + value.length() + " bytes, at most " + VALUE_BYTES_MAX + " are allowed");
+            resources = List.copyOf(resources);
+        }
+
+        @Override
+        public List<Bytes> names() {
+            return namesOf(resources);
+        }
+
+        @Override
+        public void validate() {
+            validateResources(resources);
+            validateValue(value);
         }
     }
 
@@ -69,15 +79,17 @@ public sealed interface CoordinationRequest {
     /// @param priority waiting requests of higher priority are served first
     /// @param holdSeconds released automatically after this time; 0 for never
     /// @param permits to create a semaphore or barrier with; 0 if it must exist
-    record AcquireOptions(boolean waits, boolean barges, int priority, long holdSeconds, int permits) {
+    record AcquireOptions(boolean waits, boolean barges, int priority, long holdSeconds, int permits)
+            implements Validated {
         public static final AcquireOptions WAIT = new AcquireOptions(true, false, 0, 0, 0);
         public static final AcquireOptions TRY = new AcquireOptions(false, false, 0, 0, 0);
 
-        public AcquireOptions {
-            InvalidArgumentException.unless(
+        @Override
+        public void validate() {
+            require(
                     holdSeconds >= 0 && holdSeconds <= SECONDS_MAX,
                     "a hold of " + holdSeconds + " s: choose one from 1 to " + SECONDS_MAX + ", or 0 for no limit");
-            InvalidArgumentException.unless(
+            require(
                     permits >= 0 && permits < ResourceRequest.ALL,
                     "a semaphore of " + permits + " permits: choose 1 or more");
         }
@@ -90,7 +102,17 @@ public sealed interface CoordinationRequest {
     record Release(OwnerId ownerId, long request, List<ResourceRequest> resources, boolean isRetry)
             implements CoordinationRequest {
         public Release {
-            resources = distinct(resources);
+            resources = List.copyOf(resources);
+        }
+
+        @Override
+        public List<Bytes> names() {
+            return namesOf(resources);
+        }
+
+        @Override
+        public void validate() {
+            validateResources(resources);
         }
     }
 
@@ -102,22 +124,30 @@ public sealed interface CoordinationRequest {
     record Cancel(OwnerId ownerId, long request, List<ResourceRequest> resources, boolean releasesIfGranted)
             implements CoordinationRequest {
         public Cancel {
-            resources = distinct(resources);
+            resources = List.copyOf(resources);
+        }
+
+        @Override
+        public List<Bytes> names() {
+            return namesOf(resources);
+        }
+
+        @Override
+        public void validate() {
+            validateResources(resources);
         }
     }
 
     /// Changes the value of an election that the owner holds.
-    record Proclaim(OwnerId ownerId, ResourceRequest election, Bytes value) implements CoordinationRequest {
-        public Proclaim {
-            InvalidArgumentException.unless(
-                    election.resourceType() == ResourceType.ELECTION, "only an election has a value");
-            InvalidArgumentException.unless(
-                    value.length() <= VALUE_BYTES_MAX,
-                    "the value has " + value.length() + " bytes, at most " + VALUE_BYTES_MAX + " are allowed");
+    record Proclaim(OwnerId ownerId, Bytes election, Bytes value) implements CoordinationRequest {
+        @Override
+        public void validate() {
+            ResourceId.validateName(election);
+            validateValue(value);
         }
 
         @Override
-        public List<ResourceRequest> resources() {
+        public List<Bytes> names() {
             return List.of(election);
         }
     }
@@ -128,18 +158,13 @@ public sealed interface CoordinationRequest {
     /// @param expected the required value, for [CounterChange#COMPARE_AND_SET]
     record ChangeCounter(Bytes name, long request, CounterChange counterChange, long operand, long expected)
             implements CoordinationRequest {
-        public ChangeCounter {
-            named(name);
-            InvalidArgumentException.unless(
-                    request != 0, "the request has no number: draw a random one for each request");
-            InvalidArgumentException.unless(
+        @Override
+        public void validate() {
+            ResourceId.validateName(name);
+            require(request != 0, "the request has no number: draw a random one for each request");
+            require(
                     counterChange != CounterChange.COUNT_DOWN || operand >= 0,
                     "the operand of a countdown is " + operand + ": choose 0 or more");
-        }
-
-        @Override
-        public List<ResourceRequest> resources() {
-            return List.of();
         }
 
         @Override
@@ -148,7 +173,6 @@ public sealed interface CoordinationRequest {
         }
     }
 
-    /// The order is on disk.
     enum CounterChange {
         ADD,
         SET,
@@ -164,15 +188,10 @@ public sealed interface CoordinationRequest {
     record AcquireWorkerNumber(OwnerId ownerId, Bytes pool, int limit) implements CoordinationRequest {
         public static final int LIMIT_MAX = 1 << 16;
 
-        public AcquireWorkerNumber {
-            named(pool);
-            InvalidArgumentException.unless(
-                    limit > 0 && limit <= LIMIT_MAX, limit + " worker numbers: choose from 1 to " + LIMIT_MAX);
-        }
-
         @Override
-        public List<ResourceRequest> resources() {
-            return List.of();
+        public void validate() {
+            ResourceId.validateName(pool);
+            require(limit > 0 && limit <= LIMIT_MAX, limit + " worker numbers: choose from 1 to " + LIMIT_MAX);
         }
 
         @Override
@@ -187,13 +206,9 @@ public sealed interface CoordinationRequest {
     /// @param isRelease whether to release the number
     record RenewWorkerNumber(OwnerId ownerId, Bytes pool, int number, long untilMillis, boolean isRelease)
             implements CoordinationRequest {
-        public RenewWorkerNumber {
-            named(pool);
-        }
-
         @Override
-        public List<ResourceRequest> resources() {
-            return List.of();
+        public void validate() {
+            ResourceId.validateName(pool);
         }
 
         @Override
@@ -205,18 +220,11 @@ public sealed interface CoordinationRequest {
     /// Takes permits of a rate limit, as many as are available.
     ///
     /// @param wanted at most so many
-    /// @param nowMillis since 1970, by the clock of the member that received the request
-    record TakePermits(Bytes name, Rate rate, long wanted, long nowMillis) implements CoordinationRequest {
-        public TakePermits {
-            named(name);
-            InvalidArgumentException.unless(wanted > 0, wanted + " permits were requested: ask for 1 or more");
-            InvalidArgumentException.unless(
-                    nowMillis >= 0 && nowMillis < 1L << 50, "the member's clock is wrong: correct it");
-        }
-
+    record TakePermits(Bytes name, Rate rate, long wanted) implements CoordinationRequest {
         @Override
-        public List<ResourceRequest> resources() {
-            return List.of();
+        public void validate() {
+            ResourceId.validateName(name);
+            require(wanted > 0, wanted + " permits were requested: ask for 1 or more");
         }
 
         @Override
@@ -227,23 +235,17 @@ public sealed interface CoordinationRequest {
 
     /// @param permits in each period
     /// @param burst the largest number of permits that can be taken at once after a pause
-    record Rate(long permits, long periodMillis, long burst) {
+    record Rate(long permits, long periodMillis, long burst) implements Validated {
         static final long MAX = 1_000_000_000L;
 
-        public Rate {
-            InvalidArgumentException.unless(
-                    permits > 0 && permits <= MAX, permits + " permits in each period: choose from 1 to " + MAX);
-            InvalidArgumentException.unless(
+        @Override
+        public void validate() {
+            require(permits > 0 && permits <= MAX, permits + " permits in each period: choose from 1 to " + MAX);
+            require(
                     periodMillis > 0 && periodMillis <= MAX,
                     "a period of " + periodMillis + " ms: choose from 1 to " + MAX);
-            InvalidArgumentException.unless(
-                    burst > 0 && burst <= MAX, "a burst of " + burst + ": choose from 1 to " + MAX);
+            require(burst > 0 && burst <= MAX, "a burst of " + burst + ": choose from 1 to " + MAX);
         }
-    }
-
-    /// Checks a name by the rules for resource names.
-    private static void named(Bytes name) {
-        new ResourceRequest(ResourceType.LOCK, name, 1);
     }
 
     /// Changes the number of permits of a semaphore. Permits that are held beyond it stay held
@@ -251,14 +253,14 @@ public sealed interface CoordinationRequest {
     ///
     /// @param semaphore its units are the permits
     record ResizeSemaphore(ResourceRequest semaphore) implements CoordinationRequest {
-        public ResizeSemaphore {
-            InvalidArgumentException.unless(
-                    semaphore.resourceType() == ResourceType.SEMAPHORE, "only a semaphore has permits");
+        @Override
+        public void validate() {
+            require(semaphore.resourceType() == ResourceType.SEMAPHORE, "only a semaphore has permits");
         }
 
         @Override
-        public List<ResourceRequest> resources() {
-            return List.of(semaphore);
+        public List<Bytes> names() {
+            return List.of(semaphore.name());
         }
     }
 
@@ -267,30 +269,38 @@ public sealed interface CoordinationRequest {
     /// @param ownerId the holder
     /// @param token of that hold: one that was acquired later is not released
     /// @param by the user who does it, for the notification of the holder; empty if it is not known
-    record ForceRelease(OwnerId ownerId, ResourceRequest resourceRequest, long token, String by)
-            implements CoordinationRequest {
-        public ForceRelease(OwnerId who, ResourceRequest resourceRequest, long token) {
-            this(who, resourceRequest, token, "");
+    record ForceRelease(OwnerId ownerId, ResourceId resource, long token, String by) implements CoordinationRequest {
+        public ForceRelease(OwnerId who, ResourceId resource, long token) {
+            this(who, resource, token, "");
         }
 
         @Override
-        public List<ResourceRequest> resources() {
-            return List.of(resourceRequest);
+        public List<Bytes> names() {
+            return List.of(resource.name());
         }
     }
 
-    private static List<ResourceRequest> distinct(List<ResourceRequest> resources) {
-        InvalidArgumentException.unless(!resources.isEmpty(), "the request has no resource: name at least one");
-        InvalidArgumentException.unless(
+    private static List<Bytes> namesOf(List<ResourceRequest> resources) {
+        return resources.stream().map(ResourceRequest::name).toList();
+    }
+
+    private static void validateValue(Bytes value) {
+        require(
+                value.length() <= VALUE_BYTES_MAX,
+                "the value has " + value.length() + " bytes, at most " + VALUE_BYTES_MAX + " are allowed");
+    }
+
+    private static void validateResources(List<ResourceRequest> resources) {
+        require(!resources.isEmpty(), "the request has no resource: name at least one");
+        require(
                 resources.size() <= PARTS_MAX,
                 resources.size() + " resources at once, at most " + PARTS_MAX + " are allowed: use fewer stripes");
         var seen = new TreeSet<ResourceRequest>(
                 Comparator.comparing(ResourceRequest::resourceType).thenComparing(ResourceRequest::name));
         for (ResourceRequest resourceRequest : resources) {
-            InvalidArgumentException.unless(
+            require(
                     seen.add(resourceRequest),
                     "the " + resourceRequest.resourceType().word() + " " + resourceRequest.name() + " is named twice");
         }
-        return List.copyOf(resources);
     }
 }

@@ -3,7 +3,7 @@ package io.althing.feature.coordination.state;
 import io.althing.store.command.ModuleResponse;
 import java.util.List;
 
-/// The response to a [CoordinationRequest].
+/// The response to a [CoordinationRequest] that was not refused.
 public sealed interface CoordinationResponse extends ModuleResponse {
     /// All resources are held.
     ///
@@ -15,7 +15,8 @@ public sealed interface CoordinationResponse extends ModuleResponse {
         }
     }
 
-    /// In the queue. When [CoordinationKeys#wait] is deleted, the request was granted or cancelled.
+    /// In the queue. When its row of [CoordinationTables#WAITS] is deleted,
+    /// the request was granted or cancelled.
     ///
     /// @param place the revision of the request: earlier ones are served first
     record Waiting(long place) implements CoordinationResponse {}
@@ -44,34 +45,4 @@ public sealed interface CoordinationResponse extends ModuleResponse {
     record PermitsTaken(long granted, long waitMillis) implements CoordinationResponse {}
 
     record Done() implements CoordinationResponse {}
-
-    /// Refused; nothing has changed.
-    ///
-    /// @param text what is wrong and what to do
-    record Rejected(Reason reason, String text) implements CoordinationResponse {
-        @Override
-        public boolean isRefusal() {
-            return true;
-        }
-    }
-
-    enum Reason {
-        /// The session has expired or was closed, with all that it held.
-        SESSION_LOST,
-        NOT_HELD,
-        /// Held in another mode, or with fewer units than are to be released.
-        HOLD_MISMATCH,
-        /// The owner holds the lock shared and cannot acquire it exclusively: two such owners would
-        /// wait for each other.
-        NO_UPGRADE,
-        /// The semaphore does not exist.
-        SEMAPHORE_NOT_FOUND,
-        /// The semaphore has another number of permits, or fewer than requested.
-        PERMITS_MISMATCH,
-        TOO_MANY_WAITING,
-        /// The value of a counter would exceed 64 bits.
-        OUT_OF_RANGE,
-        /// All worker numbers are in use.
-        EXHAUSTED
-    }
 }

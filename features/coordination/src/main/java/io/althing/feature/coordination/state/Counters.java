@@ -1,10 +1,13 @@
 package io.althing.feature.coordination.state;
 
+import static io.althing.feature.coordination.state.CoordinationTables.COUNTERS;
+
 import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Counters. Atomic numbers, sequences, segments of ids, latches and simple barriers are all
@@ -12,14 +15,19 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A counter stores its last requests with their results, so that a repeated one has no further
 /// effect; after so many others it is forgotten.
-final class Counters {
+public final class Counters {
     /// Clients repeat a request within seconds, and few share one counter at that rate.
     static final int REMEMBERED = 64;
 
-    private record Past(long request, long before, long after) {}
+    record Past(long request, long before, long after) {}
 
-    private record Counter(long number, List<Past> pasts) {
+    /// @param pasts the newest first
+    public record Counter(long number, List<Past> pasts) {
         static final Counter NEW = new Counter(0, List.of());
+
+        public Counter {
+            pasts = List.copyOf(pasts);
+        }
 
         @Nullable
         Past past(long request) {
@@ -35,34 +43,12 @@ final class Counters {
             remembered.addAll(pasts.subList(0, Math.min(pasts.size(), REMEMBERED - 1)));
             return new Counter(after, remembered);
         }
-
-        Bytes encode() {
-            var writer = new FieldCodec.Writer().int64(number).int32(pasts.size());
-            pasts.forEach(past -> writer.int64(past.request).int64(past.before).int64(past.after));
-            return writer.toBytes();
-        }
-
-        static Counter decode(Bytes value) {
-            var reader = new FieldCodec.Reader(value);
-            long number = reader.int64();
-            int count = reader.count(REMEMBERED);
-            var pasts = new ArrayList<Past>(count);
-            for (int i = 0; i < count; i++) {
-                pasts.add(new Past(reader.int64(), reader.int64(), reader.int64()));
-            }
-            return new Counter(number, pasts);
-        }
     }
 
     private Counters() {}
 
-    private static Counter read(KeyspaceView keys, Bytes name) {
-        var pair = keys.get(CoordinationKeys.count(name));
-        return pair == null ? Counter.NEW : Counter.decode(pair.value());
-    }
-
-    static long number(KeyspaceView keys, Bytes name) {
-        return read(keys, name).number;
+    static Counter read(KeyspaceView keys, Bytes name) {
+        return Objects.requireNonNullElse(COUNTERS.get(keys, name), Counter.NEW);
     }
 
     static CoordinationResponse change(CoordinationRequest.ChangeCounter ask, Workspace keys) {
@@ -83,11 +69,9 @@ final class Counters {
                 case COUNT_DOWN -> before <= 0 ? before : Math.max(0, Math.subtractExact(before, ask.operand()));
             };
         } catch (ArithmeticException _) {
-            return Rejections.outOfRange(ask.name().toString(), before, ask.operand());
+            throw Rejections.outOfRange(ask.name(), before, ask.operand());
         }
-        keys.put(
-                CoordinationKeys.count(ask.name()),
-                counter.changed(ask.request(), after).encode());
+        COUNTERS.put(keys, ask.name(), counter.changed(ask.request(), after));
         return new CoordinationResponse.CounterChanged(before, after, true);
     }
 }

@@ -1,12 +1,28 @@
 package io.althing.feature.coordination.state;
 
+import static io.althing.feature.coordination.state.CoordinationTables.CANCELLED;
+import static io.althing.feature.coordination.state.CoordinationTables.FORCED_RELEASES;
+import static io.althing.feature.coordination.state.CoordinationTables.HOLDS;
+import static io.althing.feature.coordination.state.CoordinationTables.OPEN_BARRIERS;
+import static io.althing.feature.coordination.state.CoordinationTables.QUEUES;
+import static io.althing.feature.coordination.state.CoordinationTables.RESOURCES;
+import static io.althing.feature.coordination.state.CoordinationTables.SESSIONS;
+import static io.althing.feature.coordination.state.CoordinationTables.SESSION_HOLDS;
+import static io.althing.feature.coordination.state.CoordinationTables.TIMERS;
+import static io.althing.feature.coordination.state.CoordinationTables.WAITS;
+
+import io.althing.feature.coordination.state.CoordinationRequest.Acquire;
+import io.althing.feature.coordination.state.CoordinationTables.HoldKey;
+import io.althing.feature.coordination.state.CoordinationTables.SessionHold;
+import io.althing.platform.state.Row;
 import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyValue;
 import io.althing.store.module.Workspace;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Holds and queues: the basis of locks, read-write locks, semaphores, elections, and requests for
@@ -16,355 +32,354 @@ import org.jspecify.annotations.Nullable;
 /// the queue of each. It is granted when it is the first in all of them and all have enough free
 /// units. Queues are in the order of priority, then of the log, so one waiting request is first in
 /// all of its queues: there are no deadlocks between waiting requests.
-final class LockManager extends ResourceWriter {
+final class LockManager {
     /// A longer queue would take memory on every member.
     private static final int WAITING_MAX = 100_000;
 
     /// So many cancelled requests of a session are stored, each of another owner.
     private static final int CANCELLED_MAX = 64;
 
+    private final Workspace keys;
+    private final CoordinationQueries queries;
+
+    /// Resources whose queue may advance before the command ends.
+    private final ArrayDeque<ResourceId> changed = new ArrayDeque<>();
+
     LockManager(Workspace keys) {
-        super(keys);
+        this.keys = keys;
+        this.queries = new CoordinationQueries(keys);
     }
 
-    CoordinationResponse acquire(CoordinationRequest.Acquire ask) {
-        if (!keys.hasLease(ask.ownerId().session()) || isTimer(ask.ownerId().session())) {
-            return Rejections.sessionLost(ask.ownerId().session());
+    CoordinationResponse acquire(Acquire ask) {
+        if (!isSession(ask.ownerId().session())) {
+            throw Rejections.sessionLost(ask.ownerId().session());
         }
-        if (isCancelled(ask.ownerId(), ask.request())) {
+        Long cancelled = CANCELLED.get(keys, ask.ownerId());
+        if (cancelled != null && cancelled == ask.request()) {
             return new CoordinationResponse.Cancelled();
         }
-        var queuedRequest = waiter(ask.ownerId());
-        if (queuedRequest != null && queuedRequest.ask().request() == ask.request()) {
-            return new CoordinationResponse.Waiting(queuedRequest.place());
+        var queued = WAITS.get(keys, ask.ownerId());
+        if (queued != null && queued.ask().request() == ask.request()) {
+            return new CoordinationResponse.Waiting(queued.place());
         }
-        var already = granted(ask);
+        var already = queries.granted(ask.ownerId(), ask.request(), ask.resources());
         if (already != null) {
             return already;
         }
-        var refusal = refusal(ask);
-        if (refusal != null) {
-            return refusal;
-        }
+        ask.resources().forEach(wanted -> requirePossible(wanted, ask));
         if (ask.resources().size() > 1) {
             // Some of the resources were released by force: the request acquires all of them again.
-            releaseHeld(ask.ownerId(), ask.request(), ask.resources());
+            releaseRest(ask.ownerId(), ask.request(), ask.resources());
         }
-        if (queuedRequest != null) {
+        if (queued != null) {
             // An owner has one request at a time, so the earlier one is cancelled.
-            dequeue(queuedRequest);
+            dequeue(queued);
             grantWaiting();
         }
-        if (canGrant(ask, null)) {
+        if (canGrant(ask, false)) {
             return grant(ask);
         }
-        if (!ask.options().waits()) {
-            return new CoordinationResponse.Busy();
-        }
-        return enqueue(ask);
+        return ask.options().waits() ? enqueue(ask) : new CoordinationResponse.Busy();
     }
 
-    private @Nullable CoordinationResponse refusal(CoordinationRequest.Acquire ask) {
-        for (ResourceRequest resourceRequest : ask.resources()) {
-            var resourceState = knownResourceState(resourceRequest);
-            if (resourceRequest.resourceType().isSized()) {
-                int permits = resourceState == null ? ask.options().permits() : resourceState.capacity();
-                if (permits == 0) {
-                    return Rejections.semaphoreNotFound(resourceRequest);
-                }
-                if (resourceRequest.units() > permits
-                        || ask.options().permits() != 0 && ask.options().permits() != permits) {
-                    return Rejections.permitsMismatch(
-                            resourceRequest, ask.options().permits(), permits);
-                }
-            }
-            var resourceHold = holding(resourceRequest, ask.ownerId());
-            if (resourceRequest.isExclusive() && resourceHold != null && resourceHold.exclusive() == 0) {
-                return Rejections.noUpgrade(resourceRequest);
-            }
-            if (resourceState != null && resourceState.waiting() >= WAITING_MAX) {
-                return Rejections.tooManyWaiting(resourceRequest, resourceState.waiting());
-            }
-        }
-        return null;
+    private boolean isSession(long lease) {
+        return keys.hasLease(lease) && TIMERS.row(keys, lease) == null;
     }
 
-    /// @param queuedRequest the request if it is in the queue; null for a new one
-    private boolean canGrant(CoordinationRequest.Acquire ask, @Nullable QueuedRequest queuedRequest) {
-        for (ResourceRequest resourceRequest : ask.resources()) {
-            var resourceState = resourceStateOrNew(resourceRequest, ask);
-            var resourceHold = holding(resourceRequest, ask.ownerId());
-            if (resourceHold != null && resourceRequest.resourceType().isReentrant()) {
+    private void requirePossible(ResourceRequest wanted, Acquire ask) {
+        ResourceUsage usage = usageOrNew(wanted, ask);
+        if (wanted.resourceType().isSized()) {
+            int permits = usage.capacity();
+            int expected = ask.options().permits();
+            if (permits == 0) {
+                throw Rejections.semaphoreNotFound(wanted.id());
+            }
+            if (wanted.units() > permits || expected != 0 && expected != permits) {
+                throw Rejections.permitsMismatch(wanted, expected, permits);
+            }
+        }
+        var hold = queries.hold(wanted.id(), ask.ownerId());
+        if (wanted.isExclusive() && hold != null && hold.exclusive() == 0) {
+            throw Rejections.noUpgrade(wanted.id());
+        }
+        if (usage.waiting() >= WAITING_MAX) {
+            throw Rejections.tooManyWaiting(wanted.id(), usage.waiting());
+        }
+    }
+
+    private boolean canGrant(Acquire ask, boolean isQueued) {
+        for (ResourceRequest wanted : ask.resources()) {
+            if (wanted.resourceType().isReentrant() && queries.hold(wanted.id(), ask.ownerId()) != null) {
                 continue;
             }
-            boolean isNext = queuedRequest == null
-                    ? resourceState.waiting() == 0 || ask.options().barges()
-                    : isFirst(resourceRequest, ask.ownerId());
-            if (!isNext
-                    || resourceRequest.resourceType() != ResourceType.BARRIER
-                            && !resourceState.canHold(resourceRequest.units())) {
+            ResourceUsage usage = usageOrNew(wanted, ask);
+            if (wanted.resourceType() != ResourceType.BARRIER && !usage.canHold(wanted.units())) {
+                return false;
+            }
+            boolean mayEnter = usage.waiting() == 0 || ask.options().barges();
+            if (isQueued ? !ask.ownerId().equals(firstOwner(wanted.id())) : !mayEnter) {
                 return false;
             }
         }
         return true;
     }
 
-    private CoordinationResponse grant(CoordinationRequest.Acquire ask) {
-        boolean isAgain =
-                ask.resources().stream().allMatch(resourceRequest -> holding(resourceRequest, ask.ownerId()) != null);
-        long timer = ask.options().holdSeconds() == 0 || isAgain
-                ? 0
-                : keys.grantLease(Duration.ofSeconds(ask.options().holdSeconds()));
+    private CoordinationResponse grant(Acquire ask) {
+        boolean needsTimer = ask.options().holdSeconds() != 0
+                && ask.resources().stream().anyMatch(each -> queries.hold(each.id(), ask.ownerId()) == null);
+        long timer =
+                needsTimer ? keys.grantLease(Duration.ofSeconds(ask.options().holdSeconds())) : 0;
         var tokens = new ArrayList<Long>();
-        for (ResourceRequest resourceRequest : ask.resources()) {
-            var before = holding(resourceRequest, ask.ownerId());
+        for (ResourceRequest wanted : ask.resources()) {
+            var before = queries.hold(wanted.id(), ask.ownerId());
             var none = new ResourceHold(keys.nextRevision(), 0, 0, 0, timer, ask.value());
-            var after = (before == null ? none : before).with(resourceRequest, ask.request());
-            hold(resourceRequest, ask.ownerId(), resourceStateOrNew(resourceRequest, ask), before, after);
+            var after = (before == null ? none : before).with(wanted, ask.request());
+            putHold(wanted.id(), ask.ownerId(), usageOrNew(wanted, ask), before, after);
             tokens.add(after.token());
         }
         if (timer != 0) {
-            keys.put(CoordinationKeys.timer(timer), new QueuedRequest(keys.nextRevision(), ask).encode());
+            TIMERS.put(keys, timer, ask);
         }
         return new CoordinationResponse.Granted(tokens);
     }
 
-    private CoordinationResponse enqueue(CoordinationRequest.Acquire ask) {
-        long place = keys.nextRevision();
-        var queuedRequest = new QueuedRequest(place, ask);
-        keys.put(CoordinationKeys.wait(ask.ownerId()), queuedRequest.encode());
-        for (ResourceRequest resourceRequest : ask.resources()) {
-            keys.put(
-                    CoordinationKeys.queueEntry(resourceRequest, ask.options().priority(), place),
-                    CoordinationKeys.wait(ask.ownerId()));
-            write(resourceRequest, resourceStateOrNew(resourceRequest, ask).withWaiting(1));
+    private CoordinationResponse enqueue(Acquire ask) {
+        var queued = new QueuedRequest(keys.nextRevision(), ask);
+        WAITS.put(keys, ask.ownerId(), queued);
+        for (ResourceRequest wanted : ask.resources()) {
+            QUEUES.put(keys, queued.keyIn(wanted.id()), ask.ownerId());
+            putUsage(wanted.id(), usageOrNew(wanted, ask).withWaiting(1));
         }
         if (ask.options().priority() != 0) {
             // It may have overtaken a request that waits for more units.
-            changedResources.addAll(ask.resources());
+            ask.resources().forEach(each -> changed.add(each.id()));
             grantWaiting();
         }
-        var granted = granted(ask);
-        return granted == null ? new CoordinationResponse.Waiting(place) : granted;
+        var granted = queries.granted(ask.ownerId(), ask.request(), ask.resources());
+        return granted == null ? new CoordinationResponse.Waiting(queued.place()) : granted;
     }
 
-    private void dequeue(QueuedRequest queuedRequest) {
-        var ask = queuedRequest.ask();
-        keys.delete(CoordinationKeys.wait(ask.ownerId()));
-        for (ResourceRequest resourceRequest : ask.resources()) {
-            keys.delete(
-                    CoordinationKeys.queueEntry(resourceRequest, ask.options().priority(), queuedRequest.place()));
-            write(resourceRequest, resourceState(resourceRequest).withWaiting(-1));
-            changedResources.add(resourceRequest);
+    private void dequeue(QueuedRequest queued) {
+        WAITS.delete(keys, queued.ask().ownerId());
+        for (ResourceRequest wanted : queued.ask().resources()) {
+            QUEUES.delete(keys, queued.keyIn(wanted.id()));
+            putUsage(wanted.id(), queries.usage(wanted.id()).withWaiting(-1));
+            changed.add(wanted.id());
         }
     }
 
-    /// Grants all requests that can be granted now.
+    /// Grants all requests that can be granted now. Each grant marks its resources as changed again.
     private void grantWaiting() {
-        for (ResourceRequest resourceRequest = changedResources.poll();
-                resourceRequest != null;
-                resourceRequest = changedResources.poll()) {
-            var next = first(resourceRequest);
-            while (next != null && canGrant(next.ask(), next)) {
+        for (ResourceId resource = changed.poll(); resource != null; resource = changed.poll()) {
+            var next = firstOwner(resource) instanceof OwnerId who ? WAITS.get(keys, who) : null;
+            if (next != null && canGrant(next.ask(), true)) {
                 dequeue(next);
                 grant(next.ask());
-                next = first(resourceRequest);
             }
         }
+    }
+
+    /// Returns the owner that is served next; null if none waits.
+    private @Nullable OwnerId firstOwner(ResourceId resource) {
+        var first = QUEUES.where(resource).first(keys);
+        return first == null ? null : first.value();
     }
 
     CoordinationResponse release(CoordinationRequest.Release ask) {
         boolean isHeld = false;
-        for (ResourceRequest resourceRequest : ask.resources()) {
-            var resourceHold = holding(resourceRequest, ask.ownerId());
-            if (resourceHold == null && !ask.isRetry()) {
-                return keys.hasLease(ask.ownerId().session())
-                        ? Rejections.notHeld(resourceRequest)
-                        : Rejections.sessionLost(ask.ownerId().session());
+        for (ResourceRequest each : ask.resources()) {
+            var hold = queries.hold(each.id(), ask.ownerId());
+            if (hold == null && !ask.isRetry()) {
+                Rejections.requireSession(keys, ask.ownerId().session());
+                throw Rejections.notHeld(each.id());
             }
-            if (resourceHold != null && resourceHold.request() != ask.request() && !resourceHold.has(resourceRequest)) {
-                return Rejections.holdMismatch(resourceRequest);
+            if (hold != null && hold.request() != ask.request()) {
+                if (!hold.has(each)) {
+                    throw Rejections.holdMismatch(each.id());
+                }
+                hold = reduce(each.id(), ask.ownerId(), hold, hold.without(each, ask.request()));
             }
-        }
-        for (ResourceRequest resourceRequest : ask.resources()) {
-            var resourceHold = holding(resourceRequest, ask.ownerId());
-            if (resourceHold != null && resourceHold.request() != ask.request()) {
-                resourceHold = releaseHeld(
-                        resourceRequest,
-                        ask.ownerId(),
-                        resourceHold,
-                        resourceHold.without(resourceRequest, ask.request()));
-            }
-            isHeld |= resourceHold != null && resourceHold.units() > 0;
+            isHeld |= hold != null && hold.units() > 0;
         }
         grantWaiting();
         return new CoordinationResponse.Released(isHeld);
     }
 
-    private ResourceHold releaseHeld(
-            ResourceRequest resourceRequest, OwnerId who, ResourceHold before, ResourceHold after) {
-        hold(resourceRequest, who, resourceState(resourceRequest), before, after);
+    private ResourceHold reduce(ResourceId resource, OwnerId who, ResourceHold before, ResourceHold after) {
+        putHold(resource, who, queries.usage(resource), before, after);
         if (after.units() == 0 && before.timer() != 0) {
-            stopTimer(before.timer(), who);
+            stopTimer(before.timer());
         }
         return after;
     }
 
-    /// Once the timer has nothing left to release.
-    private void stopTimer(long timer, OwnerId who) {
-        var value = value(CoordinationKeys.timer(timer));
-        if (value == null) {
-            return;
-        }
-        for (ResourceRequest resourceRequest : QueuedRequest.decode(value).ask().resources()) {
-            var resourceHold = holding(resourceRequest, who);
-            if (resourceHold != null && resourceHold.timer() == timer) {
-                return;
-            }
-        }
-        keys.delete(CoordinationKeys.timer(timer));
-        keys.endLease(timer);
-    }
-
-    CoordinationResponse cancel(CoordinationRequest.Cancel ask) {
-        var queuedRequest = waiter(ask.ownerId());
-        if (queuedRequest != null
-                && queuedRequest.ask().request() == ask.request()
-                && queuedRequest.ask().names().equals(ask.names())) {
-            dequeue(queuedRequest);
-            grantWaiting();
-            return cancelled(ask);
-        }
-        var granted = granted(new CoordinationRequest.Acquire(
-                ask.ownerId(), ask.request(), ask.resources(), CoordinationRequest.AcquireOptions.TRY, Bytes.EMPTY));
-        if (granted != null && !ask.releasesIfGranted()) {
-            return granted;
-        }
-        releaseHeld(ask.ownerId(), ask.request(), ask.resources());
-        return cancelled(ask);
+    private void releaseAll(ResourceId resource, OwnerId who, ResourceHold hold) {
+        reduce(resource, who, hold, new ResourceHold(hold.token(), 0, 0, hold.request(), 0, Bytes.EMPTY));
     }
 
     /// Releases what is left of the resources that this request acquired.
-    private void releaseHeld(OwnerId who, long request, List<ResourceRequest> resourceRequests) {
-        for (ResourceRequest resourceRequest : resourceRequests) {
-            var resourceHold = holding(resourceRequest, who);
-            if (resourceHold != null && resourceHold.request() == request && resourceHold.has(resourceRequest)) {
-                releaseHeld(resourceRequest, who, resourceHold, resourceHold.without(resourceRequest, request));
+    private void releaseRest(OwnerId who, long request, List<ResourceRequest> resources) {
+        for (ResourceRequest each : resources) {
+            var hold = queries.hold(each.id(), who);
+            if (hold != null && hold.request() == request && hold.has(each)) {
+                reduce(each.id(), who, hold, hold.without(each, request));
             }
         }
         grantWaiting();
     }
 
-    /// The request may still arrive later and must be refused then.
+    /// Ends a timer if it has nothing left to release.
+    private void stopTimer(long timer) {
+        Acquire ask = TIMERS.get(keys, timer);
+        if (ask != null && ask.resources().stream().allMatch(each -> timedHold(each, ask, timer) == null)) {
+            TIMERS.delete(keys, timer);
+            keys.endLease(timer);
+        }
+    }
+
+    private @Nullable ResourceHold timedHold(ResourceRequest resource, Acquire ask, long timer) {
+        var hold = queries.hold(resource.id(), ask.ownerId());
+        return hold != null && hold.timer() == timer ? hold : null;
+    }
+
+    CoordinationResponse cancel(CoordinationRequest.Cancel ask) {
+        var queued = WAITS.get(keys, ask.ownerId());
+        if (queued != null
+                && queued.ask().request() == ask.request()
+                && queued.ask().names().equals(ask.names())) {
+            dequeue(queued);
+            grantWaiting();
+            return cancelled(ask);
+        }
+        var granted = queries.granted(ask.ownerId(), ask.request(), ask.resources());
+        if (granted != null && !ask.releasesIfGranted()) {
+            return granted;
+        }
+        releaseRest(ask.ownerId(), ask.request(), ask.resources());
+        return cancelled(ask);
+    }
+
+    /// Stores a cancellation, because the request may still arrive later and must be refused then.
     private CoordinationResponse cancelled(CoordinationRequest.Cancel ask) {
         long session = ask.ownerId().session();
-        if (keys.hasLease(session) && !isTimer(session)) {
-            keys.put(
-                    CoordinationKeys.cancelled(ask.ownerId()),
-                    new FieldCodec.Writer().int64(ask.request()).toBytes());
-            var all = keys.range(CoordinationKeys.allCancelled(session), CANCELLED_MAX + 1);
+        if (isSession(session)) {
+            CANCELLED.put(keys, ask.ownerId(), ask.request());
+            var all = CANCELLED.where(session).rows(keys, CANCELLED_MAX + 1);
             if (all.size() > CANCELLED_MAX) {
-                keys.delete(all.stream()
-                        .min(Comparator.comparingLong(KeyValue::modRevision))
-                        .orElseThrow()
-                        .key());
+                var oldest = all.stream().min(Comparator.comparingLong(Row::modRevision));
+                CANCELLED.delete(keys, oldest.orElseThrow().key());
             }
         }
         return new CoordinationResponse.Cancelled();
     }
 
     CoordinationResponse proclaim(CoordinationRequest.Proclaim ask) {
-        var resourceHold = holding(ask.election(), ask.ownerId());
-        if (resourceHold == null) {
-            return keys.hasLease(ask.ownerId().session())
-                    ? Rejections.notHeld(ask.election())
-                    : Rejections.sessionLost(ask.ownerId().session());
+        var key = new HoldKey(new ResourceId(ResourceType.ELECTION, ask.election()), ask.ownerId());
+        var hold = HOLDS.get(keys, key);
+        if (hold == null) {
+            Rejections.requireSession(keys, ask.ownerId().session());
+            throw Rejections.notHeld(key.resource());
         }
-        keys.put(
-                CoordinationKeys.hold(ask.election(), ask.ownerId()),
-                resourceHold.withValue(ask.value()).encode());
+        HOLDS.put(keys, key, hold.withValue(ask.value()));
         return new CoordinationResponse.Done();
     }
 
     CoordinationResponse resize(ResourceRequest semaphore) {
-        write(semaphore, resourceState(semaphore).withCapacity(semaphore.units()));
-        changedResources.add(semaphore);
+        putUsage(semaphore.id(), queries.usage(semaphore.id()).withCapacity(semaphore.units()));
+        changed.add(semaphore.id());
         grantWaiting();
         return new CoordinationResponse.Done();
     }
 
     CoordinationResponse forceRelease(CoordinationRequest.ForceRelease ask) {
-        var resourceHold = holding(ask.resourceRequest(), ask.ownerId());
-        if (resourceHold == null || resourceHold.token() != ask.token()) {
-            return Rejections.notHeldBy(ask.resourceRequest(), ask.token());
+        var hold = queries.hold(ask.resource(), ask.ownerId());
+        if (hold == null || hold.token() != ask.token()) {
+            throw Rejections.notHeldBy(ask.resource(), ask.token());
         }
-        releaseAll(ask.resourceRequest(), ask.ownerId(), resourceHold);
-        var before = value(CoordinationKeys.forcedReleases(ask.ownerId().session()));
-        keys.put(
-                CoordinationKeys.forcedReleases(ask.ownerId().session()),
-                ForcedReleases.decode(before).with(ask, ask.by()).encode());
+        releaseAll(ask.resource(), ask.ownerId(), hold);
+        long session = ask.ownerId().session();
+        FORCED_RELEASES.put(keys, session, ForcedReleases.of(keys, session).with(ask));
         grantWaiting();
         return new CoordinationResponse.Done();
     }
 
     /// A lease has ended: that of a session, or the timer of a hold.
     void leaseEnded(long lease, boolean isExpiry) {
-        var timer = value(CoordinationKeys.timer(lease));
-        if (timer != null) {
-            keys.delete(CoordinationKeys.timer(lease));
-            holdExpired(lease, QueuedRequest.decode(timer).ask());
+        Acquire timed = TIMERS.get(keys, lease);
+        if (timed != null) {
+            holdExpired(lease, timed);
         } else {
             sessionEnded(lease, isExpiry);
         }
         grantWaiting();
     }
 
-    private void holdExpired(long timer, CoordinationRequest.Acquire ask) {
-        for (ResourceRequest resourceRequest : ask.resources()) {
-            var resourceHold = holding(resourceRequest, ask.ownerId());
-            if (resourceHold != null && resourceHold.timer() == timer) {
-                releaseAll(resourceRequest, ask.ownerId(), resourceHold);
+    private void holdExpired(long timer, Acquire ask) {
+        TIMERS.delete(keys, timer);
+        for (ResourceRequest each : ask.resources()) {
+            if (timedHold(each, ask, timer) instanceof ResourceHold hold) {
+                releaseAll(each.id(), ask.ownerId(), hold);
             }
         }
     }
 
     private void sessionEnded(long session, boolean isExpiry) {
-        for (var pair : keys.range(CoordinationKeys.allWaits(session), Integer.MAX_VALUE)) {
-            dequeue(QueuedRequest.decode(pair.value()));
-        }
-        var held = keys.range(CoordinationKeys.sessionHolds(session), Integer.MAX_VALUE);
-        var described = value(CoordinationKeys.session(session));
-        long delaySeconds = described == null || !isExpiry
-                ? 0
-                : SessionRecord.decode(described).lockDelaySeconds();
+        WAITS.where(session).values(keys, Integer.MAX_VALUE).forEach(this::dequeue);
+        var held = SESSION_HOLDS.where(session).keys(keys, Integer.MAX_VALUE);
+        var description = SESSIONS.get(keys, session);
+        long delaySeconds = description == null || !isExpiry ? 0 : description.lockDelaySeconds();
         // A lease that no client renews keeps the resources of the session locked.
         long heir = delaySeconds > 0 && !held.isEmpty() ? keys.grantLease(Duration.ofSeconds(delaySeconds)) : 0;
-        for (var pair : held) {
-            var sessionHold = CoordinationKeys.sessionHold(session, pair.key());
-            var resourceHold = holding(sessionHold.resourceRequest(), sessionHold.ownerId());
-            if (resourceHold == null) {
-                throw new IllegalStateException("there is no hold for this key of its session: " + pair.key());
-            }
-            releaseAll(sessionHold.resourceRequest(), sessionHold.ownerId(), resourceHold);
+        for (SessionHold each : held) {
+            var hold = Objects.requireNonNull(queries.hold(each.resource(), each.ownerId()));
+            releaseAll(each.resource(), each.ownerId(), hold);
             if (heir != 0) {
-                var its = new OwnerId(heir, sessionHold.ownerId().owner());
-                hold(
-                        sessionHold.resourceRequest(),
-                        its,
-                        resourceState(sessionHold.resourceRequest()),
-                        null,
-                        resourceHold.withoutTimer());
+                var its = new OwnerId(heir, each.owner());
+                putHold(each.resource(), its, queries.usage(each.resource()), null, hold.withoutTimer());
             }
         }
-        for (var pair : keys.range(CoordinationKeys.allCancelled(session), Integer.MAX_VALUE)) {
-            keys.delete(pair.key());
-        }
-        keys.delete(CoordinationKeys.session(session));
-        keys.delete(CoordinationKeys.forcedReleases(session));
+        CANCELLED.where(session).delete(keys, Integer.MAX_VALUE);
+        SESSIONS.delete(keys, session);
+        FORCED_RELEASES.delete(keys, session);
     }
 
-    private void releaseAll(ResourceRequest resourceRequest, OwnerId who, ResourceHold resourceHold) {
-        var nothing = new ResourceHold(resourceHold.token(), 0, 0, resourceHold.request(), 0, Bytes.EMPTY);
-        releaseHeld(resourceRequest, who, resourceHold, nothing);
+    /// Returns the usage of a resource, or that of a new one, which the request may create.
+    private ResourceUsage usageOrNew(ResourceRequest wanted, Acquire ask) {
+        var known = RESOURCES.get(keys, wanted.id());
+        int capacity = wanted.resourceType().isSized() ? ask.options().permits() : ResourceRequest.ALL;
+        return known == null ? ResourceUsage.FREE.withCapacity(capacity) : known;
+    }
+
+    /// Stores what an owner holds from now on.
+    private void putHold(
+            ResourceId resource, OwnerId who, ResourceUsage usage, @Nullable ResourceHold before, ResourceHold after) {
+        var ofSession = new SessionHold(who.session(), resource, who.owner());
+        if (after.units() == 0) {
+            HOLDS.delete(keys, new HoldKey(resource, who));
+            SESSION_HOLDS.delete(keys, ofSession);
+        } else {
+            HOLDS.put(keys, new HoldKey(resource, who), after);
+            if (before == null) {
+                SESSION_HOLDS.add(keys, ofSession);
+            }
+        }
+        long units = after.units() - (before == null ? 0 : before.units());
+        putUsage(resource, usage.withHeld(units, (after.units() > 0 ? 1 : 0) - (before == null ? 0 : 1)));
+        if (units < 0) {
+            changed.add(resource);
+        }
+    }
+
+    private void putUsage(ResourceId resource, ResourceUsage usage) {
+        if (resource.resourceType() == ResourceType.BARRIER && usage.isIdle()) {
+            OPEN_BARRIERS.delete(keys, resource.name());
+        } else if (resource.resourceType() == ResourceType.BARRIER && usage.holders() >= usage.capacity()) {
+            OPEN_BARRIERS.add(keys, resource.name());
+        }
+        if (usage.isIdle() && resource.resourceType() != ResourceType.SEMAPHORE) {
+            RESOURCES.delete(keys, resource);
+        } else {
+            RESOURCES.put(keys, resource, usage);
+        }
     }
 }

@@ -1,5 +1,8 @@
 package io.althing.feature.coordination.state;
 
+import static io.althing.feature.coordination.state.CoordinationReason.require;
+
+import io.althing.platform.encoding.Validated;
 import java.nio.charset.StandardCharsets;
 
 /// The owner of a hold or a waiting request: a part of a session, such as a thread of a client. It
@@ -7,16 +10,17 @@ import java.nio.charset.StandardCharsets;
 ///
 /// @param session the id of its lease
 /// @param owner chosen by the client, unique within the session
-public record OwnerId(long session, String owner) {
+public record OwnerId(long session, String owner) implements Validated {
     static final int OWNER_BYTES_MAX = 256;
 
-    public OwnerId {
-        InvalidArgumentException.unless(session != 0, "the request has no session: open one first");
+    @Override
+    public void validate() {
+        require(session != 0, "the request has no session: open one first");
         int bytes = owner.getBytes(StandardCharsets.UTF_8).length;
-        InvalidArgumentException.unless(
+        require(
                 bytes <= OWNER_BYTES_MAX,
                 "the owner's name has " + bytes + " bytes, at most " + OWNER_BYTES_MAX
                         + " are allowed: use a shorter one");
-        InvalidArgumentException.unless(owner.indexOf(0) < 0, "the owner's name has a zero character: remove it");
+        require(owner.indexOf(0) < 0, "the owner's name has a zero character: remove it");
     }
 }

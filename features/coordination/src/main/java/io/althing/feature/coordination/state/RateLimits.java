@@ -1,6 +1,9 @@
 package io.althing.feature.coordination.state;
 
+import static io.althing.feature.coordination.state.CoordinationTables.RATES;
+
 import io.althing.store.module.Workspace;
+import java.util.Objects;
 
 /// Rate limits by the generic cell rate algorithm (ITU-T I.371). The only stored value is the time
 /// at which all permits would be available again.
@@ -21,17 +24,16 @@ final class RateLimits {
 
     private RateLimits() {}
 
-    static CoordinationResponse spend(CoordinationRequest.TakePermits ask, Workspace keys) {
+    static CoordinationResponse take(CoordinationRequest.TakePermits ask, long nowMillis, Workspace keys) {
         var rate = ask.rate();
         // Floating-point results are the same on every machine (JEP 306).
         double intervalMicros = rate.periodMillis() * (double) MICROS_PER_MILLI / rate.permits();
-        long nowMicros = Math.multiplyExact(keys.timeMillis(ask.nowMillis()), MICROS_PER_MILLI);
+        long nowMicros = Math.multiplyExact(nowMillis, MICROS_PER_MILLI);
         // The burst of a very slow rate may exceed the range of microseconds. Rounded up, so that a
         // burst of one allows one permit.
         long burstMicros = Math.clamp(
                 (long) Math.ceil(intervalMicros * rate.burst()), 1, Long.MAX_VALUE - nowMicros - ROUNDING_MICROS);
-        var kept = keys.get(CoordinationKeys.rate(ask.name()));
-        long known = kept == null ? nowMicros : new FieldCodec.Reader(kept.value()).int64();
+        long known = Objects.requireNonNullElse(RATES.get(keys, ask.name()), nowMicros);
         long backMicros = known - (nowMicros + burstMicros);
         boolean isMistaken = backMicros > SKEW_MICROS;
         long full = isMistaken ? nowMicros + burstMicros : Math.max(known, nowMicros);
@@ -41,9 +43,7 @@ final class RateLimits {
             full += Math.max(1, Math.round(granted * intervalMicros));
         }
         if (granted > 0 || full < known) {
-            keys.put(
-                    CoordinationKeys.rate(ask.name()),
-                    new FieldCodec.Writer().int64(full).toBytes());
+            RATES.put(keys, ask.name(), full);
         }
         double waitMicros = full + intervalMicros - burstMicros - nowMicros;
         long waitMillis = granted == ask.wanted() ? 0 : Math.max(1, (long) Math.ceil(waitMicros / MICROS_PER_MILLI));

@@ -10,7 +10,7 @@ import io.althing.store.data.Bytes;
 /// @param request the owner's last request for it
 /// @param timer the lease that releases it; 0 for none
 /// @param value of an election
-record ResourceHold(long token, int exclusive, int shared, long request, long timer, Bytes value) {
+public record ResourceHold(long token, int exclusive, int shared, long request, long timer, Bytes value) {
     long units() {
         return exclusive > 0 ? ResourceRequest.ALL : shared;
     }
@@ -37,22 +37,5 @@ record ResourceHold(long token, int exclusive, int shared, long request, long ti
 
     ResourceHold withoutTimer() {
         return new ResourceHold(token, exclusive, shared, request, 0, value);
-    }
-
-    Bytes encode() {
-        return new FieldCodec.Writer()
-                .int64(token)
-                .int32(exclusive)
-                .int32(shared)
-                .int64(request)
-                .int64(timer)
-                .bytes(value)
-                .toBytes();
-    }
-
-    static ResourceHold decode(Bytes encoded) {
-        var reader = new FieldCodec.Reader(encoded);
-        return new ResourceHold(
-                reader.int64(), reader.int32(), reader.int32(), reader.int64(), reader.int64(), reader.bytes());
     }
 }

@@ -1,160 +1,95 @@
 package io.althing.feature.coordination.state;
 
+import static io.althing.feature.coordination.state.CoordinationTables.COUNTERS;
+import static io.althing.feature.coordination.state.CoordinationTables.RESOURCES;
+import static io.althing.feature.coordination.state.CoordinationTables.SESSIONS;
+import static io.althing.feature.coordination.state.CoordinationTables.SESSION_HOLDS;
+import static io.althing.feature.coordination.state.CoordinationTables.WAITS;
+
+import io.althing.feature.coordination.state.CoordinationTables.SessionDescription;
+import io.althing.platform.state.Page;
+import io.althing.platform.state.RefusalException;
+import io.althing.platform.state.Slice;
 import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyValue;
 import io.althing.store.module.KeyspaceView;
 import java.util.ArrayList;
-import java.util.HexFormat;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
-/// Lists resources in use, sessions and counters, page by page.
-///
-/// A page reads a bounded number of keys and leaves out those that the caller may not read, so it
-/// may have fewer entries than requested without being the last.
-public final class ResourceListing extends ResourceReader {
-    /// The largest number of keys that a page reads.
-    static final int LOOKED_AT_MAX = 10_000;
+/// Lists resources in use, sessions and counters, page by page. A page leaves out what the caller
+/// may not read. Each `token` is that of the page before, or empty.
+public final class ResourceListing {
+    /// What an owner of a session holds or waits for.
+    ///
+    /// @param token of a hold; for a waiting request, its revision
+    public record Claim(ResourceId resource, String owner, long token) {}
+
+    private static final List<ResourceType> TYPES_BY_NAME = Stream.of(ResourceType.values())
+            .sorted(Comparator.comparing(ResourceType::word))
+            .toList();
 
     private final KeyspaceView keys;
+    private final CoordinationQueries queries;
     private final Predicate<Bytes> mayRead;
 
     /// @param mayRead whether the caller may read a name
     public ResourceListing(KeyspaceView keys, Predicate<Bytes> mayRead) {
-        super(keys);
         this.keys = keys;
+        this.queries = new CoordinationQueries(keys);
         this.mayRead = mayRead;
     }
 
-    /// @param last the last name that was read, to continue from; null if there are no more
-    public record Page<T>(List<T> items, @Nullable Bytes last) {
-        public Page {
-            items = List.copyOf(items);
+    /// Returns resources of a type by name. A semaphore exists permanently, others while they are held
+    /// or requests wait.
+    public Page<ResourceId, ResourceUsage> resources(ResourceType type, Bytes prefix, String token, int limit) {
+        return after(RESOURCES.startingWith(type, prefix), token)
+                .page(keys, limit, row -> mayRead.test(row.key().name()));
+    }
+
+    public Page<Bytes, Counters.Counter> counters(Bytes prefix, String token, int limit) {
+        return after(COUNTERS.startingWith(prefix), token).page(keys, limit, row -> mayRead.test(row.key()));
+    }
+
+    /// Returns sessions by id, except for those that hold or wait for a name that the caller may not read.
+    public Page<Long, SessionDescription> sessions(String token, int limit) {
+        return after(SESSIONS.all(), token)
+                .page(keys, limit, row -> queries.namesOf(row.key()).stream().allMatch(mayRead));
+    }
+
+    private static <K, V> Slice<K, V> after(Slice<K, V> slice, String token) {
+        try {
+            return slice.afterToken(token);
+        } catch (IllegalArgumentException _) {
+            throw unknownPage();
         }
     }
 
-    /// @param number its value
-    public record Counter(Bytes name, long number) {}
+    public static RefusalException unknownPage() {
+        return CoordinationReason.INVALID.because(
+                "unknown page: begin with an empty one, then send `next_page` of the last response");
+    }
 
-    /// @param since the revision at which it was described first
-    /// @param user empty if it is not known
-    /// @param holds the first resources that it holds
-    /// @param waits the first resources that it waits for
-    public record Session(
-            long id,
-            long since,
-            long lockDelaySeconds,
-            String label,
-            String user,
-            List<Hold> holds,
-            List<Wait> waits) {}
-
-    public record Hold(ResourceRequest resourceRequest, String owner, long token) {}
-
-    /// @param place the revision of the request
-    public record Wait(ResourceRequest resourceRequest, String owner, long place) {}
-
-    /// Resources of a type by name. A semaphore exists permanently, others while they are held or
-    /// requests wait.
-    ///
-    /// @param after the name to continue from; null to begin
-    public Page<ResourceRequest> resources(ResourceType resourceType, Bytes prefix, @Nullable Bytes after, int limit) {
-        String folder = "head/" + resourceType.word() + "/";
-        var items = new ArrayList<ResourceRequest>();
-        var found = keys.range(CoordinationKeys.resourceStates(resourceType, prefix, after), LOOKED_AT_MAX);
-        for (var pair : found) {
-            Bytes name = CoordinationKeys.name(folder, pair.key());
-            if (mayRead.test(name)) {
-                items.add(new ResourceRequest(resourceType, name, 1));
-            }
-            if (items.size() == limit) {
-                return new Page<>(items, name);
+    /// Returns the first resources that a session holds.
+    public List<Claim> holds(long session) {
+        var claims = new ArrayList<Claim>();
+        for (ResourceType type : TYPES_BY_NAME) {
+            for (var each :
+                    SESSION_HOLDS.where(session, type).keys(keys, CoordinationRequest.PARTS_MAX - claims.size())) {
+                var hold = Objects.requireNonNull(queries.hold(each.resource(), each.ownerId()));
+                claims.add(new Claim(each.resource(), each.owner(), hold.token()));
             }
         }
-        return new Page<>(items, lastOf(folder, found));
+        return claims;
     }
 
-    public Page<Counter> counters(Bytes prefix, @Nullable Bytes after, int limit) {
-        var items = new ArrayList<Counter>();
-        var found = keys.range(CoordinationKeys.counts(prefix, after), LOOKED_AT_MAX);
-        for (var pair : found) {
-            Bytes name = CoordinationKeys.name("count/", pair.key());
-            if (mayRead.test(name)) {
-                items.add(new Counter(name, Counters.number(keys, name)));
-            }
-            if (items.size() == limit) {
-                return new Page<>(items, name);
-            }
-        }
-        return new Page<>(items, lastOf("count/", found));
-    }
-
-    private static @Nullable Bytes lastOf(String folder, List<KeyValue> found) {
-        return found.size() < LOOKED_AT_MAX
-                ? null
-                : CoordinationKeys.name(folder, found.getLast().key());
-    }
-
-    /// Sessions by id, except for those that hold or wait for a name that the caller may not read.
-    ///
-    /// @param after the id to continue from; 0 to begin
-    public Page<Session> sessions(long after, int limit) {
-        String folder = "session/";
-        var items = new ArrayList<Session>();
-        var found = keys.range(CoordinationKeys.sessions(after), LOOKED_AT_MAX);
-        for (var pair : found) {
-            Bytes last = CoordinationKeys.name(folder, pair.key());
-            long id = HexFormat.fromHexDigitsToLong(last.toString());
-            var kept = io.althing.feature.coordination.state.SessionRecord.decode(pair.value());
-            if (new CoordinationQueries(keys).namesOf(id).stream().allMatch(mayRead)) {
-                items.add(new Session(
-                        id,
-                        pair.createRevision(),
-                        kept.lockDelaySeconds(),
-                        kept.label(),
-                        kept.user(),
-                        holds(id),
-                        waits(id)));
-            }
-            if (items.size() == limit) {
-                return new Page<>(items, last);
-            }
-        }
-        return new Page<>(items, lastOf(folder, found));
-    }
-
-    private List<Hold> holds(long session) {
-        var holds = new ArrayList<Hold>();
-        for (var pair : keys.range(CoordinationKeys.sessionHolds(session), CoordinationRequest.PARTS_MAX)) {
-            var sessionHold = CoordinationKeys.sessionHold(session, pair.key());
-            var resourceHold = holding(sessionHold.resourceRequest(), sessionHold.ownerId());
-            if (resourceHold != null) {
-                holds.add(new Hold(
-                        sessionHold.resourceRequest(), sessionHold.ownerId().owner(), resourceHold.token()));
-            }
-        }
-        return holds;
-    }
-
-    private List<Wait> waits(long session) {
-        var waits = new ArrayList<Wait>();
-        for (var pair : keys.range(CoordinationKeys.allWaits(session), CoordinationRequest.PARTS_MAX)) {
-            var queuedRequest = QueuedRequest.decode(pair.value());
-            for (ResourceRequest resourceRequest : queuedRequest.ask().resources()) {
-                waits.add(
-                        new Wait(resourceRequest, queuedRequest.ask().ownerId().owner(), queuedRequest.place()));
-            }
-        }
-        return waits;
-    }
-
-    /// The label of a session; empty if it has none or does not exist.
-    public String label(long session) {
-        var described = value(CoordinationKeys.session(session));
-        return described == null
-                ? ""
-                : io.althing.feature.coordination.state.SessionRecord.decode(described)
-                        .label();
+    /// Returns the first resources that a session waits for.
+    public List<Claim> waits(long session) {
+        return WAITS.where(session).values(keys, CoordinationRequest.PARTS_MAX).stream()
+                .flatMap(queued -> queued.ask().resources().stream()
+                        .map(each -> new Claim(each.id(), queued.ask().ownerId().owner(), queued.place())))
+                .toList();
     }
 }

@@ -1,6 +1,6 @@
 package io.althing.feature.coordination.state;
 
-/// The type of a resource. Each type has its own names. The order is on disk.
+/// The type of a resource. Each type has its own names. Lists of resources have this order.
 public enum ResourceType {
     /// A mutex and a read-write lock: an exclusive holder excludes all others, shared holders
     /// exclude exclusive ones. Reentrant by owner.

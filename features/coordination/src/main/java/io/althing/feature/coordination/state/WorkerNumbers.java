@@ -1,104 +1,69 @@
 package io.althing.feature.coordination.state;
 
-import io.althing.store.data.Bytes;
+import static io.althing.feature.coordination.state.CoordinationTables.SESSION_WORKERS;
+import static io.althing.feature.coordination.state.CoordinationTables.WORKERS;
+
+import io.althing.feature.coordination.state.CoordinationTables.WorkerKey;
 import io.althing.store.module.Workspace;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Worker numbers for ids that consist of a time, a worker number and a count. No two owners have
 /// the same number at a time, and the next owner knows up to which time ids may exist, whatever the
 /// clocks of both.
-final class WorkerNumbers extends ResourceReader {
-    private final Workspace keys;
-
-    /// @param session of the owner; 0 for none
+final class WorkerNumbers {
+    /// @param ownerId null while the number is free
     /// @param reservedMillis the time up to which ids may have been made with it
-    private record Worker(long session, String owner, long reservedMillis) {
-        Bytes encode() {
-            return new FieldCodec.Writer()
-                    .int64(session)
-                    .text(owner)
-                    .int64(reservedMillis)
-                    .toBytes();
-        }
+    record Worker(@Nullable OwnerId ownerId, long reservedMillis) {}
 
-        static Worker decode(Bytes value) {
-            var reader = new FieldCodec.Reader(value);
-            return new Worker(reader.int64(), reader.text(), reader.int64());
-        }
+    private WorkerNumbers() {}
 
-        boolean isOf(OwnerId who) {
-            return session == who.session() && owner.equals(who.owner());
-        }
-    }
-
-    WorkerNumbers(Workspace keys) {
-        super(keys);
-        this.keys = keys;
-    }
-
-    CoordinationResponse take(CoordinationRequest.AcquireWorkerNumber ask) {
-        if (!keys.hasLease(ask.ownerId().session())) {
-            return Rejections.sessionLost(ask.ownerId().session());
-        }
+    static CoordinationResponse acquire(CoordinationRequest.AcquireWorkerNumber ask, Workspace keys) {
+        Rejections.requireSession(keys, ask.ownerId().session());
         int unused = 0;
         int free = -1;
         long freeReserved = Long.MAX_VALUE;
-        for (var pair : keys.range(CoordinationKeys.allWorkers(ask.pool()), ask.limit())) {
-            int number = CoordinationKeys.workerNumber(pair.key());
-            var worker = Worker.decode(pair.value());
-            if (worker.isOf(ask.ownerId())) {
+        for (var row : WORKERS.where(ask.pool()).rows(keys, ask.limit())) {
+            int number = row.key().number();
+            Worker worker = row.value();
+            if (ask.ownerId().equals(worker.ownerId)) {
                 return new CoordinationResponse.WorkerNumberGranted(number, worker.reservedMillis);
             }
             unused += number == unused ? 1 : 0;
             // The one with the earliest time: it is most likely past on every clock.
-            if (worker.session == 0 && number < ask.limit() && worker.reservedMillis < freeReserved) {
+            if (worker.ownerId == null && number < ask.limit() && worker.reservedMillis < freeReserved) {
                 free = number;
                 freeReserved = worker.reservedMillis;
             }
         }
         if (unused < ask.limit()) {
-            return assign(ask, unused, 0);
+            return put(keys, new WorkerKey(ask.pool(), unused), ask.ownerId(), 0);
         }
-        return free < 0 ? Rejections.exhausted(ask.pool().toString(), ask.limit()) : assign(ask, free, freeReserved);
+        if (free < 0) {
+            throw Rejections.exhausted(ask.pool(), ask.limit());
+        }
+        return put(keys, new WorkerKey(ask.pool(), free), ask.ownerId(), freeReserved);
     }
 
-    private CoordinationResponse assign(CoordinationRequest.AcquireWorkerNumber ask, int number, long reservedMillis) {
-        var key = CoordinationKeys.worker(ask.pool(), number);
-        var who = ask.ownerId();
-        keys.put(key, new Worker(who.session(), who.owner(), reservedMillis).encode());
-        keys.put(CoordinationKeys.sessionWorkerNumber(who.session(), key), Bytes.EMPTY);
-        return new CoordinationResponse.WorkerNumberGranted(number, reservedMillis);
-    }
-
-    CoordinationResponse keep(CoordinationRequest.RenewWorkerNumber ask) {
-        var key = CoordinationKeys.worker(ask.pool(), ask.number());
-        var value = value(key);
-        var worker = value == null ? null : Worker.decode(value);
-        if (worker == null || !worker.isOf(ask.ownerId())) {
-            return keys.hasLease(ask.ownerId().session())
-                    ? Rejections.notTaken(ask.pool().toString(), ask.number())
-                    : Rejections.sessionLost(ask.ownerId().session());
+    static CoordinationResponse renew(CoordinationRequest.RenewWorkerNumber ask, Workspace keys) {
+        var key = new WorkerKey(ask.pool(), ask.number());
+        Worker worker = WORKERS.get(keys, key);
+        if (worker == null || !ask.ownerId().equals(worker.ownerId)) {
+            Rejections.requireSession(keys, ask.ownerId().session());
+            throw Rejections.notTaken(ask.pool(), ask.number());
         }
         long reserved = Math.max(worker.reservedMillis, ask.untilMillis());
-        if (ask.isRelease()) {
-            free(ask.ownerId().session(), key, reserved);
-        } else {
-            keys.put(key, new Worker(worker.session, worker.owner, reserved).encode());
-        }
-        return new CoordinationResponse.WorkerNumberGranted(ask.number(), reserved);
+        return put(keys, key, ask.isRelease() ? null : ask.ownerId(), reserved);
     }
 
-    private void free(long session, Bytes key, long reservedMillis) {
-        keys.put(key, new Worker(0, "", reservedMillis).encode());
-        keys.delete(CoordinationKeys.sessionWorkerNumber(session, key));
+    static void sessionEnded(long session, Workspace keys) {
+        for (var each : SESSION_WORKERS.where(session).keys(keys, Integer.MAX_VALUE)) {
+            put(keys, each.worker(), null, Objects.requireNonNull(WORKERS.get(keys, each.worker())).reservedMillis);
+        }
     }
 
-    void leaseEnded(long session) {
-        for (var pair : keys.range(CoordinationKeys.sessionWorkerNumbers(session), Integer.MAX_VALUE)) {
-            var key = CoordinationKeys.worker(pair.key());
-            var value = value(key);
-            if (value != null) {
-                free(session, key, Worker.decode(value).reservedMillis);
-            }
-        }
+    private static CoordinationResponse put(Workspace keys, WorkerKey key, @Nullable OwnerId who, long reservedMillis) {
+        WORKERS.put(keys, key, new Worker(who, reservedMillis));
+        return new CoordinationResponse.WorkerNumberGranted(key.number(), reservedMillis);
     }
 }

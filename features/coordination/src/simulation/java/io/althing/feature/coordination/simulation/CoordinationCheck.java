@@ -7,8 +7,10 @@ import io.althing.feature.coordination.simulation.ReportedOutcomes.ReportedHold;
 import io.althing.feature.coordination.state.CoordinationQueries;
 import io.althing.feature.coordination.state.CoordinationQueries.Holder;
 import io.althing.feature.coordination.state.CoordinationQueries.QueuedOwner;
+import io.althing.feature.coordination.state.CoordinationTables;
 import io.althing.feature.coordination.state.OwnerId;
 import io.althing.feature.coordination.state.ResourceRequest;
+import io.althing.feature.coordination.state.ResourceType;
 import io.althing.simulation.check.Checks;
 import io.althing.simulation.check.KeyspaceReplay;
 import io.althing.store.data.Bytes;
@@ -61,10 +63,14 @@ public final class CoordinationCheck {
                     () -> "a client was granted a resource that the history does not grant: " + each);
         }
         Checks.require(
-                keys.names().stream()
-                        .map(Bytes::toString)
-                        .allMatch(key -> key.startsWith("head/semaphore/") || key.startsWith("count/")),
+                keys.names().stream().allMatch(CoordinationCheck::outlivesSessions),
                 () -> "all sessions have ended, but these keys remain: " + keys.names());
+    }
+
+    private static boolean outlivesSessions(Bytes key) {
+        return CoordinationTables.RESOURCES.has(key)
+                ? CoordinationTables.RESOURCES.keyOf(key).resourceType() == ResourceType.SEMAPHORE
+                : CoordinationTables.COUNTERS.has(key);
     }
 
     /// Call this after [#check].
@@ -115,13 +121,13 @@ public final class CoordinationCheck {
         if (taken != null) {
             checked++;
             Checks.require(
-                    !coordinationQueries.isHeld(taken.resourceRequest(), taken.who(), taken.token())
+                    !coordinationQueries.isHeld(taken.resourceRequest().id(), taken.who(), taken.token())
                             && coordinationQueries.forcedReleaseRevision(
                                             taken.who().session())
                                     == revision
                             && taken.by()
                                     .equals(coordinationQueries.forceReleasedBy(
-                                            taken.resourceRequest(), taken.who(), taken.token())),
+                                            taken.resourceRequest().id(), taken.who(), taken.token())),
                     () -> "is still held after a forced release, or its holder is not notified: " + taken);
         }
     }
@@ -129,7 +135,7 @@ public final class CoordinationCheck {
     private Map<ResourceRequest, CoordinationQueries.ResourceStatus> states() {
         Map<ResourceRequest, CoordinationQueries.ResourceStatus> resourceStatuses = new HashMap<>();
         CoordinationWorkload.RESOURCES.forEach(
-                each -> resourceStatuses.put(each, coordinationQueries.status(each, 1_000)));
+                each -> resourceStatuses.put(each, coordinationQueries.status(each.id(), 1_000)));
         return resourceStatuses;
     }
 

@@ -1,6 +1,5 @@
 package io.althing.feature.coordination.simulation;
 
-import io.althing.feature.coordination.state.CoordinationCodec;
 import io.althing.feature.coordination.state.CoordinationModule;
 import io.althing.feature.coordination.state.CoordinationQueries;
 import io.althing.feature.coordination.state.CoordinationRequest;
@@ -9,6 +8,7 @@ import io.althing.feature.coordination.state.OwnerId;
 import io.althing.feature.coordination.state.ResourceRequest;
 import io.althing.feature.coordination.state.ResourceType;
 import io.althing.node.Outcome;
+import io.althing.platform.state.Refusal;
 import io.althing.simulation.Workload;
 import io.althing.simulation.WorkloadContext;
 import io.althing.simulation.cluster.SimMember;
@@ -17,6 +17,7 @@ import io.althing.simulation.script.SimConditions;
 import io.althing.simulation.workload.RequestRecorder;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -162,7 +163,7 @@ public final class CoordinationWorkload implements Workload {
         }
 
         private interface Then {
-            void next(CoordinationResponse coordinationResponse, long revision);
+            void next(ModuleResponse coordinationResponse, long revision);
         }
 
         /// Repeats the request until there is a response; repeated requests take effect once.
@@ -177,7 +178,7 @@ public final class CoordinationWorkload implements Workload {
             recorder.write(
                     client,
                     member,
-                    CoordinationCodec.toCommand(coordinationRequest),
+                    CoordinationModule.MACHINE.command(coordinationRequest),
                     goesAlong,
                     List.of(),
                     recordedCall -> {
@@ -185,7 +186,7 @@ public final class CoordinationWorkload implements Workload {
                             return;
                         }
                         if (recordedCall.result() instanceof CommandResult.ModuleResult moduleResult) {
-                            then.next((CoordinationResponse) moduleResult.response(), moduleResult.revision());
+                            then.next(moduleResult.response(), moduleResult.revision());
                         } else {
                             later(random.nextLong(SECOND / 5), () -> ask(retry(coordinationRequest), then));
                         }
@@ -234,19 +235,14 @@ public final class CoordinationWorkload implements Workload {
             return resourceRequests.isEmpty() ? List.of(RESOURCES.getFirst()) : resourceRequests;
         }
 
-        private void acquired(CoordinationRequest.Acquire ask, CoordinationResponse coordinationResponse) {
+        private void acquired(CoordinationRequest.Acquire ask, ModuleResponse coordinationResponse) {
             switch (coordinationResponse) {
                 case CoordinationResponse.Granted(var tokens) -> hold(ask, tokens);
                 case CoordinationResponse.Waiting _ -> await(ask, POLLS_MAX);
                 case CoordinationResponse.Busy _, CoordinationResponse.Cancelled _ ->
                     later(random.nextLong(SECOND), this::acquire);
-                case CoordinationResponse.Rejected _ -> over();
-                case CoordinationResponse.Released _,
-                        CoordinationResponse.Done _,
-                        CoordinationResponse.CounterChanged _,
-                        CoordinationResponse.WorkerNumberGranted _,
-                        CoordinationResponse.PermitsTaken _ ->
-                    throw new AssertionError("unexpected response to an acquisition: " + coordinationResponse);
+                case Refusal _ -> over();
+                default -> throw new AssertionError("unexpected response to an acquisition: " + coordinationResponse);
             }
         }
 
@@ -257,7 +253,7 @@ public final class CoordinationWorkload implements Workload {
                     return;
                 }
                 SimMember member = recorder.anyMember(random).orElse(null);
-                CoordinationResponse seen = member == null
+                ModuleResponse seen = member == null
                         ? null
                         : new CoordinationQueries(member.member().store().keys(CoordinationModule.NUMBER)).outcome(ask);
                 if (seen instanceof CoordinationResponse.Granted) {
@@ -321,7 +317,7 @@ public final class CoordinationWorkload implements Workload {
             CoordinationRequest.Release release =
                     new CoordinationRequest.Release(who, ++lastRequest, ask.resources(), false);
             ask(release, (coordinationResponse, revision) -> {
-                if (coordinationResponse instanceof CoordinationResponse.Rejected) {
+                if (coordinationResponse instanceof Refusal) {
                     // A resource was lost, so none was released. Release the others.
                     ask(retry(release), (rest, _) -> later(random.nextLong(SECOND / 2), this::acquire));
                 } else {
@@ -340,12 +336,12 @@ public final class CoordinationWorkload implements Workload {
             }
             for (CoordinationQueries.Holder holder : new CoordinationQueries(
                             member.member().store().keys(CoordinationModule.NUMBER))
-                    .status(resourceRequest, 1)
+                    .status(resourceRequest.id(), 1)
                     .holders()) {
                 String by = "client " + client;
-                CoordinationRequest force =
-                        new CoordinationRequest.ForceRelease(holder.ownerId(), resourceRequest, holder.token(), by);
-                recorder.write(client, member, CoordinationCodec.toCommand(force), List.of(), recordedCall -> {
+                CoordinationRequest force = new CoordinationRequest.ForceRelease(
+                        holder.ownerId(), resourceRequest.id(), holder.token(), by);
+                recorder.write(client, member, CoordinationModule.MACHINE.command(force), List.of(), recordedCall -> {
                     if (recordedCall.result()
                             instanceof CommandResult.ModuleResult(long revision, CoordinationResponse.Done _)) {
                         reported.forcedReleases()

@@ -2,6 +2,8 @@ package io.althing.feature.coordination.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.platform.state.Refusal;
+import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import org.junit.jupiter.api.Test;
@@ -13,12 +15,12 @@ class BarrierTest {
 
     private final CoordinationFixture coordinationFixture = new CoordinationFixture();
 
-    private CoordinationResponse enter(long session) {
+    private ModuleResponse enter(long session) {
         return coordinationFixture.acquire(session, FOR_THREE, GATE);
     }
 
     private boolean isOpen() {
-        return coordinationFixture.look().isOpen(GATE);
+        return coordinationFixture.look().isOpen(GATE.name());
     }
 
     @Test
@@ -68,8 +70,7 @@ class BarrierTest {
         enter(1);
         assertThat(coordinationFixture.acquire(2, new CoordinationRequest.AcquireOptions(true, false, 0, 0, 5), GATE))
                 .isInstanceOfSatisfying(
-                        CoordinationResponse.Rejected.class,
-                        rejected ->
-                                assertThat(rejected.reason()).isEqualTo(CoordinationResponse.Reason.PERMITS_MISMATCH));
+                        Refusal.class,
+                        rejected -> assertThat(rejected.reason()).isEqualTo(CoordinationReason.OTHER_PERMITS));
     }
 }

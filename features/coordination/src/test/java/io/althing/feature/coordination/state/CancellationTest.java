@@ -4,6 +4,7 @@ import static io.althing.feature.coordination.state.CoordinationFixture.LOCK;
 import static io.althing.feature.coordination.state.CoordinationFixture.who;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import java.util.List;
@@ -13,11 +14,11 @@ import org.junit.jupiter.api.Test;
 class CancellationTest {
     private final CoordinationFixture coordinationFixture = new CoordinationFixture();
 
-    private CoordinationResponse cancelForGood(OwnerId who, long request) {
+    private ModuleResponse cancelForGood(OwnerId who, long request) {
         return coordinationFixture.ask(new CoordinationRequest.Cancel(who, request, List.of(LOCK), true));
     }
 
-    private CoordinationResponse acquire(OwnerId who, long request) {
+    private ModuleResponse acquire(OwnerId who, long request) {
         return coordinationFixture.ask(new CoordinationRequest.Acquire(
                 who, request, List.of(LOCK), CoordinationRequest.AcquireOptions.WAIT, Bytes.EMPTY));
     }
@@ -83,7 +84,7 @@ class CancellationTest {
         coordinationFixture.acquire(1, LOCK, other);
         long request = coordinationFixture.lastRequest();
         coordinationFixture.ask(
-                new CoordinationRequest.ForceRelease(who(1), LOCK, coordinationFixture.token(LOCK), ""));
+                new CoordinationRequest.ForceRelease(who(1), LOCK.id(), coordinationFixture.token(LOCK), ""));
         assertThat(coordinationFixture.ask(
                         new CoordinationRequest.Cancel(who(1), request, List.of(LOCK, other), false)))
                 .isEqualTo(new CoordinationResponse.Cancelled());

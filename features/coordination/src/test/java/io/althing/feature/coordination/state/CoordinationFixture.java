@@ -4,6 +4,7 @@ import io.althing.platform.feature.Features;
 import io.althing.store.Store;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import io.althing.store.engine.MemoryDirectory;
 import java.util.List;
@@ -36,9 +37,8 @@ final class CoordinationFixture {
         return commandResults.getFirst();
     }
 
-    CoordinationResponse ask(CoordinationRequest coordinationRequest) {
-        return (CoordinationResponse)
-                ((CommandResult.ModuleResult) apply(CoordinationCodec.toCommand(coordinationRequest))).response();
+    ModuleResponse ask(CoordinationRequest coordinationRequest) {
+        return ((CommandResult.ModuleResult) apply(CoordinationModule.MACHINE.command(coordinationRequest))).response();
     }
 
     void open(long... sessions) {
@@ -55,21 +55,21 @@ final class CoordinationFixture {
         apply(new Command.RevokeLease(session));
     }
 
-    CoordinationResponse acquire(long session, ResourceRequest... resourceRequests) {
+    ModuleResponse acquire(long session, ResourceRequest... resourceRequests) {
         return acquire(session, CoordinationRequest.AcquireOptions.WAIT, resourceRequests);
     }
 
-    CoordinationResponse acquire(
+    ModuleResponse acquire(
             long session, CoordinationRequest.AcquireOptions acquireOptions, ResourceRequest... resourceRequests) {
         return ask(new CoordinationRequest.Acquire(
                 who(session), ++lastRequest, List.of(resourceRequests), acquireOptions, Bytes.EMPTY));
     }
 
-    CoordinationResponse release(long session, ResourceRequest... resourceRequests) {
+    ModuleResponse release(long session, ResourceRequest... resourceRequests) {
         return ask(new CoordinationRequest.Release(who(session), ++lastRequest, List.of(resourceRequests), false));
     }
 
-    CoordinationResponse cancel(long session, long request, ResourceRequest... resourceRequests) {
+    ModuleResponse cancel(long session, long request, ResourceRequest... resourceRequests) {
         return ask(new CoordinationRequest.Cancel(who(session), request, List.of(resourceRequests), false));
     }
 
@@ -83,18 +83,18 @@ final class CoordinationFixture {
 
     /// The owners that hold it, in any order.
     List<Long> holders(ResourceRequest resourceRequest) {
-        return look().status(resourceRequest, 1000).holders().stream()
+        return look().status(resourceRequest.id(), 1000).holders().stream()
                 .map(holder -> holder.ownerId().session())
                 .toList();
     }
 
     List<Long> inLine(ResourceRequest resourceRequest) {
-        return look().status(resourceRequest, 1000).inLine().stream()
+        return look().status(resourceRequest.id(), 1000).inLine().stream()
                 .map(each -> each.ownerId().session())
                 .toList();
     }
 
     long token(ResourceRequest resourceRequest) {
-        return look().status(resourceRequest, 1).holders().getFirst().token();
+        return look().status(resourceRequest.id(), 1).holders().getFirst().token();
     }
 }

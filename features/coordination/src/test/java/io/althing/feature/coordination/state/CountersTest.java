@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.feature.coordination.state.CoordinationRequest.CounterChange;
+import io.althing.platform.state.Refusal;
+import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -14,7 +16,7 @@ class CountersTest {
     private final CoordinationFixture coordinationFixture = new CoordinationFixture();
     private long lastRequest;
 
-    private CoordinationResponse change(CounterChange counterChange, long operand) {
+    private ModuleResponse change(CounterChange counterChange, long operand) {
         return coordinationFixture.ask(
                 new CoordinationRequest.ChangeCounter(NAME, ++lastRequest, counterChange, operand, 0));
     }
@@ -84,14 +86,14 @@ class CountersTest {
     @Test
     void anOverflowIsRefusedAndChangesNothing() {
         change(CounterChange.SET, Long.MAX_VALUE);
-        assertThat(change(CounterChange.ADD, 1))
-                .isInstanceOfSatisfying(CoordinationResponse.Rejected.class, rejected -> {
-                    assertThat(rejected.reason()).isEqualTo(CoordinationResponse.Reason.OUT_OF_RANGE);
-                    assertThat(rejected.text()).contains("beyond 64 bits");
-                });
+        assertThat(change(CounterChange.ADD, 1)).isInstanceOfSatisfying(Refusal.class, rejected -> {
+            assertThat(rejected.reason()).isEqualTo(CoordinationReason.OUT_OF_RANGE);
+            assertThat(rejected.message()).contains("beyond 64 bits");
+        });
         assertThat(number()).isEqualTo(Long.MAX_VALUE);
         assertThatThrownBy(() -> change(CounterChange.COUNT_DOWN, -1)).hasMessageContaining("choose 0 or more");
-        assertThatThrownBy(() -> new CoordinationRequest.ChangeCounter(NAME, 0, CounterChange.ADD, 1, 0))
+        assertThatThrownBy(() -> coordinationFixture.ask(
+                        new CoordinationRequest.ChangeCounter(NAME, 0, CounterChange.ADD, 1, 0)))
                 .hasMessageContaining("draw a random one");
     }
 }

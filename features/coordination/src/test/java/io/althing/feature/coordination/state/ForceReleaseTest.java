@@ -6,7 +6,10 @@ import static io.althing.feature.coordination.state.CoordinationFixture.who;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.platform.feature.Features;
+import io.althing.platform.state.Refusal;
 import io.althing.store.Store;
+import io.althing.store.auth.RangePermission;
+import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import java.util.List;
@@ -15,8 +18,8 @@ import org.junit.jupiter.api.Test;
 class ForceReleaseTest {
     private final CoordinationFixture coordinationFixture = new CoordinationFixture();
 
-    private CoordinationResponse force(long session, ResourceRequest resourceRequest, long token) {
-        return coordinationFixture.ask(new CoordinationRequest.ForceRelease(who(session), resourceRequest, token));
+    private ModuleResponse force(long session, ResourceRequest resourceRequest, long token) {
+        return coordinationFixture.ask(new CoordinationRequest.ForceRelease(who(session), resourceRequest.id(), token));
     }
 
     @Test
@@ -33,8 +36,8 @@ class ForceReleaseTest {
         assertThat(coordinationFixture.token(LOCK)).isGreaterThan(old);
         assertThat(coordinationFixture.release(1, LOCK))
                 .isInstanceOfSatisfying(
-                        CoordinationResponse.Rejected.class,
-                        rejected -> assertThat(rejected.reason()).isEqualTo(CoordinationResponse.Reason.NOT_HELD));
+                        Refusal.class,
+                        rejected -> assertThat(rejected.reason()).isEqualTo(CoordinationReason.NOT_HELD));
     }
 
     @Test
@@ -45,10 +48,10 @@ class ForceReleaseTest {
         coordinationFixture.release(1, LOCK);
         coordinationFixture.acquire(1, LOCK);
         long before = coordinationFixture.store.revision();
-        assertThat(force(1, LOCK, old)).isInstanceOfSatisfying(CoordinationResponse.Rejected.class, rejected -> {
-            assertThat(rejected.reason()).isEqualTo(CoordinationResponse.Reason.NOT_HELD);
+        assertThat(force(1, LOCK, old)).isInstanceOfSatisfying(Refusal.class, rejected -> {
+            assertThat(rejected.reason()).isEqualTo(CoordinationReason.NOT_HELD);
             assertThat(rejected.isRefusal()).isTrue();
-            assertThat(rejected.text()).contains("nothing was released");
+            assertThat(rejected.message()).contains("nothing was released");
         });
         assertThat(coordinationFixture.store.revision()).isEqualTo(before);
         assertThat(coordinationFixture.holders(LOCK)).containsExactly(1L);
@@ -75,8 +78,12 @@ class ForceReleaseTest {
         coordinationFixture.acquire(1, permits("p", 2));
         coordinationFixture.acquire(2, permits("p", 1));
         coordinationFixture.acquire(3, permits("p", 2));
-        long token =
-                coordinationFixture.look().status(size, 10).holders().getFirst().token();
+        long token = coordinationFixture
+                .look()
+                .status(size.id(), 10)
+                .holders()
+                .getFirst()
+                .token();
         force(1, size, token);
         assertThat(coordinationFixture.holders(size)).containsExactlyInAnyOrder(2L, 3L);
     }
@@ -113,7 +120,7 @@ class ForceReleaseTest {
         force(1, LOCK, coordinationFixture.token(LOCK));
         assertThat(coordinationFixture.ask(ask)).isEqualTo(new CoordinationResponse.Granted(List.of(old + 2, old + 2)));
         assertThat(coordinationFixture.holders(LOCK)).containsExactly(1L);
-        assertThat(coordinationFixture.look().status(pool, 10).holders())
+        assertThat(coordinationFixture.look().status(pool.id(), 10).holders())
                 .singleElement()
                 .satisfies(holder -> assertThat(holder.shared()).isEqualTo(2));
         assertThat(coordinationFixture.ask(ask)).isEqualTo(new CoordinationResponse.Granted(List.of(old + 2, old + 2)));
@@ -135,13 +142,14 @@ class ForceReleaseTest {
         assertThat(coordinationFixture.holders(pool)).containsExactly(1L);
     }
 
-    private CoordinationResponse forceAndTell(long session, ResourceRequest resourceRequest, String by) {
-        long token = coordinationFixture.look().status(resourceRequest, 10).holders().stream()
+    private ModuleResponse forceAndTell(long session, ResourceRequest resourceRequest, String by) {
+        long token = coordinationFixture.look().status(resourceRequest.id(), 10).holders().stream()
                 .filter(each -> each.ownerId().session() == session)
                 .findFirst()
                 .orElseThrow()
                 .token();
-        return coordinationFixture.ask(new CoordinationRequest.ForceRelease(who(session), resourceRequest, token, by));
+        return coordinationFixture.ask(
+                new CoordinationRequest.ForceRelease(who(session), resourceRequest.id(), token, by));
     }
 
     @Test
@@ -151,13 +159,13 @@ class ForceReleaseTest {
         coordinationFixture.acquire(2, LOCK);
         long token = coordinationFixture.token(LOCK);
         assertThat(coordinationFixture.look().forcedReleaseRevision(1)).isZero();
-        assertThat(coordinationFixture.look().isHeld(LOCK, who(1), token)).isTrue();
+        assertThat(coordinationFixture.look().isHeld(LOCK.id(), who(1), token)).isTrue();
         forceAndTell(1, LOCK, "ann");
         assertThat(coordinationFixture.look().forcedReleaseRevision(1)).isEqualTo(coordinationFixture.store.revision());
-        assertThat(coordinationFixture.look().isHeld(LOCK, who(1), token)).isFalse();
-        assertThat(coordinationFixture.look().forceReleasedBy(LOCK, who(1), token))
+        assertThat(coordinationFixture.look().isHeld(LOCK.id(), who(1), token)).isFalse();
+        assertThat(coordinationFixture.look().forceReleasedBy(LOCK.id(), who(1), token))
                 .isEqualTo("ann");
-        assertThat(coordinationFixture.look().forceReleasedBy(LOCK, who(1), token + 1))
+        assertThat(coordinationFixture.look().forceReleasedBy(LOCK.id(), who(1), token + 1))
                 .isNull();
         assertThat(coordinationFixture.look().forcedReleaseRevision(2)).isZero();
     }
@@ -169,12 +177,12 @@ class ForceReleaseTest {
         long token = coordinationFixture.token(LOCK);
         forceAndTell(1, LOCK, "");
         coordinationFixture.acquire(1, LOCK);
-        assertThat(coordinationFixture.look().isHeld(LOCK, who(1), token)).isFalse();
-        assertThat(coordinationFixture.look().forceReleasedBy(LOCK, who(1), token))
+        assertThat(coordinationFixture.look().isHeld(LOCK.id(), who(1), token)).isFalse();
+        assertThat(coordinationFixture.look().forceReleasedBy(LOCK.id(), who(1), token))
                 .isEmpty();
-        assertThat(coordinationFixture.look().isHeld(LOCK, who(1), coordinationFixture.token(LOCK)))
+        assertThat(coordinationFixture.look().isHeld(LOCK.id(), who(1), coordinationFixture.token(LOCK)))
                 .isTrue();
-        assertThat(coordinationFixture.look().forceReleasedBy(LOCK, who(1), coordinationFixture.token(LOCK)))
+        assertThat(coordinationFixture.look().forceReleasedBy(LOCK.id(), who(1), coordinationFixture.token(LOCK)))
                 .isNull();
     }
 
@@ -188,7 +196,7 @@ class ForceReleaseTest {
             forceAndTell(1, LOCK, "ann " + i);
         }
         long last = coordinationFixture.look().forcedReleaseRevision(1);
-        assertThat(coordinationFixture.look().forceReleasedBy(LOCK, who(1), first))
+        assertThat(coordinationFixture.look().forceReleasedBy(LOCK.id(), who(1), first))
                 .isNull();
         coordinationFixture.store = Store.open(coordinationFixture.home.open(), Features.stateMachines());
         assertThat(coordinationFixture.look().forcedReleaseRevision(1)).isEqualTo(last);
@@ -199,10 +207,11 @@ class ForceReleaseTest {
 
     @Test
     void permissionDependsOnTheNameOfTheResource() {
-        var ask = new CoordinationRequest.ForceRelease(who(1), LOCK, 5);
-        assertThat(ask.names()).isEqualTo(List.of(Bytes.utf8("orders")));
-        var command = CoordinationCodec.toCommand(ask);
+        var ask = new CoordinationRequest.ForceRelease(who(1), LOCK.id(), 5);
+        var command = CoordinationModule.MACHINE.command(ask);
+        assertThat(CoordinationModule.MACHINE.permissions(
+                        command, coordinationFixture.store.keys(CoordinationModule.NUMBER)))
+                .isEqualTo(RangePermission.writing(List.of(Bytes.utf8("orders"))));
         assertThat(command.takesSpace()).isFalse();
-        assertThat(CoordinationCodec.decode(command.names(), command.request())).isEqualTo(ask);
     }
 }

@@ -3,6 +3,7 @@ package io.althing.feature.coordination.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.platform.feature.Features;
+import io.althing.platform.state.Refusal;
 import io.althing.store.Store;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -89,7 +90,7 @@ class LockManagerModelTest {
             int wanted = random.nextInt(4) == 0 ? 1 + random.nextInt(3) : 1;
             while (resourceRequests.size() < wanted) {
                 var resource = RESOURCES.get(random.nextInt(RESOURCES.size()));
-                if (resourceRequests.stream().noneMatch(resource::isSameResource)) {
+                if (resourceRequests.stream().noneMatch(other -> other.id().equals(resource.id()))) {
                     int units = resource.resourceType() == ResourceType.SEMAPHORE
                             ? 1 + random.nextInt(3)
                             : resource.resourceType() == ResourceType.LOCK && random.nextBoolean()
@@ -111,7 +112,7 @@ class LockManagerModelTest {
                             && !model.holdsAlone(resourceRequest, who));
             var coordinationResponse = coordinationFixture.ask(ask);
             if (isUpgrade) {
-                assertThat(coordinationResponse).isInstanceOf(CoordinationResponse.Rejected.class);
+                assertThat(coordinationResponse).isInstanceOf(Refusal.class);
                 return;
             }
             boolean isHeld = model.acquire(who, lastRequest, resourceRequests);
@@ -128,9 +129,7 @@ class LockManagerModelTest {
             var coordinationResponse = coordinationFixture.ask(ask);
             assertThat(coordinationResponse)
                     .isInstanceOf(
-                            model.release(who, resourceRequest)
-                                    ? CoordinationResponse.Released.class
-                                    : CoordinationResponse.Rejected.class);
+                            model.release(who, resourceRequest) ? CoordinationResponse.Released.class : Refusal.class);
         }
 
         private void cancel(OwnerId who) {
@@ -171,9 +170,9 @@ class LockManagerModelTest {
         }
 
         private void compare(int step) {
-            new CoordinationModule().checkInvariants(coordinationFixture.store.keys(CoordinationModule.NUMBER));
+            CoordinationModule.MACHINE.checkInvariants(coordinationFixture.store.keys(CoordinationModule.NUMBER));
             for (ResourceRequest resource : RESOURCES) {
-                var resourceStatus = coordinationFixture.look().status(resource, 1000);
+                var resourceStatus = coordinationFixture.look().status(resource.id(), 1000);
                 assertThat(resourceStatus.holders())
                         .as("holders after step %s", step)
                         .hasSize(model.holders(resource));
@@ -188,7 +187,8 @@ class LockManagerModelTest {
                 assertThat(resourceStatus.inLine())
                         .extracting(CoordinationQueries.QueuedOwner::ownerId)
                         .containsExactlyElementsOf(model.line.stream()
-                                .filter(each -> each.resources().stream().anyMatch(resource::isSameResource))
+                                .filter(each -> each.resources().stream()
+                                        .anyMatch(other -> other.id().equals(resource.id())))
                                 .map(LockQueueModel.Waits::who)
                                 .toList());
             }

@@ -79,7 +79,7 @@ final class LockQueueModel {
                 continue;
             }
             for (Waits each : before) {
-                if (each.resources.stream().anyMatch(resourceRequest::isSameResource)) {
+                if (each.resources.stream().anyMatch(other -> other.id().equals(resourceRequest.id()))) {
                     return false;
                 }
             }

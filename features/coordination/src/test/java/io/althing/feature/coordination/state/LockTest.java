@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.platform.feature.Features;
+import io.althing.platform.state.Refusal;
+import io.althing.platform.state.RefusalException;
 import io.althing.store.Store;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -107,9 +109,9 @@ class LockTest {
         coordinationFixture.acquire(1, LOCK);
         var other = new OwnerId(1, "other");
         var refused = coordinationFixture.ask(new CoordinationRequest.Release(other, 5, List.of(LOCK), false));
-        assertThat(refused).isInstanceOfSatisfying(CoordinationResponse.Rejected.class, refusal -> {
-            assertThat(refusal.reason()).isEqualTo(CoordinationResponse.Reason.NOT_HELD);
-            assertThat(refusal.text()).contains("the lock \"orders\" is not held by this owner");
+        assertThat(refused).isInstanceOfSatisfying(Refusal.class, refusal -> {
+            assertThat(refusal.reason()).isEqualTo(CoordinationReason.NOT_HELD);
+            assertThat(refusal.message()).contains("the lock \"orders\" is not held by this owner");
         });
         assertThat(coordinationFixture.ask(new CoordinationRequest.Acquire(
                         other, 6, List.of(LOCK), CoordinationRequest.AcquireOptions.WAIT, Bytes.EMPTY)))
@@ -170,11 +172,10 @@ class LockTest {
 
     @Test
     void aRequestWithoutASessionIsRefusedWithAdvice() {
-        assertThat(coordinationFixture.acquire(9, LOCK))
-                .isInstanceOfSatisfying(CoordinationResponse.Rejected.class, refusal -> {
-                    assertThat(refusal.reason()).isEqualTo(CoordinationResponse.Reason.SESSION_LOST);
-                    assertThat(refusal.text()).contains("open another session");
-                });
+        assertThat(coordinationFixture.acquire(9, LOCK)).isInstanceOfSatisfying(Refusal.class, refusal -> {
+            assertThat(refusal.reason()).isEqualTo(CoordinationReason.SESSION_LOST);
+            assertThat(refusal.message()).contains("open another session");
+        });
     }
 
     @Test
@@ -204,7 +205,7 @@ class LockTest {
         coordinationFixture.acquire(2, LOCK);
         coordinationFixture.expire(timer);
         assertThat(coordinationFixture.holders(LOCK)).containsExactly(2L);
-        assertThat(coordinationFixture.release(1, LOCK)).isInstanceOf(CoordinationResponse.Rejected.class);
+        assertThat(coordinationFixture.release(1, LOCK)).isInstanceOf(Refusal.class);
     }
 
     @Test
@@ -217,6 +218,19 @@ class LockTest {
         assertThat(coordinationFixture.store.lease(timer)).isNotNull();
         coordinationFixture.release(1, lock("other"));
         assertThat(coordinationFixture.store.lease(timer)).isNull();
+    }
+
+    @Test
+    void aRefusedReleaseKeepsAllHoldsAndTheirTimer() {
+        coordinationFixture.open(1);
+        coordinationFixture.acquire(1, new CoordinationRequest.AcquireOptions(true, false, 0, 30, 0), LOCK);
+        long timer = coordinationFixture.store.takeModuleLeases().getFirst();
+        long before = coordinationFixture.store.revision();
+        assertThat(coordinationFixture.release(1, LOCK, lock("other"))).isInstanceOf(Refusal.class);
+        assertThat(coordinationFixture.store.revision()).isEqualTo(before);
+        assertThat(coordinationFixture.holders(LOCK)).containsExactly(1L);
+        coordinationFixture.expire(timer);
+        assertThat(coordinationFixture.holders(LOCK)).isEmpty();
     }
 
     @Test
@@ -262,8 +276,8 @@ class LockTest {
         coordinationFixture.acquire(1, SHARED);
         assertThat(coordinationFixture.acquire(1, LOCK))
                 .isInstanceOfSatisfying(
-                        CoordinationResponse.Rejected.class,
-                        refusal -> assertThat(refusal.reason()).isEqualTo(CoordinationResponse.Reason.NO_UPGRADE));
+                        Refusal.class,
+                        refusal -> assertThat(refusal.reason()).isEqualTo(CoordinationReason.NO_UPGRADE));
     }
 
     @Test
@@ -350,16 +364,18 @@ class LockTest {
                 CoordinationModule.NUMBER, List.of(), false, Bytes.wrap(new byte[] {0, 0, 99, 0}));
         assertThatThrownBy(() -> coordinationFixture.apply(unknown))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("unknown kind of request");
+                .hasMessageContaining("which this build does not know");
     }
 
     @Test
     void invalidNamesAndNumbersAreRefusedWithAdvice() {
-        assertThatThrownBy(() -> lock(""))
-                .isInstanceOf(InvalidArgumentException.class)
+        assertThatThrownBy(() -> coordinationFixture.acquire(1, lock("")))
+                .isInstanceOf(RefusalException.class)
                 .hasMessageContaining("give the resource a name");
-        assertThatThrownBy(() -> lock("x".repeat(1025))).hasMessageContaining("use a shorter one");
-        assertThatThrownBy(() -> CoordinationFixture.permits("p", -1)).hasMessageContaining("ask for 1 or more");
+        assertThatThrownBy(() -> coordinationFixture.acquire(1, lock("x".repeat(1025))))
+                .hasMessageContaining("use a shorter one");
+        assertThatThrownBy(() -> coordinationFixture.acquire(1, CoordinationFixture.permits("p", -1)))
+                .hasMessageContaining("ask for 1 or more");
         assertThatThrownBy(() -> coordinationFixture.acquire(1, LOCK, SHARED)).hasMessageContaining("named twice");
     }
 }

@@ -30,17 +30,18 @@ class OwnLeasesTest {
         long lease = beginLockDelay();
         var who = CoordinationFixture.who(lease);
         var resources = List.of(LOCK);
-        var election = new ResourceRequest(ResourceType.ELECTION, Bytes.utf8("leader"), ResourceRequest.ALL);
         List<CoordinationRequest> requests = List.of(
                 new CoordinationRequest.DescribeSession(lease, 0, ""),
                 new CoordinationRequest.Acquire(who, 1, resources, AcquireOptions.TRY, Bytes.EMPTY),
                 new CoordinationRequest.Release(who, 1, resources, false),
                 new CoordinationRequest.Cancel(who, 1, resources, true),
-                new CoordinationRequest.Proclaim(who, election, Bytes.EMPTY),
+                new CoordinationRequest.Proclaim(who, Bytes.utf8("leader"), Bytes.EMPTY),
                 new CoordinationRequest.AcquireWorkerNumber(who, POOL, 8),
                 new CoordinationRequest.RenewWorkerNumber(who, POOL, 0, 1, false));
         for (CoordinationRequest request : requests) {
-            assertThat(fixture.ask(request)).as("%s", request).isEqualTo(Rejections.sessionLost(lease));
+            assertThat(fixture.ask(request))
+                    .as("%s", request)
+                    .isEqualTo(Rejections.sessionLost(lease).refusal());
         }
         assertThat(fixture.holders(LOCK)).containsExactly(lease);
     }
@@ -58,7 +59,8 @@ class OwnLeasesTest {
     @Test
     void endWhenAnOperatorReleasesTheLock() {
         long lease = beginLockDelay();
-        var release = new CoordinationRequest.ForceRelease(CoordinationFixture.who(lease), LOCK, fixture.token(LOCK));
+        var release =
+                new CoordinationRequest.ForceRelease(CoordinationFixture.who(lease), LOCK.id(), fixture.token(LOCK));
         assertThat(fixture.ask(release)).isEqualTo(new CoordinationResponse.Done());
         assertThat(fixture.holders(LOCK)).isEmpty();
     }

@@ -3,7 +3,16 @@ package io.althing.feature.coordination.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.althing.store.Store;
+import io.althing.store.command.Command;
+import io.althing.store.command.CommandResult;
+import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
+import io.althing.store.engine.MemoryDirectory;
+import io.althing.store.module.StateMachineModule;
+import io.althing.store.module.StateMachineModules;
+import io.althing.store.module.Workspace;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,11 +26,46 @@ class RateLimitsTest {
 
     private static final long START = 1L << 40;
 
-    private final CoordinationFixture coordinationFixture = new CoordinationFixture();
+    /// The time of a store never goes back, except in a restore. These tests set it freely.
+    private final class WithClock implements StateMachineModule {
+        @Override
+        public int number() {
+            return CoordinationModule.NUMBER;
+        }
+
+        @Override
+        public String name() {
+            return "rates";
+        }
+
+        @Override
+        public ModuleResponse apply(Command.ModuleRequest request, Workspace keys) {
+            var take = (CoordinationRequest.TakePermits) CoordinationModule.MACHINE.operationOf(request);
+            return RateLimits.take(take, clockMillis, keys);
+        }
+    }
+
+    private final Store store = Store.open(new MemoryDirectory().open(), StateMachineModules.of(new WithClock()));
+    private long clockMillis;
 
     private CoordinationResponse.PermitsTaken spend(CoordinationRequest.Rate rate, long wanted, long nowMillis) {
-        return (CoordinationResponse.PermitsTaken)
-                coordinationFixture.ask(new CoordinationRequest.TakePermits(NAME, rate, wanted, nowMillis));
+        clockMillis = nowMillis;
+        return spend(store, rate, wanted, nowMillis);
+    }
+
+    private static CoordinationResponse.PermitsTaken spend(
+            Store store, CoordinationRequest.Rate rate, long wanted, long nowMillis) {
+        Command take = CoordinationModule.MACHINE.command(new CoordinationRequest.TakePermits(NAME, rate, wanted));
+        var results = store.apply(1, store.applied().index() + 1, nowMillis, List.of(take));
+        store.publish();
+        return (CoordinationResponse.PermitsTaken) ((CommandResult.ModuleResult) results.getFirst()).response();
+    }
+
+    @Test
+    void theTimeIsThatOfTheLogEntry() {
+        Store real = new CoordinationFixture().store;
+        assertThat(spend(real, TEN_A_SECOND, 8, START).granted()).isEqualTo(5);
+        assertThat(spend(real, TEN_A_SECOND, 8, START + 200).granted()).isEqualTo(2);
     }
 
     @Test
@@ -109,6 +153,7 @@ class RateLimitsTest {
     @Test
     void invalidRatesAreRefusedWithAdvice() {
         assertThatThrownBy(() -> spend(TEN_A_SECOND, 0, START)).hasMessageContaining("ask for 1 or more");
-        assertThatThrownBy(() -> new CoordinationRequest.Rate(0, 1_000, 1)).hasMessageContaining("choose from 1");
+        assertThatThrownBy(() -> spend(new CoordinationRequest.Rate(0, 1_000, 1), 1, START))
+                .hasMessageContaining("choose from 1");
     }
 }

@@ -4,10 +4,11 @@ import static io.althing.feature.coordination.state.CoordinationFixture.lock;
 import static io.althing.feature.coordination.state.CoordinationFixture.permits;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.platform.state.Row;
 import io.althing.store.data.Bytes;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ResourceListingTest {
@@ -19,14 +20,13 @@ class ResourceListingTest {
 
     private List<String> locks(ResourceListing resourceListing, String prefix, int limit) {
         List<String> names = new ArrayList<>();
-        @Nullable Bytes after = null;
+        String after = "";
         do {
             var page = resourceListing.resources(ResourceType.LOCK, Bytes.utf8(prefix), after, limit);
-            assertThat(page.items()).hasSizeLessThanOrEqualTo(limit);
-            page.items()
-                    .forEach(resourceRequest -> names.add(resourceRequest.name().toString()));
-            after = page.last();
-        } while (after != null);
+            assertThat(page.rows()).hasSizeLessThanOrEqualTo(limit);
+            page.rows().forEach(row -> names.add(row.key().name().toString()));
+            after = page.token();
+        } while (!after.isEmpty());
         return names;
     }
 
@@ -42,9 +42,10 @@ class ResourceListingTest {
             assertThat(locks(listing(), "app/", limit)).containsExactly("app/1", "app/2", "app/22");
         }
         assertThat(listing()
-                        .resources(ResourceType.SEMAPHORE, Bytes.EMPTY, null, 9)
-                        .items())
-                .containsExactly(new ResourceRequest(ResourceType.SEMAPHORE, Bytes.utf8("app/p"), 1));
+                        .resources(ResourceType.SEMAPHORE, Bytes.EMPTY, "", 9)
+                        .rows())
+                .extracting(Row::key)
+                .containsExactly(permits("app/p", 1).id());
     }
 
     @Test
@@ -54,8 +55,7 @@ class ResourceListingTest {
                 1, new ResourceRequest(ResourceType.LOCK, Bytes.wrap(new byte[] {'a', (byte) 0xFF, 1}), 1));
         coordinationFixture.acquire(1, lock("b"));
         var prefix = Bytes.wrap(new byte[] {'a', (byte) 0xFF});
-        assertThat(listing().resources(ResourceType.LOCK, prefix, null, 9).items())
-                .hasSize(1);
+        assertThat(listing().resources(ResourceType.LOCK, prefix, "", 9).rows()).hasSize(1);
     }
 
     @Test
@@ -73,11 +73,30 @@ class ResourceListingTest {
                 coordinationFixture.store.keys(CoordinationModule.NUMBER),
                 name -> name.toString().equals("mine"));
         assertThat(locks(resourceListing, "", 1)).containsExactly("mine");
-        assertThat(resourceListing.counters(Bytes.EMPTY, null, 9).items())
-                .containsExactly(new ResourceListing.Counter(Bytes.utf8("mine"), 41));
-        assertThat(resourceListing.sessions(0, 9).items())
-                .extracting(ResourceListing.Session::label)
+        assertThat(resourceListing.counters(Bytes.EMPTY, "", 9).rows())
+                .extracting(row -> row.key() + " " + row.value().number())
+                .containsExactly("mine 41");
+        assertThat(resourceListing.sessions("", 9).rows())
+                .extracting(row -> row.value().label())
                 .containsExactly("one");
+    }
+
+    @Test
+    void aPageTokenNamesOnlyWhatTheCallerMayRead() {
+        coordinationFixture.open(1);
+        coordinationFixture.acquire(1, lock("a"), lock("b secret"), lock("c"));
+        var resourceListing = new ResourceListing(
+                coordinationFixture.store.keys(CoordinationModule.NUMBER),
+                name -> !name.toString().contains("secret"));
+        String token =
+                resourceListing.resources(ResourceType.LOCK, Bytes.EMPTY, "", 1).token();
+        assertThat(CoordinationTables.RESOURCES.keyOf(
+                        Bytes.wrap(Base64.getUrlDecoder().decode(token))))
+                .isEqualTo(lock("a").id());
+        assertThat(resourceListing
+                        .resources(ResourceType.LOCK, Bytes.EMPTY, token, 1)
+                        .token())
+                .isEmpty();
     }
 
     private void describe(long session, String label) {
@@ -91,24 +110,22 @@ class ResourceListingTest {
         describe(2, "batch");
         coordinationFixture.acquire(1, lock("a"), lock("b"));
         coordinationFixture.acquire(2, lock("a"));
-        var first = listing().sessions(0, 1);
-        assertThat(first.last()).isEqualTo(Bytes.utf8("0000000000000001"));
-        var web = first.items().getFirst();
-        assertThat(web.holds())
-                .extracting(hold -> hold.resourceRequest().name().toString())
+        var first = listing().sessions("", 1);
+        var web = first.rows().getFirst();
+        assertThat(web.key()).isEqualTo(1);
+        assertThat(web.value().lockDelaySeconds()).isEqualTo(3);
+        assertThat(listing().holds(1))
+                .extracting(hold -> hold.resource().name().toString())
                 .containsExactly("a", "b");
-        assertThat(web.holds().getFirst().token()).isEqualTo(coordinationFixture.token(lock("a")));
-        assertThat(web.lockDelaySeconds()).isEqualTo(3);
-        var rest = listing().sessions(1, 9);
+        assertThat(listing().holds(1).getFirst().token()).isEqualTo(coordinationFixture.token(lock("a")));
+        var rest = listing().sessions(first.token(), 9);
         assertThat(rest.last()).isNull();
-        assertThat(rest.items()).singleElement().satisfies(batch -> {
-            assertThat(batch.id()).isEqualTo(2);
-            assertThat(batch.holds()).isEmpty();
-            assertThat(batch.waits())
-                    .extracting(wait -> wait.resourceRequest().name().toString())
-                    .containsExactly("a");
-        });
-        assertThat(listing().label(1)).isEqualTo("web");
-        assertThat(listing().label(9)).isEmpty();
+        assertThat(rest.rows()).extracting(Row::key).containsExactly(2L);
+        assertThat(listing().holds(2)).isEmpty();
+        assertThat(listing().waits(2))
+                .extracting(wait -> wait.resource().name().toString())
+                .containsExactly("a");
+        assertThat(coordinationFixture.look().labelOf(1)).isEqualTo("web");
+        assertThat(coordinationFixture.look().labelOf(9)).isEmpty();
     }
 }

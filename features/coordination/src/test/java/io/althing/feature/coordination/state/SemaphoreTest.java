@@ -3,6 +3,7 @@ package io.althing.feature.coordination.state;
 import static io.althing.feature.coordination.state.CoordinationFixture.permits;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.platform.state.Refusal;
 import org.junit.jupiter.api.Test;
 
 class SemaphoreTest {
@@ -31,9 +32,9 @@ class SemaphoreTest {
     void aSemaphoreMustExistOrBeCreatedByTheRequest() {
         coordinationFixture.open(1);
         assertThat(coordinationFixture.acquire(1, permits("pool", 1)))
-                .isInstanceOfSatisfying(CoordinationResponse.Rejected.class, rejected -> {
-                    assertThat(rejected.reason()).isEqualTo(CoordinationResponse.Reason.SEMAPHORE_NOT_FOUND);
-                    assertThat(rejected.text()).contains("resize it first");
+                .isInstanceOfSatisfying(Refusal.class, rejected -> {
+                    assertThat(rejected.reason()).isEqualTo(CoordinationReason.NO_SEMAPHORE);
+                    assertThat(rejected.message()).contains("resize it first");
                 });
         coordinationFixture.ask(new CoordinationRequest.ResizeSemaphore(permits("pool", 2)));
         assertThat(coordinationFixture.acquire(1, permits("pool", 1))).isInstanceOf(CoordinationResponse.Granted.class);
@@ -44,8 +45,8 @@ class SemaphoreTest {
         coordinationFixture.open(1);
         assertThat(coordinationFixture.acquire(1, OF_THREE, permits("pool", 4)))
                 .isInstanceOfSatisfying(
-                        CoordinationResponse.Rejected.class,
-                        rejected -> assertThat(rejected.text()).contains("has 3 permits, and 4 were requested"));
+                        Refusal.class,
+                        rejected -> assertThat(rejected.message()).contains("has 3 permits, and 4 were requested"));
     }
 
     @Test

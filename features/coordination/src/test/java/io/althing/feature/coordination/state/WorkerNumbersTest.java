@@ -2,6 +2,8 @@ package io.althing.feature.coordination.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.platform.state.Refusal;
+import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import java.util.HashMap;
@@ -18,7 +20,7 @@ class WorkerNumbersTest {
 
     private final CoordinationFixture coordinationFixture = new CoordinationFixture();
 
-    private CoordinationResponse take(long session, int limit) {
+    private ModuleResponse take(long session, int limit) {
         return coordinationFixture.ask(
                 new CoordinationRequest.AcquireWorkerNumber(CoordinationFixture.who(session), POOL, limit));
     }
@@ -27,7 +29,7 @@ class WorkerNumbersTest {
         return ((CoordinationResponse.WorkerNumberGranted) take(session, 1024)).number();
     }
 
-    private CoordinationResponse reserve(long session, int number, long until) {
+    private ModuleResponse reserve(long session, int number, long until) {
         return coordinationFixture.ask(new CoordinationRequest.RenewWorkerNumber(
                 CoordinationFixture.who(session), POOL, number, until, false));
     }
@@ -70,9 +72,9 @@ class WorkerNumbersTest {
     void anExhaustedPoolIsReported() {
         coordinationFixture.open(1, 2);
         take(1, 1);
-        assertThat(take(2, 1)).isInstanceOfSatisfying(CoordinationResponse.Rejected.class, rejected -> {
-            assertThat(rejected.reason()).isEqualTo(CoordinationResponse.Reason.EXHAUSTED);
-            assertThat(rejected.text()).contains("all 1 worker numbers").contains("more worker numbers");
+        assertThat(take(2, 1)).isInstanceOfSatisfying(Refusal.class, rejected -> {
+            assertThat(rejected.reason()).isEqualTo(CoordinationReason.EXHAUSTED);
+            assertThat(rejected.message()).contains("all 1 worker numbers").contains("more worker numbers");
         });
     }
 
@@ -83,12 +85,12 @@ class WorkerNumbersTest {
         coordinationFixture.expire(1);
         assertThat(reserve(1, 0, 1))
                 .isInstanceOfSatisfying(
-                        CoordinationResponse.Rejected.class,
-                        rejected -> assertThat(rejected.reason()).isEqualTo(CoordinationResponse.Reason.SESSION_LOST));
+                        Refusal.class,
+                        rejected -> assertThat(rejected.reason()).isEqualTo(CoordinationReason.SESSION_LOST));
         assertThat(reserve(2, 0, 1))
                 .isInstanceOfSatisfying(
-                        CoordinationResponse.Rejected.class,
-                        rejected -> assertThat(rejected.reason()).isEqualTo(CoordinationResponse.Reason.NOT_HELD));
+                        Refusal.class,
+                        rejected -> assertThat(rejected.reason()).isEqualTo(CoordinationReason.NOT_HELD));
     }
 
     @Test

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.althing.fuzz.Corpus;
+import io.althing.platform.encoding.ValueCodec;
 import io.althing.platform.feature.Features;
+import io.althing.platform.state.RefusalException;
 import io.althing.store.Store;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -14,13 +16,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Coordination requests in the log: every decoded request has exactly one encoding and can be
+/// Coordination requests in the log: every valid request is decoded as it was encoded, and can be
 /// applied without an exception.
 class CoordinationCodecFuzzTest {
-    /// Names for requests about two resources, and about one.
-    private static final List<Bytes> TWO = List.of(Bytes.utf8("a"), Bytes.utf8("b"));
-
-    private static final List<Bytes> ONE = List.of(Bytes.utf8("a"));
+    private static final ValueCodec<CoordinationRequest> CODEC = new ValueCodec<>(CoordinationRequest.class);
 
     static List<byte[]> corpus() {
         return Corpus.of("asks");
@@ -29,18 +28,16 @@ class CoordinationCodecFuzzTest {
     @MethodSource("corpus")
     @FuzzTest
     void whatIsReadIsWrittenAsItWasAndCanBeCarriedOut(byte[] input) {
-        for (List<Bytes> names : List.of(ONE, TWO, List.<Bytes>of())) {
-            CoordinationRequest coordinationRequest;
-            try {
-                coordinationRequest = CoordinationCodec.decode(names, Bytes.wrap(input));
-            } catch (IllegalArgumentException _) {
-                continue;
-            }
-            Command.ModuleRequest moduleRequest = CoordinationCodec.toCommand(coordinationRequest);
-            assertThat(CoordinationCodec.decode(moduleRequest.names(), moduleRequest.request()))
-                    .isEqualTo(coordinationRequest);
-            carryOut(moduleRequest);
+        CoordinationRequest request;
+        Command.ModuleRequest command;
+        try {
+            request = CODEC.decode(Bytes.wrap(input));
+            command = CoordinationModule.MACHINE.command(request);
+        } catch (IllegalArgumentException | RefusalException _) {
+            return;
         }
+        assertThat(CoordinationModule.MACHINE.operationOf(command)).isEqualTo(request);
+        carryOut(command);
     }
 
     /// After a session of the corpus was opened, and after it was closed: nothing is left but
@@ -57,6 +54,15 @@ class CoordinationCodecFuzzTest {
         var left = new CoordinationQueries(store.keys(CoordinationModule.NUMBER)).totals();
         assertThat(left.holds() + left.waiting() + left.sessions()).isZero();
         store.close();
+    }
+
+    @Test
+    void theCorpusHasEveryKindOfRequest() {
+        assertThat(corpus().stream()
+                        .map(each -> CODEC.decode(Bytes.wrap(each)).getClass())
+                        .distinct()
+                        .count())
+                .isEqualTo(CoordinationRequest.class.getPermittedSubclasses().length);
     }
 
     @Test

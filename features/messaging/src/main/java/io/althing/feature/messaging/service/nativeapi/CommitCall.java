@@ -4,9 +4,9 @@ import io.althing.api.v1.CommitRequest;
 import io.althing.api.v1.CommitResponse;
 import io.althing.api.v1.KeyChange;
 import io.althing.api.v1.LockRelease;
-import io.althing.feature.coordination.state.CoordinationCodec;
+import io.althing.feature.coordination.state.CoordinationModule;
+import io.althing.feature.coordination.state.CoordinationReason;
 import io.althing.feature.coordination.state.CoordinationRequest;
-import io.althing.feature.coordination.state.CoordinationResponse;
 import io.althing.feature.coordination.state.OwnerId;
 import io.althing.feature.coordination.state.ResourceRequest;
 import io.althing.feature.coordination.state.ResourceType;
@@ -17,6 +17,7 @@ import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.state.Refusal;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -90,7 +91,7 @@ final class CommitCall {
 
     private static Command release(LockRelease lock) {
         var resource = new ResourceRequest(ResourceType.LOCK, Bytes.utf8(lock.getLock()), ResourceRequest.ALL);
-        return CoordinationCodec.toCommand(new CoordinationRequest.Release(
+        return CoordinationModule.MACHINE.command(new CoordinationRequest.Release(
                 new OwnerId(lock.getClaimant().getSession(), lock.getClaimant().getOwner()),
                 lock.getRequest(),
                 List.of(resource),
@@ -118,10 +119,8 @@ final class CommitCall {
     private static StatusRuntimeException refusal(CommandResult refused) {
         return switch (refused) {
             case CommandResult.Failed(var _, var failure) -> GrpcErrors.of(failure);
-            case CommandResult.ModuleResult(var _, CoordinationResponse.Rejected rejected) ->
-                GrpcErrors.withReason(
-                        Status.FAILED_PRECONDITION.withDescription(rejected.text()),
-                        rejected.reason().name());
+            case CommandResult.ModuleResult(var _, Refusal(CoordinationReason reason, var message)) ->
+                GrpcErrors.withReason(Status.FAILED_PRECONDITION.withDescription(message), reason.name());
             case CommandResult.ModuleResult(var _, var response) -> {
                 try {
                     MessagingAccess.results(response);

@@ -1,0 +1,85 @@
+package io.althing.feature.coordination.service;
+
+import io.althing.feature.coordination.state.CoordinationModule;
+import io.althing.feature.coordination.state.CoordinationRequest;
+import io.althing.node.Member;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.grpc.UnaryResponses;
+import io.althing.platform.read.ChangeFeed;
+import io.althing.platform.read.ReadPermission;
+import io.althing.platform.read.StateAccess;
+import io.althing.platform.waiting.WaitingCall;
+import io.althing.store.auth.Caller;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import io.althing.store.module.KeyspaceView;
+import io.grpc.stub.StreamObserver;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/// Lets unary calls wait for the state. They look at it on the thread that applies the log, because
+/// another thread would take longer to wake up, and could miss a state that does not last.
+final class StateWaits {
+    private final ProtocolContext context;
+    private final StateAccess<CoordinationRequest> access;
+
+    StateWaits(ProtocolContext context) {
+        this.context = context;
+        this.access = context.access(CoordinationModule.MACHINE);
+    }
+
+    /// Passes the latest state to `check` whenever a range may have changed, until the call ends.
+    ///
+    /// @param after the revision up to which the range is known
+    void follow(WaitingCall<?> call, KeyRange range, long after, Consumer<KeyspaceView> check) {
+        Member member = context.member();
+        var listener = ChangeFeed.waking(
+                () -> check.accept(member.store().keys(CoordinationModule.NUMBER)),
+                () -> member.store().revision());
+        var executor = context.waitingCalls().callbackExecutor();
+        call.hold(() -> new ChangeFeed(
+                member.store().watches(CoordinationModule.NUMBER), executor, range, after + 1, listener)::close);
+    }
+
+    /// Serves a call that waits for a condition and changes nothing.
+    ///
+    /// @param name what the caller must be allowed to read
+    /// @param range the keys on which the condition depends
+    /// @param waitMillis 0 does not wait, a negative value waits without limit
+    /// @param response converts the state at the end, whether the condition holds or not
+    <A> void await(
+            Bytes name,
+            KeyRange range,
+            long waitMillis,
+            Function<KeyspaceView, A> response,
+            Predicate<A> isReached,
+            StreamObserver<A> observer) {
+        record First<T>(T response, long revision) {}
+        Caller caller = AuthenticationInterceptor.currentCaller();
+        var permission = ReadPermission.of(name);
+        var call = context.waitingCalls().movable(observer, context.member().metrics().conditionWaits);
+        Consumer<A> respond = last -> UnaryResponses.checked(call, () -> {
+            access.require(caller, permission);
+            call.onNext(last);
+        });
+        access.read(caller, permission, keys -> new First<>(response.apply(keys), keys.revision()))
+                .whenComplete((first, failure) -> {
+                    if (failure != null) {
+                        call.onError(GrpcErrors.of(failure));
+                    } else if (waitMillis == 0 || isReached.test(first.response)) {
+                        call.onNext(first.response);
+                    } else {
+                        follow(call, range, first.revision, keys -> {
+                            A now = response.apply(keys);
+                            if (isReached.test(now)) {
+                                respond.accept(now);
+                            }
+                        });
+                        call.setTimeout(waitMillis, () -> respond.accept(access.readNow(response)));
+                    }
+                });
+    }
+}
