@@ -30,7 +30,7 @@ final class RegistryNames {
     private final KeyspaceView keys;
     private final TreeSet<Bytes> names = new TreeSet<>();
 
-    // What the request has registered so far. These maps are never iterated.
+    // What the request has registered so far.
     private final Map<InstanceId, String> services = new LinkedHashMap<>();
     private final Map<CheckId, String> instances = new LinkedHashMap<>();
 

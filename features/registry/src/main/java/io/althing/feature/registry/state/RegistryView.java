@@ -67,12 +67,12 @@ public final class RegistryView {
         return keys.revision();
     }
 
-    /// The key that a caller must be allowed to read or write for a service and its instances.
+    /// Returns the key that a caller must be allowed to read or write for a service and its instances.
     public static Bytes serviceName(String service) {
         return Bytes.utf8("service/" + service);
     }
 
-    /// The key that a caller must be allowed to read or write for a node.
+    /// Returns the key that a caller must be allowed to read or write for a node.
     public static Bytes nodeName(String node) {
         return Bytes.utf8("node/" + node);
     }
@@ -86,7 +86,7 @@ public final class RegistryView {
         return row == null ? null : Registered.of(row);
     }
 
-    /// All services with the tags of their instances.
+    /// Returns all services with the tags of their instances.
     public SortedMap<String, SortedSet<String>> services() {
         var services = new TreeMap<String, SortedSet<String>>();
         SERVICES.all().keys(keys, ALL).forEach(name -> services.put(name, new TreeSet<>()));
@@ -96,15 +96,16 @@ public final class RegistryView {
         return services;
     }
 
-    /// The instances of a service, whatever their state and health.
+    /// Returns the instances of a service, whatever their state and health.
     public List<Registered<ServiceInstance>> instances(String service) {
         return INSTANCES.where(service).rows(keys, ALL).stream()
                 .map(Registered::of)
                 .toList();
     }
 
-    /// The names of the services that equal a name if the case of ASCII letters is ignored, as Consul
-    /// and DNS ignore it. The latest [#revisionOfService] of these grows when one comes or goes.
+    /// Returns the names of the services that equal a name if the case of ASCII letters is ignored,
+    /// as Consul and DNS ignore it. The latest [#revisionOfService] of these grows when one comes
+    /// or goes.
     public List<String> spellingsOfService(String name) {
         return SERVICE_SPELLINGS
                 .where(RegistryTables.foldService(name))
@@ -114,7 +115,8 @@ public final class RegistryView {
                 .toList();
     }
 
-    /// The name itself if there is such a node or none in any case; else that of a node in another case.
+    /// Returns the name itself if there is such a node or none in any case; else that of a node in
+    /// another case.
     public String spellingOfNode(String name) {
         var other = NODES.contains(keys, name)
                 ? null
@@ -148,7 +150,7 @@ public final class RegistryView {
                 .toList();
     }
 
-    /// The number of [#instancesOn], without reading them.
+    /// Returns the number of [#instancesOn], without reading them.
     public int instanceCountOn(String node) {
         return INSTANCE_NAMES.where(node).count(keys);
     }
@@ -158,7 +160,7 @@ public final class RegistryView {
         return row == null ? null : Registered.of(row);
     }
 
-    /// All checks on a node: its own and those of its instances.
+    /// Returns all checks on a node: its own and those of its instances.
     public List<Registered<Check>> checks(String node) {
         return checks(CHECKS.where(node));
     }
@@ -167,12 +169,12 @@ public final class RegistryView {
         return checks(CHECKS.all());
     }
 
-    /// The checks of a node itself, without those of its instances.
+    /// Returns the checks of a node itself, without those of its instances.
     public List<Registered<Check>> checksOfNode(String node) {
         return checks(CHECKS.where(node, ""));
     }
 
-    /// The checks of one instance, without those of its node.
+    /// Returns the checks of one instance, without those of its node.
     public List<Registered<Check>> checks(InstanceId id) {
         return checks(CHECKS.where(id.node(), id.name()));
     }
@@ -191,7 +193,7 @@ public final class RegistryView {
         return row == null ? null : CheckRecord.registered(row);
     }
 
-    /// The checks that members run, rather than agents or the owner of the instance.
+    /// Returns the checks that members run, rather than agents or the owner of the instance.
     public List<Check> checksToRun() {
         return CHECKS_TO_RUN.all().keys(keys, ALL).stream()
                 .sorted(Comparator.comparing(CheckKey::node).thenComparing(CheckKey::name))
@@ -199,7 +201,7 @@ public final class RegistryView {
                 .toList();
     }
 
-    /// The members that run checks, by id.
+    /// Returns the members that run checks, by id.
     public List<Long> checkRunners() {
         return RUNNERS.all().keys(keys, ALL);
     }
@@ -208,8 +210,9 @@ public final class RegistryView {
         return RUNNERS.all().range();
     }
 
-    /// The lease whose renewal keeps a check of the kind [CheckKind#TTL] from becoming critical; 0 if
-    /// there is none, as for one that was reported critical or is overdue: then report the health.
+    /// Returns the lease whose renewal keeps a check of the kind [CheckKind#TTL] from becoming
+    /// critical; 0 if there is none, as for one that was reported critical or is overdue: then
+    /// report the health.
     public long ttlLease(CheckId id) {
         var row = RegistryTables.findCheck(id, keys);
         return row != null
@@ -219,19 +222,19 @@ public final class RegistryView {
                 : 0;
     }
 
-    /// Whether a check stays critical, whatever is reported, as it became critical 5 times in a minute.
-    /// This ends a minute after the last failure.
+    /// Returns whether a check stays critical, whatever is reported, as it became critical 5 times
+    /// in a minute. This ends a minute after the last failure.
     public boolean isFlapping(CheckId id) {
         return FlapDamping.isFlapping(id, keys);
     }
 
-    /// The state that an instance has if its owner registers it as UP: another one if an operator has
-    /// taken it out of use.
+    /// Returns the state that an instance has if its owner registers it as UP: another one if an
+    /// operator has taken it out of use.
     public InstanceState stateWhenUp(Instance instance) {
         return InstanceWriter.effectiveState(InstanceKey.of(instance), InstanceState.UP, keys);
     }
 
-    /// The members whose subscribers all know that the instance is draining.
+    /// Returns the members whose subscribers all know that the instance is draining.
     public List<Long> drainConfirmations(InstanceId id) {
         return DRAINS.where(id).keys(keys, ALL).stream().map(Drain::member).toList();
     }
@@ -241,7 +244,7 @@ public final class RegistryView {
         return DRAINS.where(id).range();
     }
 
-    /// The last change of an instance of the service, of its nodes or of their checks. It keeps
+    /// Returns the last change of an instance of the service, of its nodes or of their checks. It keeps
     /// growing when the last instance is removed.
     public long revisionOfService(String service) {
         // A service without instances has no key, and its last change was one of the set of services.
@@ -253,7 +256,7 @@ public final class RegistryView {
         return SERVICES.where(service).range();
     }
 
-    /// The last change of a node, its instances or their checks.
+    /// Returns the last change of a node, its instances or their checks.
     public long revisionOfNode(String node) {
         long revision = revision(NODE_CHANGES, node);
         return revision == 0 ? revisionOfNodes() : revision;
@@ -263,7 +266,7 @@ public final class RegistryView {
         return NODE_CHANGES.where(node).range();
     }
 
-    /// The last change of the set of services or their tags.
+    /// Returns the last change of the set of services or their tags.
     public long revisionOfServices() {
         return revision(CHANGES, Subject.SET_OF_SERVICES);
     }
@@ -272,7 +275,7 @@ public final class RegistryView {
         return CHANGES.where(Subject.SET_OF_SERVICES).range();
     }
 
-    /// The last change of the description of any node.
+    /// Returns the last change of the description of any node.
     public long revisionOfNodes() {
         return revision(CHANGES, Subject.ANY_NODE);
     }
@@ -281,7 +284,7 @@ public final class RegistryView {
         return CHANGES.where(Subject.ANY_NODE).range();
     }
 
-    /// The last change of any check.
+    /// Returns the last change of any check.
     public long revisionOfChecks() {
         return revision(CHANGES, Subject.ANY_CHECK);
     }
@@ -290,7 +293,7 @@ public final class RegistryView {
         return CHANGES.where(Subject.ANY_CHECK).range();
     }
 
-    /// The last change of the definitions of [#checksToRun]. Health and output do not count.
+    /// Returns the last change of the definitions of [#checksToRun]. Health and output do not count.
     public long revisionOfChecksToRun() {
         return revision(CHANGES, Subject.DEFINITIONS_TO_RUN);
     }
@@ -305,8 +308,8 @@ public final class RegistryView {
     /// @param instance without a name for a node itself
     public record Changed(String service, InstanceId instance) {}
 
-    /// Finds out what a change of the registry concerns: a node or its own checks, or an instance or its
-    /// checks. Returns null for keys that only follow from these.
+    /// Finds out what a change of the registry concerns: a node or its own checks, or an instance
+    /// or its checks. Returns null for keys that only follow from these.
     public static @Nullable Changed changed(Bytes key) {
         if (INSTANCES.has(key)) {
             InstanceKey instance = INSTANCES.keyOf(key);

@@ -7,7 +7,6 @@ import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.CheckKind;
 import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.InstanceId;
-import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.registry.state.model.TaggedAddress;
 import io.althing.platform.encoding.ValueCodec;
 
@@ -19,18 +18,13 @@ final class RequestLimits {
     private static final int PORT_MAX = 0xFFFF;
     private static final int WEIGHT_MAX = 0xFFFF;
 
-    // They measure the size of records.
-    private static final ValueCodec<Node> NODE = new ValueCodec<>(Node.class);
-    private static final ValueCodec<Instance> INSTANCE = new ValueCodec<>(Instance.class);
-    private static final ValueCodec<Check> CHECK = new ValueCodec<>(Check.class);
-
     private RequestLimits() {}
 
     static void check(RegistryOperation operation) {
         switch (operation) {
             case RegistryOperation.PutNode(var node, var _) -> {
                 checkName(node.name());
-                checkSize(NODE.encode(node).bytes().length(), node.name());
+                checkSize(ValueCodec.sizeOf(node), node.name());
             }
             case RegistryOperation.DeleteNode(var node, var _) -> checkName(node);
             case RegistryOperation.PutInstance put -> checkInstance(put.instance());
@@ -71,7 +65,7 @@ final class RequestLimits {
             // Tags may be empty and have line breaks.
             require(tag.indexOf(0) < 0, tag);
         }
-        checkSize(INSTANCE.encode(instance).bytes().length(), id.name());
+        checkSize(ValueCodec.sizeOf(instance), id.name());
     }
 
     private static void checkCheck(Check check) {
@@ -82,7 +76,7 @@ final class RequestLimits {
         }
         CheckDefinition definition = check.definition();
         require(definition.kind() != CheckKind.TTL || !definition.interval().isZero(), id.name());
-        checkSize(CHECK.encode(check).bytes().length(), id.name());
+        checkSize(ValueCodec.sizeOf(check), id.name());
     }
 
     private static void checkId(InstanceId id) {
