@@ -104,7 +104,8 @@ public final class ApolloApi {
     private static ApiResponse errorOf(HttpExchange exchange, Throwable error) {
         Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
         return switch (cause) {
-            case StatusRuntimeException e ->
+            case StatusRuntimeException e
+            when e.getStatus().getCode() != Status.Code.INTERNAL ->
                 error(
                         HttpStatus.of(e.getStatus().getCode()),
                         String.valueOf(e.getStatus().getDescription()));

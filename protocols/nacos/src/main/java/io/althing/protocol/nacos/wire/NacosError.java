@@ -17,7 +17,8 @@ public record NacosError(int code, String text) {
             cause = cause.getCause();
         }
         return switch (cause) {
-            case StatusRuntimeException refusal -> {
+            case StatusRuntimeException refusal
+            when refusal.getStatus().getCode() != Status.Code.INTERNAL -> {
                 String text = refusal.getStatus().getDescription();
                 yield new NacosError(code(refusal.getStatus().getCode()), text == null ? refusal.toString() : text);
             }

@@ -42,6 +42,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -59,7 +60,6 @@ class RequestsTest {
     @AfterEach
     void close() {
         naming.close();
-
         context.close();
         member.close();
     }
@@ -145,7 +145,7 @@ class RequestsTest {
     }
 
     @Test
-    void aClientHearsOfItsFilesThoughItMayNotReadOneOfThem() throws Exception {
+    void aClientHearsOnlyOfTheFilesThatItMayRead() throws Exception {
         var file = configs.namespace("", "a", "x");
         await(configs.publish(ROOT, file, new Publication("1", "", "", "", "", "", "", "")));
         var permission = KeyRange.single(ConfigPermission.RELEASES.key(file));
@@ -169,6 +169,13 @@ class RequestsTest {
         assertThat(response.getChangedConfigs()).hasSize(1);
         assertThat(response.getChangedConfigs().getFirst().getGroup()).isEqualTo("a");
         assertThat(requests.listenerCount()).isEqualTo(1);
+
+        member.write(new AuthChange.RevokeRole("ann", "reader").onBehalfOf(ROOT), _ -> {});
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        while (requests.listenerCount() > 0) {
+            assertThat(System.nanoTime()).isLessThan(end);
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+        }
     }
 
     @Test

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// What a user with few permissions gets.
-class ConfigsServiceTest {
+class ListAndWatchPermissionsTest {
     private static final Caller ROOT = Caller.of("root");
     private static final Caller ANN = Caller.of("ann");
     private static final NamespaceId ORDERS = NamespaceId.of("orders", "application");
