@@ -97,6 +97,7 @@ public final class Schema {
         switch (shape) {
             case ScalarShape _ -> {}
             case ListShape list -> describe(list.element());
+            case LazyListShape list -> describe(list.element());
             case MapShape map -> {
                 describe(map.key());
                 describe(map.value());
@@ -127,7 +128,7 @@ public final class Schema {
     private String describeKey(Shape shape) {
         return switch (shape) {
             case ScalarShape.DOUBLE, ScalarShape.DURATION -> throw KeyCodec.unfit(shape);
-            case ListShape _, MapShape _ -> throw KeyCodec.unfit(shape);
+            case ListShape _, LazyListShape _, MapShape _ -> throw KeyCodec.unfit(shape);
             case ScalarShape _ -> shape.toString();
             case RecordShape record -> {
                 addType(record.type);

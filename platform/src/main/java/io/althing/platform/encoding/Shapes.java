@@ -140,6 +140,12 @@ final class Shapes {
         var components = new ArrayList<RecordShape.Component>();
         for (RecordComponent each : type.getRecordComponents()) {
             Shape shape = of(each.getGenericType());
+            if (each.isAnnotationPresent(Lazy.class)) {
+                if (!(shape instanceof ListShape list) || list.isSet()) {
+                    throw unfit(type, "only a list can be @Lazy");
+                }
+                shape = new LazyListShape(list.element());
+            }
             boolean isNullable = each.getAnnotatedType().isAnnotationPresent(Nullable.class);
             Object absent = isNullable ? null : shape.defaultValue();
             if (absent == null && !isNullable && since(each) > FeatureLevel.FIRST) {

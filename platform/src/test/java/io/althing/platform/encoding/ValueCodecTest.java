@@ -128,6 +128,23 @@ class ValueCodecTest {
                 .hasMessageContaining("has the field 3, which this build does not know");
     }
 
+    record Palette(@Lazy List<Colour> colours, String name) {}
+
+    record LaterPalette(@Lazy List<LaterColour> colours, String name) {}
+
+    @Test
+    void aLazyListDecodesOnlyTheElementsThatAreRead() {
+        var later = new LaterPalette(List.of(LaterColour.BLUE, LaterColour.RED), "flag");
+        var codec = new ValueCodec<>(LaterPalette.class);
+        Encoded encoded = codec.encode(later);
+
+        assertThat(encoded.level()).isEqualTo(2);
+        assertThat(codec.decode(encoded.bytes())).isEqualTo(later);
+        Palette earlier = new ValueCodec<>(Palette.class).decode(encoded.bytes());
+        assertThat(earlier.colours().get(1)).isEqualTo(Colour.RED);
+        assertThatThrownBy(() -> earlier.colours().get(0)).hasMessageContaining("does not know");
+    }
+
     @Test
     void constantsCanBeReorderedAndRenamed() {
         var earlier = new ValueCodec<>(Colour.class);

@@ -27,6 +27,11 @@ public final class ByteReader {
         return position;
     }
 
+    /// Returns another reader of the same bytes, which begins at a [#position].
+    public ByteReader at(int from) {
+        return new ByteReader(array, from, end);
+    }
+
     public int readByte() {
         need(1);
         return array[position++] & 0xFF;

@@ -1,0 +1,53 @@
+package io.althing.platform.encoding;
+
+import io.althing.store.data.ByteReader;
+import io.althing.store.data.Bytes;
+import java.util.AbstractList;
+import java.util.List;
+
+/// A [Lazy] list: the count, then each element after its length.
+record LazyListShape(Shape element) implements Shape {
+    @Override
+    public void write(Object value, Encoder out) {
+        List<?> elements = (List<?>) value;
+        out.bytes.writeVarint(elements.size());
+        var one = new Encoder(out.isValidating);
+        for (Object each : elements) {
+            one.bytes.clear();
+            element.write(each, one);
+            out.bytes.writeBytes(Bytes.wrap(one.bytes.toByteArray()));
+        }
+        out.uses(one.level);
+    }
+
+    @Override
+    public Object read(ByteReader in) {
+        int[] positions = new int[in.readCount()];
+        for (int i = 0; i < positions.length; i++) {
+            int length = in.readCount();
+            positions[i] = in.position();
+            in.skip(length);
+        }
+        return new AbstractList<>() {
+            @Override
+            public Object get(int index) {
+                return element.read(in.at(positions[index]));
+            }
+
+            @Override
+            public int size() {
+                return positions.length;
+            }
+        };
+    }
+
+    @Override
+    public Object defaultValue() {
+        return List.of();
+    }
+
+    @Override
+    public String toString() {
+        return "lazy list<" + element + ">";
+    }
+}
