@@ -1,8 +1,13 @@
 package io.althing.feature.messaging;
 
+import io.althing.feature.messaging.service.SenderChecks;
 import io.althing.feature.messaging.service.nativeapi.MessagingService;
 import io.althing.feature.messaging.state.MessagingModule;
+import io.althing.feature.messaging.state.MessagingOperation;
+import io.althing.feature.messaging.state.MessagingReader;
+import io.althing.feature.messaging.state.MessagingRequest;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
@@ -20,7 +25,19 @@ public final class MessagingFeature implements Feature {
 
     @Override
     public List<StateMachineModule> stateMachines() {
-        return List.of(new MessagingModule());
+        return List.of(MessagingModule.MACHINE);
+    }
+
+    @Override
+    public List<ControllerSpec> controllers() {
+        return List.of(
+                ControllerSpec.whenDue(
+                        "due-messages",
+                        MessagingModule.MACHINE,
+                        MessagingReader.changesOfDue(),
+                        keys -> new MessagingReader(keys).nextDueMillis(),
+                        MessagingRequest.of(new MessagingOperation.RunDue())),
+                ControllerSpec.atEveryMember("sender-checks", SenderChecks::new));
     }
 
     @Override

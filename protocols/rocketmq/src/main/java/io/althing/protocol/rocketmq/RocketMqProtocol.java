@@ -12,7 +12,6 @@ import io.althing.protocol.rocketmq.client.AccessKeyPage;
 import io.althing.protocol.rocketmq.client.ClientSessions;
 import io.althing.protocol.rocketmq.client.ClientSettings;
 import io.althing.protocol.rocketmq.client.RocketMqAuthenticator;
-import io.althing.protocol.rocketmq.client.TransactionChecks;
 import io.althing.protocol.rocketmq.message.DeliveryRequests;
 import io.althing.protocol.rocketmq.message.OffsetRequests;
 import io.althing.protocol.rocketmq.message.PullRequests;
@@ -32,7 +31,7 @@ final class RocketMqProtocol implements Protocol {
     private static final long CHECKS_MILLIS = 1_000;
 
     private final ClientSessions sessions;
-    private final MessagingService service;
+    private final RocketMqService service;
     private final ServerServiceDefinition definition;
     private final AccessKeyPage accessKeys;
     private final ScheduledFuture<?> checks;
@@ -42,7 +41,7 @@ final class RocketMqProtocol implements Protocol {
         var access = MessagingAccess.of(context);
         var settings = new ClientSettings(access);
         this.sessions = new ClientSessions(access, settings);
-        this.service = new MessagingService(
+        this.service = new RocketMqService(
                 new RocketMqAuthenticator(context.member(), InstantSource.system()),
                 sessions,
                 new TopicRoutes(access, createsTopics),
@@ -56,16 +55,9 @@ final class RocketMqProtocol implements Protocol {
                 RocketMqAuthenticator.interceptor(),
                 new CatchUpInterceptor(new GrpcMethodPolicy() {}, context.member(), context.modulesReady()));
         this.accessKeys = new AccessKeyPage(context);
-        var transactions = new TransactionChecks(access, sessions, clock);
+        access.producers().findIn(sessions::producers);
         this.checks = context.timers()
-                .scheduleWithFixedDelay(
-                        () -> {
-                            transactions.run();
-                            sessions.endSilent();
-                        },
-                        CHECKS_MILLIS,
-                        CHECKS_MILLIS,
-                        TimeUnit.MILLISECONDS);
+                .scheduleWithFixedDelay(sessions::endSilent, CHECKS_MILLIS, CHECKS_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     @Override

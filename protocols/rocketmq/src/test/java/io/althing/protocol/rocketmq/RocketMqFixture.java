@@ -10,6 +10,7 @@ import apache.rocketmq.v2.MessagingServiceGrpc.MessagingServiceBlockingStub;
 import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.SystemProperties;
 import com.google.protobuf.ByteString;
+import io.althing.feature.messaging.MessagingFeature;
 import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.model.Topic;
@@ -17,6 +18,7 @@ import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.SoloMember;
 import io.althing.platform.TestOptions;
+import io.althing.platform.controller.ControllerContext;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Server;
@@ -45,13 +47,16 @@ final class RocketMqFixture implements AutoCloseable {
 
     RocketMqFixture(boolean createsTopics) throws Exception {
         protocol = new RocketMqProtocol(context, createsTopics);
+        context.controllers().start("messaging", new MessagingFeature().controllers());
         String name = UUID.randomUUID().toString();
         var builder = InProcessServerBuilder.forName(name).directExecutor();
         protocol.grpcEndpoints().getFirst().services().forEach(builder::addService);
         server = builder.build().start();
         channel = InProcessChannelBuilder.forName(name).build();
         MessagingAccess.of(context)
-                .sendAsMember(new MessagingOperation.SaveTopic(Topic.of("orders", TopicType.ANY), true))
+                .send(
+                        ControllerContext.MEMBER,
+                        new MessagingOperation.SaveTopic(Topic.of("orders", TopicType.ANY), true))
                 .get(60, TimeUnit.SECONDS);
     }
 

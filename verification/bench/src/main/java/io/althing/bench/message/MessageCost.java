@@ -57,7 +57,7 @@ public final class MessageCost implements AutoCloseable {
 
     private MessageCost(Path folder) {
         this.store = Store.open(
-                new RocksDbDirectory(folder.resolve("store")).open(), StateMachineModules.of(new MessagingModule()));
+                new RocksDbDirectory(folder.resolve("store")).open(), StateMachineModules.of(MessagingModule.MACHINE));
         apply(new MessagingOperation.SaveTopic(Topic.of(TOPIC, TopicType.ANY), true));
     }
 
@@ -97,10 +97,10 @@ public final class MessageCost implements AutoCloseable {
     /// Applies one log entry with a request for each operation.
     private List<Result> apply(List<? extends MessagingOperation> operations) {
         List<Command> commands = operations.stream()
-                .<Command>map(each -> MessagingRequest.of(nowMillis, each).command())
+                .<Command>map(each -> MessagingModule.MACHINE.command(MessagingRequest.of(each)))
                 .toList();
         long from = threads.getCurrentThreadCpuTime();
-        List<CommandResult> results = store.apply(1, ++index, commands);
+        List<CommandResult> results = store.apply(1, ++index, nowMillis, commands);
         store.publish();
         long nanos = threads.getCurrentThreadCpuTime() - from;
         sumNanos += nanos;
@@ -110,7 +110,7 @@ public final class MessageCost implements AutoCloseable {
 
     private static Result result(CommandResult result) {
         if (result instanceof CommandResult.ModuleResult module
-                && module.response() instanceof MessagingResponse.Done done) {
+                && module.response() instanceof MessagingResponse done) {
             return done.results().getFirst();
         }
         throw new IllegalStateException("refused: " + result);

@@ -1,5 +1,6 @@
 package io.althing.compatibility.rocketmq;
 
+import io.althing.feature.messaging.state.MessagingModule;
 import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingRequest;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
@@ -88,8 +89,7 @@ public final class ClusterCommands implements UnaryOperator<String> {
     }
 
     private String send(MessagingOperation operation) throws Exception {
-        Command request =
-                MessagingRequest.of(System.currentTimeMillis(), operation).onBehalfOf(Caller.of(User.ROOT));
+        Command request = MessagingModule.MACHINE.command(Caller.of(User.ROOT), MessagingRequest.of(operation));
         var applied = new CompletableFuture<Object>();
         cluster.member(cluster.leader()).write(request, applied::complete);
         return applied.get(60, TimeUnit.SECONDS).toString();

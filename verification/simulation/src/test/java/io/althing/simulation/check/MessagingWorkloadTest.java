@@ -9,6 +9,7 @@ import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingReader;
 import io.althing.feature.messaging.state.MessagingRequest;
 import io.althing.feature.messaging.state.MessagingResponse;
+import io.althing.feature.messaging.state.model.PreparedMessage;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.simulation.run.TraceListener;
 import io.althing.simulation.script.Randomness;
@@ -16,41 +17,44 @@ import io.althing.store.Store;
 import io.althing.store.StoreView;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.ModuleResponse;
 import io.althing.store.engine.MemoryDirectory;
 import io.althing.store.module.StateMachineModules;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Messages on one store: many more than a simulated cluster delivers in the same time. For some time
-/// there are two leaders, clocks are hours apart, and requests or their responses are lost.
+/// Messages on one store: many more than a simulated cluster delivers in the same time. Requests or
+/// their responses are lost.
 class MessagingWorkloadTest implements MessagingMembers {
     private static final long SECOND = 1_000_000_000L;
-    private static final long CLOCK_DIFFERENCE_MILLIS = 3_600_000;
     private static final int PRODUCERS = 4;
     private static final int REQUESTS_PER_CHECK = 32;
 
-    private final MessagingModule module = new MessagingModule();
+    private final MessagingModule module = MessagingModule.MACHINE;
     private final Store store = Store.open(new MemoryDirectory().open(), StateMachineModules.of(module));
     private SimScheduler scheduler = new SimScheduler(new Randomness(0), TraceListener.NONE);
     private RandomGenerator random = scheduler.randomness().of("requests", 0);
     private double lostShare = 0.02;
     private long index;
 
-    @Override
-    public SortedMap<Long, StoreView> leaders() {
-        var leaders = new TreeMap<Long, StoreView>();
-        long second = scheduler.nowNanos() / SECOND;
-        leaders.put(1 + second / 7 % 3, store);
-        if (second % 7 == 0) {
-            leaders.put(1 + (second / 7 + 2) % 3, store);
+    /// Sends what controllers would: there is no member here that could run them.
+    private void runDue(MessagingWorkload workload) {
+        if (reader().nextDueMillis() <= nowMillis()) {
+            write(0, new MessagingOperation.RunDue(), _ -> {});
         }
-        return leaders;
+        for (PreparedMessage each :
+                reader().dueChecks(nowMillis(), _ -> true, "", 5).messages()) {
+            write(0, new MessagingOperation.TakeCheck(each.id(), each.checks()), response -> {
+                if (response instanceof MessagingResponse) {
+                    workload.producerAt(1).ask(each);
+                }
+            });
+        }
+        scheduler.after(SECOND / 20, () -> runDue(workload));
     }
 
     @Override
@@ -59,20 +63,22 @@ class MessagingWorkloadTest implements MessagingMembers {
     }
 
     @Override
-    public long nowMillis(long member) {
+    public long nowMillis() {
         return scheduler.nowMillis();
     }
 
     @Override
-    public void write(
-            int client, long member, MessagingOperation operation, Consumer<@Nullable MessagingResponse> then) {
-        long through = member == ANY ? random.nextInt(1, 4) : member;
+    public void write(int client, MessagingOperation operation, Consumer<@Nullable ModuleResponse> then) {
         double fault = random.nextDouble() / lostShare;
         long delayNanos = random.nextLong(random.nextInt(50) == 0 ? 3 * SECOND : SECOND / 50);
-        var command = MessagingRequest.of(scheduler.nowMillis() + through * CLOCK_DIFFERENCE_MILLIS, operation)
-                .command();
+        var command = module.command(MessagingRequest.of(operation));
         scheduler.after(delayNanos, () -> {
             var response = fault < 1 ? null : apply(command);
+            // A consumer waits for a rejected message only for a moment, which the regular checks can miss.
+            if (operation instanceof MessagingOperation.Reject
+                    || operation instanceof MessagingOperation.Take take && take.isWaiting()) {
+                module.checkInvariants(store.keys(MessagingModule.NUMBER));
+            }
             scheduler.after(SECOND / 100, () -> then.accept(fault < 2 ? null : response));
         });
     }
@@ -84,14 +90,14 @@ class MessagingWorkloadTest implements MessagingMembers {
         scheduler.after(SECOND / 100, () -> then.accept(true));
     }
 
-    private @Nullable MessagingResponse apply(Command command) {
+    private @Nullable ModuleResponse apply(Command command) {
         var result =
                 store.apply(1, ++index, scheduler.nowMillis(), List.of(command)).getFirst();
         store.publish();
         if (index % REQUESTS_PER_CHECK == 0) {
             module.checkInvariants(store.keys(MessagingModule.NUMBER));
         }
-        return result instanceof CommandResult.ModuleResult ofModule ? (MessagingResponse) ofModule.response() : null;
+        return result instanceof CommandResult.ModuleResult ofModule ? ofModule.response() : null;
     }
 
     private MessagingReader reader() {
@@ -105,6 +111,7 @@ class MessagingWorkloadTest implements MessagingMembers {
         random = scheduler.randomness().of("requests", 0);
         var workload = new MessagingWorkload(scheduler, this, SECOND / 3);
         workload.start(PRODUCERS);
+        runDue(workload);
         scheduler.run(15 * SECOND, () -> {}, () -> false);
         workload.calm();
         lostShare = 1e-9;

@@ -3,9 +3,8 @@ package io.althing.feature.messaging.service;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.grpc.GrpcErrors;
-import io.althing.store.auth.Caller;
-import io.althing.store.auth.User;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import java.time.Duration;
@@ -49,7 +48,7 @@ public final class ConsumerLease implements AutoCloseable {
         long id = member.randomId();
         currentId = id;
         var granted = new CompletableFuture<Long>();
-        var command = new Command.GrantLease(id, TTL).onBehalfOf(Caller.of(User.ROOT));
+        var command = new Command.GrantLease(id, TTL).onBehalfOf(ControllerContext.MEMBER);
         member.write(command, outcome -> {
             switch (outcome) {
                 case Outcome.Answered<CommandResult>(CommandResult.Failed(var _, var failure)) ->
@@ -96,7 +95,7 @@ public final class ConsumerLease implements AutoCloseable {
     }
 
     private void revoke(long id) {
-        member.write(new Command.RevokeLease(id).onBehalfOf(Caller.of(User.ROOT)), _ -> {});
+        member.write(new Command.RevokeLease(id).onBehalfOf(ControllerContext.MEMBER), _ -> {});
     }
 
     /// Stops renewing the lease: the consumer can acknowledge its messages until the lease expires, such

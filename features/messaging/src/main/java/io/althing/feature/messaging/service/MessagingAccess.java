@@ -5,34 +5,33 @@ import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingOperation.StopWaiting;
 import io.althing.feature.messaging.state.MessagingOperation.Take;
 import io.althing.feature.messaging.state.MessagingReader;
+import io.althing.feature.messaging.state.MessagingRefusal;
 import io.althing.feature.messaging.state.MessagingRequest;
 import io.althing.feature.messaging.state.MessagingResponse;
 import io.althing.feature.messaging.state.MessagingResponse.Result;
 import io.althing.feature.messaging.state.model.Delivery;
+import io.althing.feature.messaging.state.model.MessagingNames;
 import io.althing.node.Member;
-import io.althing.node.Outcome;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.grpc.GrpcErrors;
-import io.althing.platform.grpc.ModuleRequests;
-import io.althing.store.StoreView;
+import io.althing.platform.read.Consistency;
+import io.althing.platform.read.Observed;
+import io.althing.platform.read.Observer;
+import io.althing.platform.read.ReadPermission;
+import io.althing.platform.read.StateAccess;
+import io.althing.platform.waiting.WaitingCall;
 import io.althing.store.auth.Caller;
-import io.althing.store.auth.User;
-import io.althing.store.command.Command;
-import io.althing.store.command.ModuleResponse;
-import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
-import io.althing.store.module.VersionCompactedException;
+import io.althing.store.module.KeyspaceView;
 import io.grpc.StatusRuntimeException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Sends and receives messages on behalf of callers. One for each member: all protocols share it. Any
@@ -41,8 +40,6 @@ import org.jspecify.annotations.Nullable;
 /// A future that fails has a [StatusRuntimeException]. Protocols without gRPC translate it;
 /// [GrpcErrors#reason] returns the reason for programs.
 public final class MessagingAccess implements AutoCloseable {
-    private static final int READERS = 2;
-
     /// Of the quota of the cluster: the rest is for all other data.
     private static final int QUOTA_PERCENT = 80;
 
@@ -50,68 +47,69 @@ public final class MessagingAccess implements AutoCloseable {
     private static final int RANDOM_BITS = 21;
 
     /// Longer than a request can be under way.
-    private static final int GIVE_BACK_AGAIN_SECONDS = 15;
+    private static final long GIVE_BACK_AGAIN_MILLIS = 15_000;
 
-    private static final String NO_SUCH_LEASE = MessagingResponse.Reason.NO_SUCH_LEASE.name();
+    private static final String NO_SUCH_LEASE = MessagingRefusal.NO_SUCH_LEASE.name();
 
     private final ProtocolContext context;
     private final Member member;
     private final InstantSource clock;
-    private final ExecutorService readers;
-    private final DueMessages dueMessages;
+    private final StateAccess<MessagingRequest> state;
     private final ConsumerLease waitingRequests;
+    private final ConnectedProducers producers = new ConnectedProducers();
     private final WaitingCallMetrics waits = new WaitingCallMetrics();
 
-    private MessagingAccess(ProtocolContext context, InstantSource clock) {
+    private MessagingAccess(ProtocolContext context) {
         this.context = context;
         this.member = context.member();
-        this.clock = clock;
-        this.readers = Executors.newFixedThreadPool(READERS, context.threads("message-reads"));
-        this.dueMessages = new DueMessages(context, clock);
+        this.clock = member.clusterClock();
+        this.state = context.access(MessagingModule.MACHINE);
         this.waitingRequests = new ConsumerLease(context);
         context.waitingCalls().register("messages", waits);
-        dueMessages.start();
+        context.provide(ConnectedProducers.class, producers);
     }
 
-    /// Returns the one of this member.
+    /// Returns this member's instance.
     public static MessagingAccess of(ProtocolContext context) {
-        return context.shared(
-                MessagingAccess.class,
-                _ -> new MessagingAccess(context, context.member().clusterClock()));
+        return context.shared(MessagingAccess.class, MessagingAccess::new);
+    }
+
+    public ConnectedProducers producers() {
+        return producers;
     }
 
     /// All operations take effect in one revision, or none.
     ///
     /// @return a result for each of them; fails with the reason of a refusal
     public CompletableFuture<List<Result>> send(Caller caller, MessagingOperation... operations) {
-        MessagingRequest request;
+        var request = MessagingRequest.of(operations);
         try {
-            request = MessagingRequest.of(clock.millis(), operations);
-            checkSpace(request);
-        } catch (IllegalArgumentException | StatusRuntimeException e) {
+            admit(request);
+        } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(GrpcErrors.of(e));
         }
-        return send(member, request.onBehalfOf(caller));
+        return state.write(caller, request, MessagingResponse.class).thenApply(MessagingResponse::results);
     }
 
-    /// Refuses new messages before they exhaust the quota of the cluster, whose alarm would refuse keys, leases
-    /// and consumers, too. [#send] calls it.
-    ///
-    /// @throws StatusRuntimeException with the reason `TOPIC_FULL`
-    public void checkSpace(MessagingRequest request) {
+    /// Refuses messages for a time too far ahead. Also refuses new messages before they exhaust the quota of
+    /// the cluster, whose alarm would refuse keys, leases and consumers, too. [#send] calls it.
+    public void admit(MessagingRequest request) {
+        request.checkDelays(clock.millis());
         long quotaBytes = context.options().quotaBytes();
         long usedBytes = member.store().liveBytes();
         if (quotaBytes > 0
                 && usedBytes > quotaBytes / 100 * QUOTA_PERCENT
                 && request.operations().stream().anyMatch(this::addsMessages)) {
-            throw MessagingErrors.clusterFull(usedBytes, quotaBytes, QUOTA_PERCENT);
+            throw MessagingRefusal.TOPIC_FULL.because("the cluster accepts messages up to " + QUOTA_PERCENT
+                    + " % of its quota of " + quotaBytes + " bytes, and keeps " + usedBytes
+                    + ": free space with ctl topic retention, or raise --quota-backend-bytes");
         }
     }
 
     /// A repeated request is not refused: its sender would conclude that the messages are not stored.
     private boolean addsMessages(MessagingOperation operation) {
         return switch (operation) {
-            case MessagingOperation.Publish publish -> !read(member, reader -> reader.isRepeated(publish));
+            case MessagingOperation.Publish publish -> !readNow(reader -> reader.isRepeated(publish));
             case MessagingOperation.Prepare _ -> true;
             default -> false;
         };
@@ -122,32 +120,6 @@ public final class MessagingAccess implements AutoCloseable {
     /// @param type of its result
     public <R extends Result> CompletableFuture<R> send(Caller caller, Class<R> type, MessagingOperation operation) {
         return send(caller, operation).thenApply(results -> type.cast(results.getFirst()));
-    }
-
-    /// Sends what no user has requested.
-    static CompletableFuture<List<Result>> sendAsMember(
-            Member member, InstantSource clock, MessagingOperation... operations) {
-        return send(member, MessagingRequest.of(clock.millis(), operations).onBehalfOf(Caller.of(User.ROOT)));
-    }
-
-    /// As [#sendAsMember], for other protocols, such as for [MessagingOperation.TakeCheck].
-    public CompletableFuture<List<Result>> sendAsMember(MessagingOperation... operations) {
-        return sendAsMember(member, clock, operations);
-    }
-
-    private static CompletableFuture<List<Result>> send(Member member, Command command) {
-        return ModuleRequests.send(member, command, MessagingAccess::results);
-    }
-
-    /// Returns the results of a request that was sent as a part of a [Command.Batch].
-    ///
-    /// @throws StatusRuntimeException if it was refused
-    public static List<Result> results(ModuleResponse response) {
-        return switch (response) {
-            case MessagingResponse.Done(var _, var results) -> results;
-            case MessagingResponse.Refused(var reason, var _, var name) -> throw MessagingErrors.of(reason, name);
-            default -> throw ModuleRequests.unexpected(response);
-        };
     }
 
     /// Takes messages, and waits for some if there are none.
@@ -208,100 +180,91 @@ public final class MessagingAccess implements AutoCloseable {
 
     /// As [#giveBack], once no request that was sent before this call is under way.
     void giveBackLater(Caller caller, StopWaiting request) {
+        later(GIVE_BACK_AGAIN_MILLIS, () -> giveBack(caller, request));
+    }
+
+    /// Repeats a request after a pause, unless the member stops.
+    public void later(long delayMillis, Runnable request) {
         try {
-            context.timers().schedule(() -> giveBack(caller, request), GIVE_BACK_AGAIN_SECONDS, TimeUnit.SECONDS);
+            context.timers().schedule(request, delayMillis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException _) {
-            // The member stops: the leases of its clients end.
+            // The leases of this member's clients end.
         }
     }
 
-    /// A lease for a consumer that stays connected to this member. Close it when the consumer disconnects.
+    /// Returns a lease for a consumer that stays connected to this member. Close it when that ends.
     public ConsumerLease newLease() {
         return new ConsumerLease(context);
     }
 
-    /// Reads linearizably, for a caller that has logged in. The result must leave out what [#mayRead]
-    /// refuses.
-    ///
-    /// @param read may throw a [StatusRuntimeException]
+    /// Returns the permission to receive the messages of a topic.
+    public static ReadPermission toRead(String topic) {
+        return ReadPermission.of(MessagingNames.permissionOfTopic(topic));
+    }
+
+    /// Returns the permission to send to a topic.
+    public static ReadPermission toSend(String topic) {
+        return ReadPermission.toWrite(MessagingNames.permissionOfTopic(topic));
+    }
+
+    /// Reads linearizably, for a caller that has logged in. The result must leave out what [#may] refuses.
     public <T> CompletableFuture<T> read(Caller caller, Function<MessagingReader, T> read) {
-        var result = new CompletableFuture<T>();
-        member.awaitLinearizable(outcome -> onReader(result, () -> {
-            if (outcome instanceof Outcome.Unavailable<StoreView> unavailable) {
-                throw GrpcErrors.of(unavailable.reason());
+        return read(caller, ReadPermission.ANY_USER, read);
+    }
+
+    /// Reads linearizably.
+    public <T> CompletableFuture<T> read(Caller caller, ReadPermission permission, Function<MessagingReader, T> read) {
+        return state.read(caller, permission, read.compose(MessagingReader::new));
+    }
+
+    /// Reads this member's own state, which may be old, for a caller that has logged in.
+    public <T> CompletableFuture<T> readOwnState(Caller caller, Function<MessagingReader, T> read) {
+        return state.read(
+                caller, ReadPermission.ANY_USER, Consistency.SERIALIZABLE, read.compose(MessagingReader::new));
+    }
+
+    /// Reads this member's own state on this thread, and checks no permission.
+    public <T> T readNow(Function<MessagingReader, T> read) {
+        return state.readNow(read.compose(MessagingReader::new));
+    }
+
+    /// Lets a call wait: passes on what is read now, and after each change of a range, until the call ends.
+    /// It fails when the caller may not read the topic any more.
+    public <T> void observe(
+            WaitingCall<?> call,
+            Caller caller,
+            String topic,
+            KeyRange range,
+            Function<MessagingReader, T> read,
+            Consumer<T> each) {
+        var observer = new Observer<T>() {
+            @Override
+            public void next(T value) {
+                each.accept(value);
             }
-            GrpcErrors.throwIfFailed(member.store().authorizer().checkAuthenticated(caller));
-            return read(member, read);
-        }));
-        return result;
-    }
 
-    /// As [#read], but of this member's own state, which may be old: for what a watch has reported. Checks
-    /// no permissions.
-    public <T> CompletableFuture<T> readOwnState(Function<MessagingReader, T> read) {
-        var result = new CompletableFuture<T>();
-        onReader(result, () -> read(member, read));
-        return result;
-    }
-
-    private <T> void onReader(CompletableFuture<T> result, Supplier<T> part) {
-        try {
-            readers.execute(() -> {
-                try {
-                    result.complete(part.get());
-                } catch (RuntimeException e) {
-                    result.completeExceptionally(e);
-                }
-            });
-        } catch (RejectedExecutionException _) {
-            result.completeExceptionally(GrpcErrors.serverStopped());
-        }
-    }
-
-    /// Reads the latest state of a member.
-    public static <T> T read(Member member, Function<MessagingReader, T> read) {
-        while (true) {
-            try {
-                return read.apply(new MessagingReader(member.store().keys(MessagingModule.NUMBER)));
-            } catch (VersionCompactedException _) {
-                // There is a later state.
+            @Override
+            public void ended(StatusRuntimeException error) {
+                call.onError(error);
             }
-        }
+        };
+        Function<KeyspaceView, Observed<T>> observed =
+                keys -> Observed.of(read.apply(new MessagingReader(keys)), range);
+        call.hold(() -> state.observe(caller, toRead(topic), Consistency.SERIALIZABLE, observed, observer)::close);
     }
 
-    /// Whether a caller has the permission to read this topic now.
-    public boolean mayRead(Caller caller, String topic) {
-        return mayRead(caller, MessagingReader.permissionOfTopic(topic));
+    /// Returns whether a caller has a permission now.
+    public boolean may(Caller caller, ReadPermission permission) {
+        return state.mayRead(caller, permission);
     }
 
-    /// Whether a caller has the permission to read this key now: see [MessagingReader].
-    public boolean mayRead(Caller caller, Bytes key) {
-        return member.store().authorizer().checkRead(caller, KeyRange.single(key)) == null;
-    }
-
-    /// Whether a caller has the permission to send to this topic now.
+    /// Returns whether a caller has the permission to send to this topic now.
     public boolean mayWrite(Caller caller, String topic) {
-        var key = KeyRange.single(MessagingReader.permissionOfTopic(topic));
-        return member.store().authorizer().checkWrite(caller, key) == null;
-    }
-
-    /// @throws StatusRuntimeException if the permission is missing
-    public void checkRead(Caller caller, String topic) {
-        var key = KeyRange.single(MessagingReader.permissionOfTopic(topic));
-        GrpcErrors.throwIfFailed(member.store().authorizer().checkRead(caller, key));
-    }
-
-    /// @throws StatusRuntimeException if the caller may neither receive messages of a topic nor send some
-    public void checkReadOrWrite(Caller caller, String topic) {
-        if (!mayWrite(caller, topic)) {
-            checkRead(caller, topic);
-        }
+        return may(caller, toSend(topic));
     }
 
     @Override
     public void close() {
-        dueMessages.close();
         waitingRequests.close();
-        readers.shutdown();
     }
 }

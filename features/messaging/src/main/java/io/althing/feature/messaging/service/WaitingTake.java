@@ -1,6 +1,5 @@
 package io.althing.feature.messaging.service;
 
-import io.althing.feature.messaging.state.MessagingModule;
 import io.althing.feature.messaging.state.MessagingOperation.StopWaiting;
 import io.althing.feature.messaging.state.MessagingOperation.Take;
 import io.althing.feature.messaging.state.MessagingReader;
@@ -8,10 +7,10 @@ import io.althing.feature.messaging.state.MessagingResponse.Taken;
 import io.althing.feature.messaging.state.model.Delivery;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.store.auth.Caller;
-import io.althing.store.watch.StoreWatcher.PollResult;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 /// A request for messages that waits until there are some. The cluster gives them to it with the
 /// request that brings them, so this only watches the key of the delivery.
 final class WaitingTake {
-    private final ProtocolContext context;
     private final MessagingAccess access;
     private final Caller caller;
     private final Take take;
@@ -39,7 +37,6 @@ final class WaitingTake {
             Caller caller,
             Take take,
             WaitingCallMetrics waitingCallMetrics) {
-        this.context = context;
         this.access = access;
         this.caller = caller;
         this.take = take;
@@ -87,50 +84,38 @@ final class WaitingTake {
     }
 
     private void await(long waitMillis, CompletableFuture<?> abandoned) {
-        follow();
+        access.observe(
+                call,
+                caller,
+                take.topic(),
+                MessagingReader.changesOfWaiting(take.topic(), take.group(), take.id()),
+                this::outcome,
+                this::receive);
         call.setTimeout(waitMillis, this::stop);
         abandoned.whenComplete((_, _) -> stop());
         // The member stops, or the call failed: the messages that may have come are for others.
+        // The caller may have lost the permission to give them back.
         result.whenComplete((_, failure) -> {
             if (failure != null) {
-                access.giveBack(caller, stopWaiting());
+                access.giveBack(ControllerContext.MEMBER, stopWaiting());
             }
         });
-    }
-
-    private void follow() {
-        var store = context.member().store();
-        call.follow(
-                store.watches(MessagingModule.NUMBER),
-                MessagingReader.changesOfWaiting(take.topic(), take.group(), take.id()),
-                store.revision() + 1,
-                events -> {
-                    if (events instanceof PollResult.Compacted) {
-                        follow();
-                    } else {
-                        look();
-                    }
-                });
-        // It may have ended before.
-        look();
     }
 
     /// What became of the request.
     private record Outcome(Optional<Delivery> delivery, boolean isWaiting) {}
 
-    private void look() {
-        access.readOwnState(reader -> new Outcome(
-                        Optional.ofNullable(reader.delivery(take.topic(), take.group(), take.id())),
-                        reader.isWaiting(take.topic(), take.group(), take.id())))
-                .whenComplete((outcome, failure) -> {
-                    if (failure != null) {
-                        call.onError(GrpcErrors.of(failure));
-                    } else if ((outcome.delivery().isPresent() || !outcome.isWaiting())
-                            && isDecided.compareAndSet(false, true)) {
-                        // Without a delivery, the lease has ended: the client asks again.
-                        call.onNext(outcome.delivery());
-                    }
-                });
+    private Outcome outcome(MessagingReader reader) {
+        return new Outcome(
+                Optional.ofNullable(reader.delivery(take.topic(), take.group(), take.id())),
+                reader.isWaiting(take.topic(), take.group(), take.id()));
+    }
+
+    private void receive(Outcome outcome) {
+        if ((outcome.delivery().isPresent() || !outcome.isWaiting()) && isDecided.compareAndSet(false, true)) {
+            // Without a delivery, the lease has ended: the client asks again.
+            call.onNext(outcome.delivery());
+        }
     }
 
     /// Ends the wait. What came in the last moment is given back.

@@ -1,5 +1,5 @@
 /// What protocols share that send or receive messages: access on behalf of callers, requests that
-/// wait, and the work that is due.
+/// wait, and questions to senders.
 @NullMarked
 package io.althing.feature.messaging.service;
 

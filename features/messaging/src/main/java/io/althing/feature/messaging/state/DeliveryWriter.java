@@ -1,13 +1,17 @@
 package io.althing.feature.messaging.state;
 
-import io.althing.feature.messaging.state.MessagingResponse.Reason;
-import io.althing.feature.messaging.state.entry.MessagingKeys;
-import io.althing.feature.messaging.state.entry.RecordCodec;
+import static io.althing.feature.messaging.state.entry.MessagingTables.DELIVERIES;
+import static io.althing.feature.messaging.state.entry.MessagingTables.TIMERS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
+
+import io.althing.feature.messaging.state.entry.DueTask;
+import io.althing.feature.messaging.state.entry.MessagingTables.ConsumerKey;
+import io.althing.feature.messaging.state.entry.MessagingTables.TaskTimer;
 import io.althing.feature.messaging.state.entry.StoredDelivery;
 import io.althing.feature.messaging.state.entry.StoredDelivery.Entry;
 import io.althing.feature.messaging.state.model.Handle;
 import io.althing.feature.messaging.state.model.Position;
-import io.althing.store.data.Bytes;
+import io.althing.platform.state.Row;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,16 +24,14 @@ import org.jspecify.annotations.Nullable;
 /// Ends deliveries of one group: messages are acknowledged, delivered again, or become dead letters.
 final class DeliveryWriter {
     private final Workspace keys;
-    private final long nowMillis;
     private final Dispatcher dispatcher;
     private final QueueWriter queues;
     private final MessagingReader reader;
 
-    DeliveryWriter(Workspace keys, long nowMillis, Dispatcher dispatcher) {
+    DeliveryWriter(Workspace keys, Dispatcher dispatcher) {
         this.keys = keys;
-        this.nowMillis = nowMillis;
         this.dispatcher = dispatcher;
-        this.queues = new QueueWriter(keys, nowMillis);
+        this.queues = new QueueWriter(keys);
         this.reader = new MessagingReader(keys);
     }
 
@@ -49,7 +51,7 @@ final class DeliveryWriter {
     List<Boolean> reject(List<Handle> handles, long delayMillis) {
         return remove(handles, entry -> {
             long delay = delayMillis < 0 ? dispatcher.group.delayMillis(entry.attempt()) : delayMillis;
-            fail(entry, delay == 0 ? 0 : Delays.end(nowMillis, delay, Delays.RETRY_MAX));
+            fail(entry, delay == 0 ? 0 : Delays.end(keys.timeMillis(), delay, Delays.RETRY_MAX));
         });
     }
 
@@ -83,7 +85,7 @@ final class DeliveryWriter {
     /// A delivery of which messages are removed.
     ///
     /// @param stored as it was; null if there is none
-    private record OpenDelivery(@Nullable StoredDelivery stored, SequencedMap<Position, Entry> rest) {
+    private record OpenDelivery(@Nullable Row<ConsumerKey, StoredDelivery> stored, SequencedMap<Position, Entry> rest) {
         @Nullable
         Entry remove(Handle handle) {
             return rest.remove(handle.position());
@@ -91,10 +93,10 @@ final class DeliveryWriter {
     }
 
     private OpenDelivery open(long id) {
-        var stored = find(id);
+        var stored = DELIVERIES.row(keys, dispatcher.consumer(id));
         var rest = new LinkedHashMap<Position, Entry>();
         if (stored != null) {
-            stored.entries().forEach(entry -> rest.put(entry.position(), entry));
+            stored.value().entries().forEach(entry -> rest.put(entry.position(), entry));
         }
         return new OpenDelivery(stored, rest);
     }
@@ -105,24 +107,17 @@ final class DeliveryWriter {
             return;
         }
         if (delivery.rest().isEmpty()) {
-            delete(stored);
+            delete(stored.key(), stored.value());
         } else {
             var rest = List.copyOf(delivery.rest().values());
-            keys.put(key(stored.id()), RecordCodec.encode(stored.with(rest)), stored.lease());
+            DELIVERIES.put(
+                    keys, stored.key(), new StoredDelivery(stored.value().expiresMillis(), rest), stored.lease());
         }
     }
 
-    private @Nullable StoredDelivery find(long id) {
-        return reader.storedDelivery(dispatcher.topic.name(), dispatcher.group.name(), id);
-    }
-
-    private Bytes key(long id) {
-        return MessagingKeys.numbered(MessagingKeys.DELIVERY, dispatcher.topic.name(), dispatcher.group.name(), id);
-    }
-
-    private void delete(StoredDelivery delivery) {
-        keys.delete(key(delivery.id()));
-        keys.delete(dispatcher.timer(delivery));
+    private void delete(ConsumerKey key, StoredDelivery delivery) {
+        DELIVERIES.delete(keys, key);
+        TIMERS.delete(keys, new TaskTimer(delivery.expiresMillis(), new DueTask.EndDelivery(key)));
     }
 
     private void fail(Entry entry, long dueMillis) {
@@ -145,38 +140,41 @@ final class DeliveryWriter {
     /// Keeps a message for another time.
     ///
     /// @param id of the new delivery
-    Handle extend(Handle handle, long expiresAfterMillis, long id) throws RefusalException {
+    Handle extend(Handle handle, long expiresAfterMillis, long id) {
         var delivery = open(handle.delivery());
         var stored = delivery.stored();
         var entry = delivery.remove(handle);
         if (stored == null || entry == null) {
-            throw new RefusalException(Reason.HANDLE_EXPIRED, handle.toString());
+            throw MessagingRefusal.HANDLE_EXPIRED.because(
+                    "the message is not delivered to this consumer any more: its time was up, or it was"
+                            + " acknowledged");
         }
         save(delivery);
-        long expiresMillis = Delays.end(nowMillis, expiresAfterMillis, Delays.ANSWER_MAX);
-        dispatcher.save(new StoredDelivery(id, expiresMillis, stored.lease(), List.of(entry)));
+        long expiresMillis = Delays.end(keys.timeMillis(), expiresAfterMillis, Delays.ANSWER_MAX);
+        dispatcher.save(id, new StoredDelivery(expiresMillis, List.of(entry)), stored.lease());
         return new Handle(id, handle.position(), expiresMillis);
     }
 
     /// Ends a delivery whose time is up, or whose consumer has lost its lease.
     ///
     /// @return how many messages it has looked at
-    int expire(long id) {
-        var delivery = find(id);
+    int expire(ConsumerKey key) {
+        var delivery = DELIVERIES.get(keys, key);
         if (delivery == null) {
             return 1;
         }
-        delete(delivery);
+        delete(key, delivery);
         delivery.entries().forEach(entry -> fail(entry, 0));
         return delivery.entries().size() + dispatcher.serve();
     }
 
     /// Ends a wait. What came meanwhile was not delivered, so it is no attempt.
     void stopWaiting(long id) {
-        keys.delete(MessagingKeys.numbered(MessagingKeys.WAITER, dispatcher.topic.name(), dispatcher.group.name(), id));
-        var delivery = find(id);
+        var key = dispatcher.consumer(id);
+        WAITERS.delete(keys, key);
+        var delivery = DELIVERIES.get(keys, key);
         if (delivery != null) {
-            delete(delivery);
+            delete(key, delivery);
             delivery.entries().forEach(this::giveBack);
             dispatcher.serve();
         }

@@ -1,21 +1,33 @@
 package io.althing.feature.messaging.state;
 
+import static io.althing.feature.messaging.state.entry.MessagingTables.BLOCKED;
+import static io.althing.feature.messaging.state.entry.MessagingTables.DELIVERIES;
+import static io.althing.feature.messaging.state.entry.MessagingTables.ORDER_KEYS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.RETRIES;
+import static io.althing.feature.messaging.state.entry.MessagingTables.SUBSCRIPTIONS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
+
+import io.althing.feature.messaging.state.entry.Demand;
 import io.althing.feature.messaging.state.entry.DueTask;
-import io.althing.feature.messaging.state.entry.MessagingKeys;
-import io.althing.feature.messaging.state.entry.RecordCodec;
+import io.althing.feature.messaging.state.entry.MessagingTables.BlockedKey;
+import io.althing.feature.messaging.state.entry.MessagingTables.ConsumerKey;
+import io.althing.feature.messaging.state.entry.MessagingTables.Generation;
+import io.althing.feature.messaging.state.entry.MessagingTables.OrderKey;
+import io.althing.feature.messaging.state.entry.MessagingTables.Retry;
+import io.althing.feature.messaging.state.entry.MessagingTables.RetryKey;
+import io.althing.feature.messaging.state.entry.MessagingTables.SubscriptionKey;
 import io.althing.feature.messaging.state.entry.StoredDelivery;
 import io.althing.feature.messaging.state.entry.StoredDelivery.Entry;
-import io.althing.feature.messaging.state.entry.Subscription;
-import io.althing.feature.messaging.state.entry.Waiter;
+import io.althing.feature.messaging.state.entry.StoredSubscription;
 import io.althing.feature.messaging.state.filter.MessageFilter;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Delivery;
 import io.althing.feature.messaging.state.model.StoredMessage;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
-import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyValue;
 import io.althing.store.module.Workspace;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Gives the messages of one topic to the consumers of one group.
@@ -35,136 +47,128 @@ final class Dispatcher {
     final Topic topic;
     final ConsumerGroup group;
     private final Workspace keys;
-    private final long nowMillis;
     private final MessagingReader reader;
-    private final Subscription subscription;
+    private final StoredSubscription subscription;
     private final MessageFilter filter;
-    private final String generation;
+    private final Generation generation;
+
+    /// The offset of the next new message, by queue.
+    private final List<Long> next;
+
     private int scanned;
     private long bytesLeft = BYTES_MAX;
 
-    Dispatcher(Workspace keys, long nowMillis, Topic topic, ConsumerGroup group, Subscription subscription) {
+    Dispatcher(Workspace keys, Topic topic, ConsumerGroup group, StoredSubscription subscription) {
         this.keys = keys;
-        this.nowMillis = nowMillis;
         this.topic = topic;
         this.group = group;
         this.reader = new MessagingReader(keys);
         this.subscription = subscription;
-        this.filter = MessageFilter.parse(subscription.filter);
-        this.generation = MessagingKeys.generation(group.name(), subscription.generation);
+        this.filter = MessageFilter.parse(subscription.filter());
+        this.generation = new Generation(topic.name(), group.name(), subscription.generation());
+        this.next = new ArrayList<>(subscription.next());
+    }
+
+    ConsumerKey consumer(long id) {
+        return new ConsumerKey(topic.name(), group.name(), id);
     }
 
     /// Gives messages to the consumers that wait, first come, first served.
     ///
     /// @return how many messages it has looked at
     int serve() {
-        var waiters = MessagingKeys.allOf(MessagingKeys.WAITER, topic.name(), group.name());
-        while (true) {
-            var first = keys.range(waiters, 1);
-            if (first.isEmpty()) {
-                return scanned;
-            }
-            if (hasDoneEnough() || take(RecordCodec.waiter(first.getFirst())) == null) {
+        var waiters = WAITERS.where(topic.name(), group.name());
+        for (var first = waiters.first(keys); first != null; first = waiters.first(keys)) {
+            if (hasDoneEnough() || take(first.key().id(), first.value()) == null) {
                 continueLater();
-                return scanned;
+                break;
             }
-            keys.delete(first.getFirst().key());
+            WAITERS.delete(keys, first.key());
         }
+        return scanned;
     }
 
     private boolean hasDoneEnough() {
         return scanned >= SCANNED_MAX || bytesLeft <= 0;
     }
 
-    /// Makes sure that consumers that wait get what they cannot have yet. The clock of this request can
-    /// differ from that of the leader, which runs the task.
+    /// Makes sure that consumers that wait get what they cannot have yet.
     void continueLater() {
+        var task = new DueTask.ServeGroup(topic.name(), group.name());
         if (hasDoneEnough()) {
-            serveAt(0);
+            task.runAt(0, keys);
             return;
         }
-        var all = MessagingKeys.allOf(MessagingKeys.RETRY, topic.name(), generation);
-        var later = MessagingKeys.after(MessagingKeys.retriesUntil(topic.name(), generation, nowMillis), all);
-        var next = keys.rangeWithoutValues(later, 1);
-        if (!next.isEmpty()) {
-            serveAt(MessagingKeys.retryMillis(next.getFirst().key()));
+        var later =
+                RETRIES.where(generation).after(generation, keys.timeMillis()).first(keys);
+        if (later != null) {
+            task.runAt(later.key().dueMillis(), keys);
         }
-    }
-
-    private void serveAt(long millis) {
-        var task = new DueTask(DueTask.Kind.SERVE, topic.name(), group.name(), 0);
-        keys.put(MessagingKeys.timer(millis, task), Bytes.EMPTY);
     }
 
     /// Returns the messages that a consumer gets now; null if there are none.
+    ///
+    /// @param id of the delivery
     @Nullable
-    Delivery take(Waiter waiter) {
-        if (keys.count(MessagingKeys.allOf(MessagingKeys.DELIVERY, topic.name(), group.name())) >= DELIVERIES_MAX) {
+    Delivery take(long id, Demand demand) {
+        if (DELIVERIES.where(topic.name(), group.name()).count(keys) >= DELIVERIES_MAX) {
             return null;
         }
-        var taken = new TakenMessages(waiter.messagesMax(), Math.min(waiter.bytesMax(), BYTES_MAX));
+        var taken = new TakenMessages(demand.messagesMax(), Math.min(demand.bytesMax(), BYTES_MAX));
         takeRetries(taken);
         int scannedBefore = scanned;
         int first = (int) (keys.nextRevision() % topic.queues());
-        for (int i = 0; i < topic.queues(); i++) {
+        for (int i = 0; i < topic.queues() && mayScan(taken); i++) {
             takeNew((first + i) % topic.queues(), taken);
         }
         if (scanned > scannedBefore) {
-            save();
+            saveOffsets();
         }
         if (taken.isEmpty()) {
             return null;
         }
         bytesLeft -= taken.bytes();
-        long expiresMillis = Delays.end(nowMillis, waiter.expiresAfterMillis(), Delays.ANSWER_MAX);
-        save(new StoredDelivery(
-                waiter.id(), expiresMillis, waiter.endsWithLease() ? waiter.lease() : 0, taken.entries()));
-        return new Delivery(waiter.id(), expiresMillis, taken.messages());
+        long expiresMillis = Delays.end(keys.timeMillis(), demand.expiresAfterMillis(), Delays.ANSWER_MAX);
+        save(id, new StoredDelivery(expiresMillis, taken.entries()), demand.deliveryLease());
+        return new Delivery(id, expiresMillis, taken.messages());
     }
 
-    void save(StoredDelivery delivery) {
-        keys.put(
-                MessagingKeys.numbered(MessagingKeys.DELIVERY, topic.name(), group.name(), delivery.id()),
-                RecordCodec.encode(delivery),
-                delivery.lease());
-        keys.put(timer(delivery), Bytes.EMPTY);
+    void save(long id, StoredDelivery delivery, long lease) {
+        DELIVERIES.put(keys, consumer(id), delivery, lease);
+        new DueTask.EndDelivery(consumer(id)).runAt(delivery.expiresMillis(), keys);
     }
 
-    Bytes timer(StoredDelivery delivery) {
-        var task = new DueTask(DueTask.Kind.END_DELIVERY, topic.name(), group.name(), delivery.id());
-        return MessagingKeys.timer(delivery.expiresMillis(), task);
+    /// Lets the group continue at an offset of a queue.
+    void seek(int queue, long offset) {
+        next.set(queue, Math.clamp(offset, 0, reader.end(topic.name(), queue).nextOffset()));
+        saveOffsets();
+        serve();
     }
 
-    void save() {
-        keys.put(
-                MessagingKeys.named(MessagingKeys.SUBSCRIPTION, topic.name(), group.name()),
-                RecordCodec.encode(subscription));
+    void saveOffsets() {
+        SUBSCRIPTIONS.put(
+                keys, new SubscriptionKey(topic.name(), group.name()), subscription.movedTo(generation.number(), next));
     }
 
     private void takeRetries(TakenMessages taken) {
-        var due = MessagingKeys.retriesUntil(topic.name(), generation, nowMillis);
+        var due = RETRIES.where(generation).through(generation, keys.timeMillis());
         while (mayScan(taken)) {
-            var pairs = keys.range(due, Math.min(taken.countLeft(), SCANNED_MAX - scanned));
-            if (pairs.isEmpty()) {
+            var rows = due.rows(keys, Math.min(taken.countLeft(), SCANNED_MAX - scanned));
+            if (rows.isEmpty() || !rows.stream().allMatch(row -> takeRetry(row.key(), row.value(), taken))) {
                 return;
-            }
-            for (KeyValue pair : pairs) {
-                if (!takeRetry(pair, taken)) {
-                    return;
-                }
             }
         }
     }
 
     /// Returns whether to continue with the next message.
-    private boolean takeRetry(KeyValue pair, TakenMessages taken) {
-        var entry = RecordCodec.retry(pair);
+    private boolean takeRetry(RetryKey key, Retry retry, TakenMessages taken) {
+        var entry = new Entry(key.position(), retry.attempts() + 1, retry.orderKey());
         var message = reader.message(topic.name(), group.name(), entry.position());
         if (message != null && !taken.fits(message)) {
             return false;
         }
         scanned++;
-        keys.delete(pair.key());
+        RETRIES.delete(keys, key);
         if (message == null) {
             // Its retention is over. Another one can follow it at once.
             finish(entry);
@@ -176,18 +180,13 @@ final class Dispatcher {
 
     private void takeNew(int queue, TakenMessages taken) {
         long end = reader.end(topic.name(), queue).nextOffset();
-        while (subscription.next[queue] < end && mayScan(taken)) {
-            var pair = keys.range(MessagingKeys.messagesFrom(topic.name(), queue, subscription.next[queue]), 1);
-            if (pair.isEmpty()) {
-                subscription.next[queue] = end;
-                scanned++;
-                return;
-            }
-            boolean wantsMore = RecordCodec.messages(
-                    queue, pair.getFirst(), subscription.next[queue], message -> takeNew(message, taken));
-            if (!wantsMore) {
-                return;
-            }
+        boolean hasReadAll = next.get(queue) >= end
+                || reader.visit(
+                        topic.name(), queue, next.get(queue), message -> takeNew(message, taken) && mayScan(taken));
+        if (hasReadAll && next.get(queue) < end) {
+            // The last messages were deleted.
+            next.set(queue, end);
+            scanned++;
         }
     }
 
@@ -198,23 +197,22 @@ final class Dispatcher {
     /// Returns whether to continue with the next message.
     private boolean takeNew(StoredMessage message, TakenMessages taken) {
         boolean isWanted = filter.test(message.message());
-        if (!mayScan(taken) || isWanted && !taken.fits(message)) {
+        if (isWanted && !taken.fits(message)) {
             return false;
         }
         boolean isOrdered = group.isOrdered() || topic.type() == TopicType.ORDERED;
         String orderKey = isOrdered ? message.message().orderKey() : "";
         boolean isBlocked = isWanted && !orderKey.isEmpty() && isBlocked(orderKey);
-        if (isBlocked
-                && keys.count(MessagingKeys.allOf(MessagingKeys.BLOCKED, topic.name(), generation)) >= BLOCKED_MAX) {
+        if (isBlocked && BLOCKED.where(generation).count(keys) >= BLOCKED_MAX) {
             return false;
         }
         scanned++;
-        subscription.next[message.position().queue()] = message.position().offset() + 1;
+        next.set(message.position().queue(), message.position().offset() + 1);
         if (isBlocked) {
-            keys.put(MessagingKeys.blocked(topic.name(), generation, orderKey, message.position()), Bytes.EMPTY);
+            BLOCKED.add(keys, new BlockedKey(new OrderKey(generation, orderKey), message.position()));
         } else if (isWanted) {
             if (!orderKey.isEmpty()) {
-                keys.put(MessagingKeys.order(topic.name(), generation, orderKey), Bytes.EMPTY);
+                ORDER_KEYS.add(keys, new OrderKey(generation, orderKey));
             }
             taken.add(new Entry(message.position(), 1, orderKey), message);
         }
@@ -222,7 +220,7 @@ final class Dispatcher {
     }
 
     private boolean isBlocked(String orderKey) {
-        return keys.get(MessagingKeys.order(topic.name(), generation, orderKey)) != null;
+        return ORDER_KEYS.contains(keys, new OrderKey(generation, orderKey));
     }
 
     /// The group is done with a message: the next one with its order key can follow.
@@ -230,13 +228,13 @@ final class Dispatcher {
         if (entry.orderKey().isEmpty()) {
             return;
         }
-        var next = keys.rangeWithoutValues(MessagingKeys.blocked(topic.name(), generation, entry.orderKey()), 1);
-        if (next.isEmpty()) {
-            keys.delete(MessagingKeys.order(topic.name(), generation, entry.orderKey()));
+        var orderKey = new OrderKey(generation, entry.orderKey());
+        var blocked = BLOCKED.where(orderKey).first(keys);
+        if (blocked == null) {
+            ORDER_KEYS.delete(keys, orderKey);
         } else {
-            keys.delete(next.getFirst().key());
-            var position = MessagingKeys.position(next.getFirst().key());
-            retry(new Entry(position, 0, entry.orderKey()), 0);
+            BLOCKED.delete(keys, blocked.key());
+            retry(new Entry(blocked.key().position(), 0, entry.orderKey()), 0);
         }
     }
 
@@ -245,8 +243,9 @@ final class Dispatcher {
     /// @param entry with the number of attempts that count
     /// @param dueMillis 0 for at once
     void retry(Entry entry, long dueMillis) {
-        keys.put(
-                MessagingKeys.retry(topic.name(), generation, dueMillis, entry.position()),
-                RecordCodec.encode(entry.attempt(), entry.orderKey()));
+        RETRIES.put(
+                keys,
+                new RetryKey(generation, dueMillis, entry.position()),
+                new Retry(entry.attempt(), entry.orderKey()));
     }
 }

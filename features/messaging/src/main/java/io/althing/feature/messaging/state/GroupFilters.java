@@ -1,10 +1,12 @@
 package io.althing.feature.messaging.state;
 
+import static io.althing.feature.messaging.state.entry.MessagingTables.DELIVERIES;
+import static io.althing.feature.messaging.state.entry.MessagingTables.SUBSCRIPTIONS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
+
 import io.althing.feature.messaging.state.MessagingOperation.Take;
-import io.althing.feature.messaging.state.MessagingResponse.Reason;
-import io.althing.feature.messaging.state.entry.MessagingKeys;
-import io.althing.feature.messaging.state.entry.RecordCodec;
-import io.althing.feature.messaging.state.entry.Subscription;
+import io.althing.feature.messaging.state.entry.MessagingTables.SubscriptionKey;
+import io.althing.feature.messaging.state.entry.StoredSubscription;
 import io.althing.feature.messaging.state.filter.MessageFilter;
 import io.althing.store.module.Workspace;
 
@@ -19,56 +21,57 @@ final class GroupFilters {
     private static final long PRECISION_MILLIS = 2_000;
 
     private final Workspace keys;
-    private final long nowMillis;
 
-    GroupFilters(Workspace keys, long nowMillis) {
+    GroupFilters(Workspace keys) {
         this.keys = keys;
-        this.nowMillis = nowMillis;
     }
 
     /// Returns the subscription with the filter of a request. A wider filter takes effect at once.
-    ///
-    /// @throws RefusalException if the filter is invalid, or leaves out what other consumers want
-    Subscription select(Take take, Subscription subscription) throws RefusalException {
+    /// Refuses a filter that is invalid, or leaves out what other consumers want.
+    StoredSubscription select(Take take, StoredSubscription subscription) {
         MessageFilter wanted;
         try {
             wanted = MessageFilter.parse(take.filter());
         } catch (IllegalArgumentException e) {
-            throw new RefusalException(Reason.BAD_FILTER, String.valueOf(e.getMessage()));
+            throw MessagingRefusal.BAD_FILTER.because("the filter cannot be used: " + e.getMessage());
         }
         var selected = subscription;
-        if (!take.filter().equals(subscription.filter)) {
-            var current = MessageFilter.parse(subscription.filter);
+        if (!take.filter().equals(subscription.filter())) {
+            var current = MessageFilter.parse(subscription.filter());
             if (!wanted.covers(current) && isInUse(take, subscription)) {
-                String filter = subscription.filter.isBlank() ? "*" : subscription.filter;
-                throw new RefusalException(
-                        Reason.OTHER_FILTER,
-                        take.group() + " reads " + take.topic() + " with the filter \"" + filter + "\"");
+                String filter = subscription.filter().isBlank() ? "*" : subscription.filter();
+                throw MessagingRefusal.OTHER_FILTER.because(
+                        "the consumer group " + take.group() + " reads " + take.topic() + " with the filter \"" + filter
+                                + "\", and its consumers would lose what this filter leaves out:"
+                                + " use the same filter or another group,"
+                                + " or stop them and wait for 30 s after their last delivery has ended");
             }
             if (!wanted.covers(current) || !current.covers(wanted)) {
                 // These consumers would get messages that they have not asked for. They ask again, and are refused.
-                keys.rangeWithoutValues(
-                                MessagingKeys.allOf(MessagingKeys.WAITER, take.topic(), take.group()),
-                                Integer.MAX_VALUE)
-                        .forEach(waiter -> keys.delete(waiter.key()));
-                selected = subscription.withFilter(take.filter());
+                WAITERS.where(take.topic(), take.group()).delete(keys, Integer.MAX_VALUE);
+                selected = subscription.withFilter(take.filter(), 0);
             }
         }
-        markUsed(take.topic(), take.group(), selected);
-        return selected;
+        return markUsed(take.topic(), take.group(), selected);
     }
 
-    private boolean isInUse(Take take, Subscription subscription) {
-        return subscription.usedMillis != 0 && nowMillis - subscription.usedMillis < KEPT_MILLIS
-                || keys.count(MessagingKeys.allOf(MessagingKeys.WAITER, take.topic(), take.group())) > 0
-                || keys.count(MessagingKeys.allOf(MessagingKeys.DELIVERY, take.topic(), take.group())) > 0;
+    private boolean isInUse(Take take, StoredSubscription subscription) {
+        return isUsedWithin(KEPT_MILLIS, subscription)
+                || !WAITERS.where(take.topic(), take.group()).isEmpty(keys)
+                || !DELIVERIES.where(take.topic(), take.group()).isEmpty(keys);
     }
 
-    /// Notes that a consumer was there until now, and stores the subscription if that changes it.
-    void markUsed(String topic, String group, Subscription subscription) {
-        if (subscription.usedMillis == 0 || nowMillis - subscription.usedMillis >= PRECISION_MILLIS) {
-            subscription.usedMillis = nowMillis;
-            keys.put(MessagingKeys.named(MessagingKeys.SUBSCRIPTION, topic, group), RecordCodec.encode(subscription));
+    private boolean isUsedWithin(long millis, StoredSubscription subscription) {
+        return subscription.usedMillis() != 0 && keys.timeMillis() - subscription.usedMillis() < millis;
+    }
+
+    /// Notes that a consumer was there until now, and returns the subscription as it is stored then.
+    StoredSubscription markUsed(String topic, String group, StoredSubscription subscription) {
+        if (isUsedWithin(PRECISION_MILLIS, subscription)) {
+            return subscription;
         }
+        var used = subscription.withFilter(subscription.filter(), keys.timeMillis());
+        SUBSCRIPTIONS.put(keys, new SubscriptionKey(topic, group), used);
+        return used;
     }
 }

@@ -1,24 +1,33 @@
 package io.althing.feature.messaging.state;
 
-import io.althing.feature.messaging.state.entry.DueTask;
-import io.althing.feature.messaging.state.entry.MessagingKeys;
-import io.althing.feature.messaging.state.entry.RecordCodec;
-import io.althing.feature.messaging.state.model.Topic;
-import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyRange;
-import io.althing.store.data.KeyValue;
-import io.althing.store.module.KeyspaceView;
-import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import static io.althing.feature.messaging.state.entry.MessagingTables.BATCHES;
+import static io.althing.feature.messaging.state.entry.MessagingTables.BLOCKED;
+import static io.althing.feature.messaging.state.entry.MessagingTables.DELIVERIES;
+import static io.althing.feature.messaging.state.entry.MessagingTables.ORDER_KEYS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.RETRIES;
+import static io.althing.feature.messaging.state.entry.MessagingTables.SUBSCRIPTIONS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.TIMERS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.TOPICS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
 
-/// What must hold between the keys of the module. For tests.
+import io.althing.feature.messaging.state.entry.DueTask;
+import io.althing.feature.messaging.state.entry.MessagingTables.BatchKey;
+import io.althing.feature.messaging.state.entry.MessagingTables.Generation;
+import io.althing.feature.messaging.state.entry.MessagingTables.OrderKey;
+import io.althing.feature.messaging.state.model.Topic;
+import io.althing.store.module.KeyspaceView;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// What must hold between the rows of the state machine. For tests.
 final class MessagingInvariants {
+    private static final int ALL = Integer.MAX_VALUE;
+
     private final KeyspaceView keys;
     private final MessagingReader reader;
-
-    /// Tasks as keys without their time.
-    private final SortedSet<Bytes> timers = new TreeSet<>();
+    private final Set<DueTask> tasks = new LinkedHashSet<>();
 
     MessagingInvariants(KeyspaceView keys) {
         this.keys = keys;
@@ -26,17 +35,19 @@ final class MessagingInvariants {
     }
 
     void check() {
-        keys.rangeWithoutValues(MessagingKeys.all(MessagingKeys.TIMER), Integer.MAX_VALUE)
-                .forEach(pair -> timers.add(MessagingKeys.timer(0, MessagingKeys.task(pair.key()))));
-        reader.topics("", Integer.MAX_VALUE).forEach(this::check);
-        for (KeyValue pair :
-                keys.rangeWithoutValues(MessagingKeys.all(MessagingKeys.TOPIC_OF_GROUP), Integer.MAX_VALUE)) {
-            String group = MessagingKeys.first(pair.key());
-            var topic = reader.topic(MessagingKeys.second(pair.key()));
+        TIMERS.all().keys(keys, ALL).forEach(timer -> tasks.add(timer.task()));
+        // What a deleted topic had is deleted in steps.
+        TOPICS.all().values(keys, ALL).stream()
+                .filter(each -> !each.isDeleted())
+                .forEach(each -> check(each.topic()));
+        for (var row : SUBSCRIPTIONS.all().rows(keys, ALL)) {
+            String group = row.key().group();
             require(reader.group(group) != null, "group " + group + " exists");
-            // What a deleted topic had is deleted in steps.
-            if (topic != null) {
-                check(topic, group);
+            if (reader.topic(row.key().topic()) != null) {
+                var generation =
+                        new Generation(row.key().topic(), group, row.value().generation());
+                checkOrder(generation);
+                checkServed(generation, row.value().next());
             }
         }
     }
@@ -46,10 +57,9 @@ final class MessagingInvariants {
             var end = reader.end(topic.name(), queue);
             long size = 0;
             long last = -1;
-            for (KeyValue pair : messages(topic.name(), queue)) {
-                var key = MessagingKeys.messages(pair.key());
+            for (BatchKey key : BATCHES.where(topic.name(), queue).keys(keys, ALL)) {
                 size += key.sizeBytes();
-                require(key.lastOffset() > last && key.lastOffset() < end.nextOffset(), "offsets grow in " + topic);
+                require(key.firstOffset() > last && key.lastOffset() < end.nextOffset(), "offsets grow in " + topic);
                 last = key.lastOffset();
             }
             require(size == end.sizeBytes(), "the size of " + topic + " is known");
@@ -57,73 +67,43 @@ final class MessagingInvariants {
         }
     }
 
-    private Iterable<KeyValue> messages(String topic, int queue) {
-        return keys.rangeWithoutValues(MessagingKeys.messagesFrom(topic, queue, 0), Integer.MAX_VALUE);
-    }
-
-    private void check(Topic topic, String group) {
-        var subscription = reader.subscription(topic.name(), group);
-        if (subscription == null) {
-            throw new IllegalStateException("does not hold: " + group + " reads " + topic);
-        }
-        String generation = MessagingKeys.generation(group, subscription.generation);
-        checkOrder(topic.name(), group, generation);
-        boolean isServed = isEmpty(MessagingKeys.WAITER, topic.name(), group)
-                || hasTimer(new DueTask(DueTask.Kind.SERVE, topic.name(), group, 0))
-                || hasTimer(new DueTask(DueTask.Kind.SERVE, topic.name(), "", 0))
-                || count(MessagingKeys.DELIVERY, topic.name(), group) >= Dispatcher.DELIVERIES_MAX
-                || count(MessagingKeys.BLOCKED, topic.name(), generation) >= Dispatcher.BLOCKED_MAX;
+    private void checkServed(Generation generation, List<Long> next) {
+        String topic = generation.topic();
+        String group = generation.group();
+        boolean isServed = WAITERS.where(topic, group).isEmpty(keys)
+                || tasks.contains(new DueTask.ServeGroup(topic, group))
+                || tasks.contains(new DueTask.ServeTopic(topic))
+                || DELIVERIES.where(topic, group).count(keys) >= Dispatcher.DELIVERIES_MAX
+                || BLOCKED.where(generation).count(keys) >= Dispatcher.BLOCKED_MAX;
         if (!isServed) {
-            // Messages that are due by the clock of a request are delivered by it. So there are none.
-            require(isEmpty(MessagingKeys.RETRY, topic.name(), generation), "consumers of " + group + " are served");
-            for (int queue = 0; queue < topic.queues(); queue++) {
+            // A request delivers the messages that are due at its time. So there are none.
+            require(RETRIES.where(generation).isEmpty(keys), "consumers of " + group + " are served");
+            for (int queue = 0; queue < next.size(); queue++) {
                 require(
-                        subscription.next[queue]
-                                == reader.end(topic.name(), queue).nextOffset(),
+                        next.get(queue) == reader.end(topic, queue).nextOffset(),
                         "consumers of " + group + " are served");
             }
         }
     }
 
     /// Of the messages with the same order key, one is not blocked.
-    private void checkOrder(String topic, String group, String generation) {
+    private void checkOrder(Generation generation) {
         var active = new TreeMap<String, Integer>();
-        for (KeyValue pair : all(MessagingKeys.DELIVERY, topic, group)) {
-            var delivery = RecordCodec.delivery(pair);
-            require(!delivery.entries().isEmpty(), "a delivery has messages");
+        for (var delivery :
+                DELIVERIES.where(generation.topic(), generation.group()).rows(keys, ALL)) {
+            require(!delivery.value().entries().isEmpty(), "a delivery has messages");
             require(
-                    hasTimer(new DueTask(DueTask.Kind.END_DELIVERY, topic, group, delivery.id())),
-                    "a delivery of " + group + " ends");
-            delivery.entries().forEach(entry -> active.merge(entry.orderKey(), 1, Integer::sum));
+                    tasks.contains(new DueTask.EndDelivery(delivery.key())),
+                    "a delivery of " + generation.group() + " ends");
+            delivery.value().entries().forEach(entry -> active.merge(entry.orderKey(), 1, Integer::sum));
         }
-        for (KeyValue pair : all(MessagingKeys.RETRY, topic, generation)) {
-            active.merge(RecordCodec.retry(pair).orderKey(), 1, Integer::sum);
-        }
+        RETRIES.where(generation).values(keys, ALL).forEach(retry -> active.merge(retry.orderKey(), 1, Integer::sum));
         active.remove("");
         active.forEach((orderKey, count) -> {
             require(count == 1, orderKey + " has one message at a time");
-            require(keys.get(MessagingKeys.order(topic, generation, orderKey)) != null, orderKey + " blocks others");
+            require(ORDER_KEYS.contains(keys, new OrderKey(generation, orderKey)), orderKey + " blocks others");
         });
-        require(
-                active.size() == keys.count(MessagingKeys.allOf(MessagingKeys.ORDER, topic, generation)),
-                "each order key that blocks has a message");
-    }
-
-    private boolean hasTimer(DueTask task) {
-        return timers.contains(MessagingKeys.timer(0, task));
-    }
-
-    private boolean isEmpty(char kind, String topic, String second) {
-        return count(kind, topic, second) == 0;
-    }
-
-    private int count(char kind, String topic, String second) {
-        return keys.count(MessagingKeys.allOf(kind, topic, second));
-    }
-
-    private Iterable<KeyValue> all(char kind, String topic, String group) {
-        KeyRange range = MessagingKeys.allOf(kind, topic, group);
-        return keys.range(range, Integer.MAX_VALUE);
+        require(active.size() == ORDER_KEYS.where(generation).count(keys), "each order key that blocks has a message");
     }
 
     private static void require(boolean holds, String invariant) {

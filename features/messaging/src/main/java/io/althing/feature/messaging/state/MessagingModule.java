@@ -1,20 +1,28 @@
 package io.althing.feature.messaging.state;
 
+import static io.althing.feature.messaging.state.entry.MessagingTables.DELIVERIES;
+import static io.althing.feature.messaging.state.entry.MessagingTables.PREPARED;
+import static io.althing.feature.messaging.state.entry.MessagingTables.SCHEDULED;
+import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
+
 import io.althing.feature.messaging.state.MessagingOperation.OfSubscription;
-import io.althing.feature.messaging.state.MessagingResponse.Result;
 import io.althing.feature.messaging.state.entry.DueTask;
-import io.althing.feature.messaging.state.entry.MessagingKeys;
-import io.althing.feature.messaging.state.entry.RecordCodec;
+import io.althing.feature.messaging.state.entry.MessagingTables;
+import io.althing.feature.messaging.state.entry.MessagingTables.ConsumerKey;
+import io.althing.feature.messaging.state.entry.MessagingTables.ScheduledKey;
+import io.althing.feature.messaging.state.entry.MessagingTables.ScheduledMessage;
+import io.althing.feature.messaging.state.entry.PreparedEntry;
+import io.althing.feature.messaging.state.model.MessagingNames;
+import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.RangePermission.Access;
-import io.althing.store.command.Command;
+import io.althing.store.cluster.AuditAction;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
-import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.Workspace;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,115 +30,134 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A consumer that waits is part of the state. So the request that brings a message also gives it to a
 /// consumer, and no second one has to go through the log before it is delivered.
-public final class MessagingModule implements StateMachineModule {
+public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
     public static final int NUMBER = 8;
+    public static final MessagingModule MACHINE = new MessagingModule();
 
-    /// Members send their own requests as root.
-    private static final RangePermission ALL_KEYS = new RangePermission(Access.WRITE, new KeyRange(Bytes.EMPTY, null));
-
-    @Override
-    public int number() {
-        return NUMBER;
+    private MessagingModule() {
+        super(NUMBER, "messaging", MessagingRequest.class, MessagingTables.ALL);
     }
 
     @Override
-    public String name() {
-        return "messaging";
-    }
-
-    @Override
-    public MessagingResponse apply(Command.ModuleRequest moduleRequest, Workspace keys) {
-        var request = MessagingCodec.decode(moduleRequest);
-        var undo = keys.savepoint();
-        var writer = new MessagingWriter(keys, keys.timeMillis(request.nowMillis()));
-        var results = new ArrayList<Result>();
-        for (MessagingOperation operation : request.operations()) {
-            try {
-                results.add(writer.execute(operation));
-            } catch (RefusalException e) {
-                undo.run();
-                return e.response(results.size());
-            }
-        }
-        return new MessagingResponse.Done(keys.revision(), results);
+    protected MessagingResponse execute(MessagingRequest request, Workspace keys) {
+        var results = request.operations().stream()
+                .map(new MessagingWriter(keys)::execute)
+                .toList();
+        return new MessagingResponse(keys.revision(), results);
     }
 
     /// The messages of a consumer that is gone are delivered again: the leader does it at once. Its
     /// group keeps its filter for a while, as it may connect to another member.
     @Override
     public void leaseEnded(long lease, boolean isExpiry, Workspace keys) {
-        for (Bytes key : keys.leaseKeys(lease)) {
-            String topic = MessagingKeys.first(key);
-            String group = MessagingKeys.second(key);
-            var subscription = new MessagingReader(keys).subscription(topic, group);
+        for (ConsumerKey key : consumersOf(lease, keys)) {
+            var subscription = new MessagingReader(keys).subscription(key.topic(), key.group());
             if (subscription != null) {
-                new GroupFilters(keys, keys.timeMillis(subscription.usedMillis)).markUsed(topic, group, subscription);
-            }
-            var pair = keys.get(key);
-            if (pair != null && MessagingKeys.kind(key) == MessagingKeys.DELIVERY) {
-                keys.put(key, pair.value());
-                var task = new DueTask(DueTask.Kind.END_DELIVERY, topic, group, MessagingKeys.number(key));
-                keys.put(MessagingKeys.timer(0, task), Bytes.EMPTY);
+                new GroupFilters(keys).markUsed(key.topic(), key.group(), subscription);
             }
         }
+        for (ConsumerKey key : DELIVERIES.attachedTo(keys, lease)) {
+            // Without the lease the row stays until the task has ended the delivery.
+            DELIVERIES.put(keys, key, Objects.requireNonNull(DELIVERIES.get(keys, key)));
+            new DueTask.EndDelivery(key).runAt(0, keys);
+        }
+    }
+
+    private static List<ConsumerKey> consumersOf(long lease, KeyspaceView keys) {
+        return Stream.concat(DELIVERIES.attachedTo(keys, lease).stream(), WAITERS.attachedTo(keys, lease).stream())
+                .toList();
     }
 
     @Override
     public List<Bytes> namesOf(long lease, KeyspaceView keys) {
-        return keys.leaseKeys(lease).stream()
-                .map(key -> MessagingReader.permissionOfGroup(MessagingKeys.second(key)))
+        return consumersOf(lease, keys).stream()
+                .map(key -> MessagingNames.permissionOfGroup(key.group()))
                 .distinct()
                 .toList();
     }
 
     @Override
-    public List<RangePermission> permissions(Command.ModuleRequest moduleRequest, KeyspaceView keys) {
-        return MessagingCodec.decode(moduleRequest).operations().stream()
-                .flatMap(operation -> permissions(operation, keys))
+    protected List<RangePermission> permissionsOf(MessagingRequest request, KeyspaceView keys) {
+        return request.operations().stream()
+                .flatMap(operation -> permissionsOf(operation, keys).stream())
                 .distinct()
                 .toList();
-    }
-
-    private static Stream<RangePermission> permissions(MessagingOperation operation, KeyspaceView keys) {
-        return switch (operation) {
-            case OfSubscription subscription ->
-                Stream.of(
-                        new RangePermission(
-                                Access.READ, KeyRange.single(MessagingReader.permissionOfTopic(subscription.topic()))),
-                        write(MessagingReader.permissionOfGroup(subscription.group())));
-            case MessagingOperation.Publish publish ->
-                Stream.of(write(MessagingReader.permissionOfTopic(publish.topic())));
-            case MessagingOperation.Prepare prepare ->
-                Stream.of(write(MessagingReader.permissionOfTopic(prepare.topic())));
-            case MessagingOperation.EndPrepared(var id, var _) -> writeExisting(new PreparedReader(keys).topic(id));
-            case MessagingOperation.CancelScheduled(var dueMillis, var number) -> {
-                var pair = keys.get(MessagingKeys.scheduled(dueMillis, number));
-                yield writeExisting(
-                        pair == null ? null : RecordCodec.scheduled(pair).topic());
-            }
-            case MessagingOperation.SaveTopic(var topic, var _) ->
-                Stream.of(write(MessagingReader.permissionOfSettings(topic.name())));
-            case MessagingOperation.DeleteTopic(var topic) ->
-                Stream.of(write(MessagingReader.permissionOfSettings(topic)));
-            case MessagingOperation.SaveGroup(var group, var _) ->
-                Stream.of(write(MessagingReader.permissionOfGroup(group.name())));
-            case MessagingOperation.DeleteGroup(var group) ->
-                Stream.of(write(MessagingReader.permissionOfGroup(group)));
-            case MessagingOperation.TakeCheck _, MessagingOperation.RunDue _ -> Stream.of(ALL_KEYS);
-        };
-    }
-
-    private static RangePermission write(Bytes key) {
-        return new RangePermission(Access.WRITE, KeyRange.single(key));
     }
 
     /// What does not exist needs no permission: the request is refused.
-    private static Stream<RangePermission> writeExisting(@Nullable String topic) {
-        return topic == null ? Stream.empty() : Stream.of(write(MessagingReader.permissionOfTopic(topic)));
+    private static List<RangePermission> permissionsOf(MessagingOperation operation, KeyspaceView keys) {
+        return switch (operation) {
+            case OfSubscription subscription ->
+                List.of(
+                        new RangePermission(
+                                Access.READ, KeyRange.single(MessagingNames.permissionOfTopic(subscription.topic()))),
+                        new RangePermission(
+                                Access.WRITE, KeyRange.single(MessagingNames.permissionOfGroup(subscription.group()))));
+            case MessagingOperation.Publish publish -> sending(publish.topic());
+            case MessagingOperation.Prepare prepare -> sending(prepare.topic());
+            case MessagingOperation.EndPrepared(var id, var _) ->
+                PREPARED.get(keys, id) instanceof PreparedEntry entry ? sending(entry.topic()) : List.of();
+            case MessagingOperation.CancelScheduled(var dueMillis, var number) ->
+                SCHEDULED.get(keys, new ScheduledKey(dueMillis, number)) instanceof ScheduledMessage scheduled
+                        ? sending(scheduled.topic())
+                        : List.of();
+            case MessagingOperation.SaveTopic(var topic, var _) ->
+                writing(MessagingNames.permissionOfSettings(topic.name()));
+            case MessagingOperation.DeleteTopic(var topic) -> writing(MessagingNames.permissionOfSettings(topic));
+            case MessagingOperation.SaveGroup(var group, var _) ->
+                writing(MessagingNames.permissionOfGroup(group.name()));
+            case MessagingOperation.DeleteGroup(var group) -> writing(MessagingNames.permissionOfGroup(group));
+            case MessagingOperation.TakeCheck _, MessagingOperation.RunDue _ -> ONLY_CONTROLLERS;
+        };
+    }
+
+    private static List<RangePermission> sending(String topic) {
+        return writing(MessagingNames.permissionOfTopic(topic));
+    }
+
+    private static List<RangePermission> writing(Bytes key) {
+        return RangePermission.writing(List.of(key));
+    }
+
+    /// What is stored can be consumed, and its retention shortened, while there is no space for more.
+    @Override
+    protected boolean takesSpace(MessagingRequest request) {
+        return request.operations().stream()
+                .anyMatch(each -> each instanceof MessagingOperation.Publish
+                        || each instanceof MessagingOperation.Prepare
+                        || each instanceof MessagingOperation.SaveTopic save && save.isNew()
+                        || each instanceof MessagingOperation.SaveGroup);
+    }
+
+    /// Describes the first operation that is one of an operator.
+    @Override
+    protected @Nullable AuditAction auditOf(MessagingRequest request) {
+        for (MessagingOperation operation : request.operations()) {
+            if (auditOf(operation) instanceof AuditAction action) {
+                return action;
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable AuditAction auditOf(MessagingOperation operation) {
+        return switch (operation) {
+            case MessagingOperation.SaveTopic(var topic, var _) ->
+                new AuditAction("topic.save", topic.name(), topic.type().name());
+            case MessagingOperation.DeleteTopic(var topic) -> new AuditAction("topic.delete", topic, "");
+            case MessagingOperation.SaveGroup(var group, var _) ->
+                new AuditAction("consumer-group.save", group.name(), "");
+            case MessagingOperation.DeleteGroup(var group) -> new AuditAction("consumer-group.delete", group, "");
+            case MessagingOperation.SeekTime seek ->
+                new AuditAction("consumer-group.seek", seek.group(), seek.topic() + " to " + seek.toMillis() + " ms");
+            case MessagingOperation.ReplayDeadLetters replay ->
+                new AuditAction("consumer-group.replay", replay.group(), replay.topic());
+            default -> null;
+        };
     }
 
     @Override
-    public void checkInvariants(KeyspaceView keys) {
+    protected void check(KeyspaceView keys) {
         new MessagingInvariants(keys).check();
     }
 }

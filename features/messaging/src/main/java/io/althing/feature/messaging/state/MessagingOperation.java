@@ -5,17 +5,32 @@ import io.althing.feature.messaging.state.model.Handle;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.MessagingNames;
 import io.althing.feature.messaging.state.model.Topic;
+import io.althing.platform.encoding.Validated;
 import java.util.List;
 
 /// One change of topics, messages or groups.
-///
-/// Constructors throw [IllegalArgumentException] if a parameter is outside its limits.
-public sealed interface MessagingOperation {
+public sealed interface MessagingOperation extends Validated {
+    @Override
+    default void validate() {}
+
     /// Operations on what one group has of one topic.
     sealed interface OfSubscription extends MessagingOperation {
         String topic();
 
         String group();
+    }
+
+    /// Operations that end the delivery of messages. Result: [MessagingResponse.Acknowledged].
+    sealed interface Settling extends OfSubscription {
+        List<Handle> handles();
+
+        @Override
+        default void validate() {
+            if (handles().size() > Take.MESSAGES_MAX) {
+                throw new IllegalArgumentException("a request names at most " + Take.MESSAGES_MAX
+                        + " received messages, not " + handles().size());
+            }
+        }
     }
 
     /// Creates a topic, or changes one. Its number of queues stays.
@@ -52,11 +67,14 @@ public sealed interface MessagingOperation {
 
         public Publish {
             messages = List.copyOf(messages);
+        }
+
+        @Override
+        public void validate() {
             if (messages.isEmpty() || messages.size() > MESSAGES_MAX) {
                 throw new IllegalArgumentException(
                         "a request sends 1 to " + MESSAGES_MAX + " messages, not " + messages.size());
             }
-            messages.forEach(Message::checkProperties);
             MessagingNames.checkText("name of a producer", producer, PRODUCER_LENGTH_MAX);
             if (sequence < 0 || deliverAtMillis < 0) {
                 throw new IllegalArgumentException("neither the sequence nor the time of a message can be negative");
@@ -78,9 +96,9 @@ public sealed interface MessagingOperation {
             this(id, topic, message, checkAfterMillis, "");
         }
 
-        public Prepare {
+        @Override
+        public void validate() {
             MessagingNames.checkText("id of a client", sender, SENDER_LENGTH_MAX);
-            message.checkProperties();
             MessagingNames.checkText("id of a transaction", id, Message.TEXT_LENGTH_MAX);
             if (id.isEmpty() || checkAfterMillis < 1) {
                 throw new IllegalArgumentException(
@@ -89,10 +107,10 @@ public sealed interface MessagingOperation {
         }
     }
 
-    /// Decides. Refused with [MessagingResponse.Reason#DECIDED] if the opposite was decided.
+    /// Decides. Refused with [MessagingRefusal#DECIDED] if the opposite was decided.
     record EndPrepared(String id, boolean isCommit) implements MessagingOperation {}
 
-    /// A member takes the task to ask a sender. Refused with [MessagingResponse.Reason#DECIDED] if
+    /// A member takes the task to ask a sender. Refused with [MessagingRefusal#DECIDED] if
     /// another one has, or there is nothing to ask any more.
     ///
     /// @param checks [io.althing.feature.messaging.state.model.PreparedMessage#checks] as it was read
@@ -145,7 +163,7 @@ public sealed interface MessagingOperation {
             this(topic, group, filter, messagesMax, bytesMax, expiresAfterMillis, isWaiting, lease, endsWithLease, 0);
         }
 
-        /// The same with an id.
+        /// Returns this request with an id.
         public Take withId(long value) {
             return new Take(
                     topic,
@@ -160,13 +178,14 @@ public sealed interface MessagingOperation {
                     value);
         }
 
-        /// The same for a request that waits.
+        /// Returns this request as one that waits while a lease lasts.
         public Take waiting(long value, boolean endsWithIt) {
             return new Take(
                     topic, group, filter, messagesMax, bytesMax, expiresAfterMillis, true, value, endsWithIt, id);
         }
 
-        public Take {
+        @Override
+        public void validate() {
             // It begins to exist with this request.
             ConsumerGroup.checkName(group);
             if (messagesMax < 1 || messagesMax > MESSAGES_MAX || bytesMax < 1 || expiresAfterMillis < 1) {
@@ -189,31 +208,31 @@ public sealed interface MessagingOperation {
     /// @param id from [MessagingResponse.Taken]
     record StopWaiting(String topic, String group, long id) implements OfSubscription {}
 
-    /// Acknowledges messages. Result: [MessagingResponse.Acknowledged].
-    record Acknowledge(String topic, String group, List<Handle> handles) implements OfSubscription {
+    /// Acknowledges messages.
+    record Acknowledge(String topic, String group, List<Handle> handles) implements Settling {
         public Acknowledge {
-            handles = checked(handles);
+            handles = List.copyOf(handles);
         }
     }
 
-    /// Gives messages back, to be delivered again. Result: [MessagingResponse.Acknowledged].
+    /// Gives messages back, to be delivered again.
     ///
     /// @param delayMillis until then, at most a year; negative for the delay of the group after so many
     ///     attempts
-    record Reject(String topic, String group, List<Handle> handles, long delayMillis) implements OfSubscription {
+    record Reject(String topic, String group, List<Handle> handles, long delayMillis) implements Settling {
         /// As `delayMillis`: the delay of the group.
         public static final long DELAY_OF_GROUP = -1;
 
         public Reject {
-            handles = checked(handles);
+            handles = List.copyOf(handles);
         }
     }
 
     /// Gives messages back that no handler has seen: they are delivered again at once, and that was no
-    /// attempt. Result: [MessagingResponse.Acknowledged].
-    record GiveBack(String topic, String group, List<Handle> handles) implements OfSubscription {
+    /// attempt.
+    record GiveBack(String topic, String group, List<Handle> handles) implements Settling {
         public GiveBack {
-            handles = checked(handles);
+            handles = List.copyOf(handles);
         }
     }
 
@@ -221,10 +240,10 @@ public sealed interface MessagingOperation {
     /// [MessagingResponse.Extended].
     record Extend(String topic, String group, Handle handle, long expiresAfterMillis) implements OfSubscription {}
 
-    /// Makes messages dead letters. Result: [MessagingResponse.Acknowledged].
-    record GiveUp(String topic, String group, List<Handle> handles) implements OfSubscription {
+    /// Makes messages dead letters.
+    record GiveUp(String topic, String group, List<Handle> handles) implements Settling {
         public GiveUp {
-            handles = checked(handles);
+            handles = List.copyOf(handles);
         }
     }
 
@@ -244,7 +263,8 @@ public sealed interface MessagingOperation {
     /// @param fromOffset in the topic of dead letters
     /// @param countMax 1 to 1,000
     record ReplayDeadLetters(String topic, String group, long fromOffset, int countMax) implements OfSubscription {
-        public ReplayDeadLetters {
+        @Override
+        public void validate() {
             if (countMax < 1 || countMax > Take.MESSAGES_MAX) {
                 throw new IllegalArgumentException(
                         "a request replays 1 to " + Take.MESSAGES_MAX + " dead letters, not " + countMax);
@@ -254,12 +274,4 @@ public sealed interface MessagingOperation {
 
     /// Does a bounded amount of what is due. Only for members; see [MessagingReader#nextDueMillis].
     record RunDue() implements MessagingOperation {}
-
-    private static List<Handle> checked(List<Handle> handles) {
-        if (handles.size() > Take.MESSAGES_MAX) {
-            throw new IllegalArgumentException(
-                    "a request names at most " + Take.MESSAGES_MAX + " received messages, not " + handles.size());
-        }
-        return List.copyOf(handles);
-    }
 }

@@ -1,32 +1,61 @@
 package io.althing.feature.messaging.state;
 
-import io.althing.feature.messaging.state.entry.MessagingKeys;
+import static io.althing.feature.messaging.state.entry.MessagingTables.BATCHES;
+import static io.althing.feature.messaging.state.entry.MessagingTables.BLOCKED;
+import static io.althing.feature.messaging.state.entry.MessagingTables.CHECKS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.DELIVERIES;
+import static io.althing.feature.messaging.state.entry.MessagingTables.GROUPS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.PREPARED;
+import static io.althing.feature.messaging.state.entry.MessagingTables.PRODUCERS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.QUEUES;
+import static io.althing.feature.messaging.state.entry.MessagingTables.RETRIES;
+import static io.althing.feature.messaging.state.entry.MessagingTables.SCHEDULED;
+import static io.althing.feature.messaging.state.entry.MessagingTables.SUBSCRIPTIONS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.TIMERS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.TOPICS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.TOPICS_OF_GROUPS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
+
+import io.althing.feature.messaging.state.entry.MessagingTables.Batch;
+import io.althing.feature.messaging.state.entry.MessagingTables.BatchKey;
+import io.althing.feature.messaging.state.entry.MessagingTables.ConsumerKey;
+import io.althing.feature.messaging.state.entry.MessagingTables.Generation;
+import io.althing.feature.messaging.state.entry.MessagingTables.QueueKey;
+import io.althing.feature.messaging.state.entry.MessagingTables.SubscriptionKey;
+import io.althing.feature.messaging.state.entry.MessagingTables.TopicEntry;
+import io.althing.feature.messaging.state.entry.PreparedEntry;
+import io.althing.feature.messaging.state.entry.ProducerWindow;
 import io.althing.feature.messaging.state.entry.QueueEnd;
-import io.althing.feature.messaging.state.entry.RecordCodec;
-import io.althing.feature.messaging.state.entry.RecordCodec.TopicEntry;
 import io.althing.feature.messaging.state.entry.StoredDelivery;
-import io.althing.feature.messaging.state.entry.Subscription;
+import io.althing.feature.messaging.state.entry.StoredSubscription;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Delivery;
+import io.althing.feature.messaging.state.model.DueChecks;
 import io.althing.feature.messaging.state.model.GroupState;
 import io.althing.feature.messaging.state.model.Position;
+import io.althing.feature.messaging.state.model.PreparedMessage;
 import io.althing.feature.messaging.state.model.QueueState;
 import io.althing.feature.messaging.state.model.StoredMessage;
 import io.althing.feature.messaging.state.model.Topic;
-import io.althing.store.data.Bytes;
+import io.althing.platform.state.Page;
+import io.althing.platform.state.Row;
+import io.althing.platform.state.Slice;
+import io.althing.platform.state.Timer;
 import io.althing.store.data.KeyRange;
-import io.althing.store.data.KeyValue;
 import io.althing.store.module.KeyspaceView;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads topics, groups and messages of one state. Messages are read from the disk, all else too if
 /// it was not used lately.
 public final class MessagingReader {
+    /// How many prepared messages one call of [#dueChecks] looks at.
+    private static final int CHECKS_SCANNED_MAX = 1_000;
+
     private final KeyspaceView keys;
 
     /// @param keys of [MessagingModule#NUMBER]
@@ -34,26 +63,11 @@ public final class MessagingReader {
         this.keys = keys;
     }
 
-    /// The key that callers need permission for: write to send, read to consume.
-    public static Bytes permissionOfTopic(String topic) {
-        return Bytes.utf8("topic/" + topic);
-    }
-
-    /// The key that callers need write permission for to consume as a group.
-    public static Bytes permissionOfGroup(String group) {
-        return Bytes.utf8("consumer-group/" + group);
-    }
-
-    /// The key that callers need write permission for to create, change and delete a topic.
-    public static Bytes permissionOfSettings(String topic) {
-        return Bytes.utf8("topic-settings/" + topic);
-    }
-
     public long revision() {
         return keys.revision();
     }
 
-    /// Returns null if there is none, or if it was deleted.
+    /// Returns null if there is no such topic, or if it was deleted.
     public @Nullable Topic topic(String name) {
         return topic(name, Long.MAX_VALUE);
     }
@@ -61,150 +75,149 @@ public final class MessagingReader {
     /// Returns null if the topic that had this name at a revision was deleted.
     @Nullable
     Topic topic(String name, long revision) {
-        var pair = keys.get(MessagingKeys.named(MessagingKeys.TOPIC, name));
-        if (pair == null || pair.createRevision() > revision) {
-            return null;
+        var row = TOPICS.row(keys, name);
+        return row == null || row.createRevision() > revision || row.value().isDeleted()
+                ? null
+                : row.value().topic();
+    }
+
+    /// Refuses the request if there is no such topic.
+    public Topic requireTopic(String name) {
+        if (topic(name) instanceof Topic topic) {
+            return topic;
         }
-        var entry = RecordCodec.topic(pair);
-        return entry.isDeleted() ? null : entry.topic();
+        throw MessagingRefusal.noSuchTopic(name);
+    }
+
+    /// Refuses the request if there is no such queue.
+    public void requireQueue(String topic, int queue) {
+        int queues = requireTopic(topic).queues();
+        if (queue < 0 || queue >= queues) {
+            throw MessagingRefusal.NO_SUCH_QUEUE.because("the topic " + topic + " has no such queue");
+        }
     }
 
     /// Returns the revision that created a topic; 0 if there is none.
     public long createRevision(String topic) {
-        var pair = keys.get(MessagingKeys.named(MessagingKeys.TOPIC, topic));
-        return pair == null ? 0 : pair.createRevision();
+        var row = TOPICS.row(keys, topic);
+        return row == null ? 0 : row.createRevision();
     }
 
-    @Nullable
-    TopicEntry topicEntry(String name) {
-        var pair = keys.get(MessagingKeys.named(MessagingKeys.TOPIC, name));
-        return pair == null ? null : RecordCodec.topic(pair);
-    }
-
-    /// In the order of their names.
+    /// Returns topics in the order of their names, without deleted ones.
     ///
-    /// @param after the last name of the page before; empty for the first page
-    public List<Topic> topics(String after, int limit) {
-        var topics = new ArrayList<Topic>();
-        String last = after;
-        // Topics that are being deleted must not shorten the page: a short one ends the list.
-        while (topics.size() < limit) {
-            var page = page(MessagingKeys.TOPIC, last, limit - topics.size());
-            if (page.isEmpty()) {
-                break;
-            }
-            for (KeyValue pair : page) {
-                var entry = RecordCodec.topic(pair);
-                last = entry.topic().name();
-                if (!entry.isDeleted()) {
-                    topics.add(entry.topic());
-                }
-            }
-        }
-        return topics;
+    /// @param token of the page before; empty for the first page
+    public Page<String, TopicEntry> topics(String token, int limit, Predicate<String> mayRead) {
+        return TOPICS.all()
+                .afterToken(token)
+                .page(
+                        keys,
+                        limit,
+                        row -> mayRead.test(row.key()),
+                        row -> !row.value().isDeleted());
     }
 
-    /// In the order of their names.
-    public List<ConsumerGroup> groups(String after, int limit) {
-        return page(MessagingKeys.GROUP, after, limit).stream()
-                .map(RecordCodec::group)
-                .toList();
-    }
-
-    private List<KeyValue> page(char kind, String after, int limit) {
-        var all = MessagingKeys.all(kind);
-        var from = after.isEmpty()
-                ? all.from()
-                : KeyRange.single(MessagingKeys.named(kind, after)).to();
-        return keys.range(new KeyRange(Objects.requireNonNull(from), all.to()), limit);
+    /// Returns groups in the order of their names.
+    public Page<String, ConsumerGroup> groups(String token, int limit, Predicate<String> mayRead) {
+        return GROUPS.all().afterToken(token).page(keys, limit, row -> mayRead.test(row.key()));
     }
 
     public @Nullable ConsumerGroup group(String name) {
-        var pair = keys.get(MessagingKeys.named(MessagingKeys.GROUP, name));
-        return pair == null ? null : RecordCodec.group(pair);
+        return GROUPS.get(keys, name);
     }
 
     QueueEnd end(String topic, int queue) {
-        var pair = keys.get(MessagingKeys.queue(topic, queue));
-        return pair == null ? QueueEnd.EMPTY : RecordCodec.queueEnd(pair);
+        return Objects.requireNonNullElse(QUEUES.get(keys, new QueueKey(topic, queue)), QueueEnd.EMPTY);
     }
 
     public List<QueueState> queues(Topic topic) {
         return IntStream.range(0, topic.queues())
-                .mapToObj(queue -> {
-                    var end = end(topic.name(), queue);
-                    return new QueueState(queue, firstOffset(topic.name(), queue), end.nextOffset(), end.sizeBytes());
-                })
+                .mapToObj(queue -> queue(topic.name(), queue))
                 .toList();
     }
 
-    private long firstOffset(String topic, int queue) {
-        var first = keys.range(MessagingKeys.messagesFrom(topic, queue, 0), 1);
-        if (first.isEmpty()) {
-            return end(topic, queue).nextOffset();
-        }
-        var offset = new long[1];
-        RecordCodec.messages(queue, first.getFirst(), 0, message -> {
-            offset[0] = message.position().offset();
-            return false;
+    public QueueState queue(String topic, int queue) {
+        var end = end(topic, queue);
+        var oldest = batchesFrom(topic, queue, 0).first(keys);
+        long firstOffset = oldest == null ? end.nextOffset() : oldest.key().firstOffset();
+        return new QueueState(queue, firstOffset, end.nextOffset(), end.sizeBytes());
+    }
+
+    /// Returns the batches of a queue from an offset on. The first one can have earlier messages, too.
+    static Slice<BatchKey, Batch> batchesFrom(String topic, int queue, long offset) {
+        return BATCHES.where(topic, queue).from(topic, queue, offset);
+    }
+
+    /// Passes on messages one by one from an offset on, and decodes no others.
+    ///
+    /// @param each returns whether to continue
+    /// @return whether it wanted all of them
+    boolean visit(String topic, int queue, long offset, Predicate<StoredMessage> each) {
+        return batchesFrom(topic, queue, offset).scan(keys).allMatch(batch -> {
+            for (long i = Math.max(offset, batch.key().firstOffset());
+                    i <= batch.key().lastOffset();
+                    i++) {
+                if (!each.test(message(batch, new Position(queue, i)))) {
+                    return false;
+                }
+            }
+            return true;
         });
-        return offset[0];
+    }
+
+    private static StoredMessage message(Row<BatchKey, Batch> batch, Position position) {
+        int index = (int) (position.offset() - batch.key().firstOffset());
+        return new StoredMessage(
+                position, batch.key().millis(), batch.value().messages().get(index));
     }
 
     /// Returns messages from an offset on, or from the oldest one that is kept after it.
     ///
+    /// @param countMax at least 1
     /// @param bytesMax of all of them; the first one can have more
     public List<StoredMessage> messages(String topic, int queue, long offset, int countMax, int bytesMax) {
         var messages = new ArrayList<StoredMessage>();
-        var left = new int[] {bytesMax};
-        long next = offset;
-        while (messages.size() < countMax) {
-            var pair = keys.range(MessagingKeys.messagesFrom(topic, queue, next), 1);
-            if (pair.isEmpty()) {
-                break;
-            }
-            boolean isMoreWanted = RecordCodec.messages(queue, pair.getFirst(), next, message -> {
-                left[0] -= message.message().sizeBytes();
-                if (messages.size() == countMax || left[0] < 0 && !messages.isEmpty()) {
-                    return false;
-                }
-                return messages.add(message);
-            });
-            if (!isMoreWanted) {
-                break;
-            }
-            next = MessagingKeys.messages(pair.getFirst().key()).lastOffset() + 1;
-        }
+        long[] bytes = {0};
+        visit(topic, queue, offset, message -> {
+            bytes[0] += message.message().sizeBytes();
+            return (bytes[0] <= bytesMax || messages.isEmpty()) && messages.add(message) && messages.size() < countMax;
+        });
         return messages;
     }
 
-    /// Returns null if it was deleted.
+    /// Returns whether a queue has a message at this offset or a later one.
+    public boolean hasMessages(String topic, int queue, long offset) {
+        return !batchesFrom(topic, queue, offset).isEmpty(keys);
+    }
+
+    /// Returns null if the message was deleted.
+    @Nullable
+    StoredMessage message(String topic, String group, Position position) {
+        var batch = batch(topic, group, position);
+        return batch == null ? null : message(batch, position);
+    }
+
+    /// Returns the batch that has a message; null if it was deleted.
     ///
-    /// @param group reads the topic of dead letters of this group if the position is there
-    public @Nullable StoredMessage message(String topic, String group, Position position) {
-        boolean isDeadLetter = position.queue() == Position.DEAD_LETTERS;
-        var found = isDeadLetter
-                ? messages(ConsumerGroup.deadLetters(group), 0, position.offset(), 1, 1)
-                : messages(topic, position.queue(), position.offset(), 1, 1);
-        if (found.isEmpty() || found.getFirst().position().offset() != position.offset()) {
-            return null;
-        }
-        return new StoredMessage(
-                position, found.getFirst().storedMillis(), found.getFirst().message());
+    /// @param group whose topic of dead letters is read if the position is there
+    @Nullable
+    Row<BatchKey, Batch> batch(String topic, String group, Position position) {
+        var batches = position.queue() == Position.DEAD_LETTERS
+                ? batchesFrom(ConsumerGroup.deadLetters(group), 0, position.offset())
+                : batchesFrom(topic, position.queue(), position.offset());
+        var batch = batches.first(keys);
+        return batch != null && batch.key().has(position.offset()) ? batch : null;
     }
 
     /// Returns the offset of the first message that is not older than this.
     public long offsetAt(String topic, int queue, long millis) {
-        long low = firstOffset(topic, queue);
-        long high = end(topic, queue).nextOffset();
+        var state = queue(topic, queue);
+        long low = state.firstOffset();
+        long high = state.nextOffset();
         while (low < high) {
             long middle = low + (high - low) / 2;
-            var pair = keys.rangeWithoutValues(MessagingKeys.messagesFrom(topic, queue, middle), 1);
-            var found = pair.isEmpty()
-                    ? null
-                    : MessagingKeys.messages(pair.getFirst().key());
-            if (found != null && found.millis() < millis) {
-                low = found.lastOffset() + 1;
+            var found = batchesFrom(topic, queue, middle).first(keys);
+            if (found != null && found.key().millis() < millis) {
+                low = found.key().lastOffset() + 1;
             } else {
                 high = middle;
             }
@@ -212,159 +225,167 @@ public final class MessagingReader {
         return low;
     }
 
-    @Nullable
-    StoredDelivery storedDelivery(String topic, String group, long id) {
-        var pair = keys.get(MessagingKeys.numbered(MessagingKeys.DELIVERY, topic, group, id));
-        return pair == null ? null : RecordCodec.delivery(pair);
-    }
-
     /// Returns the messages of a delivery that are not acknowledged yet; null if there are none.
     ///
     /// @param id see [MessagingResponse.Taken#waiting]
     public @Nullable Delivery delivery(String topic, String group, long id) {
-        var stored = storedDelivery(topic, group, id);
-        return stored == null ? null : delivery(topic, group, stored);
-    }
-
-    private Delivery delivery(String topic, String group, StoredDelivery stored) {
+        var stored = DELIVERIES.get(keys, new ConsumerKey(topic, group, id));
+        if (stored == null) {
+            return null;
+        }
         var messages = new ArrayList<Delivery.Received>();
+        Row<BatchKey, Batch> batch = null;
         for (StoredDelivery.Entry entry : stored.entries()) {
-            var message = message(topic, group, entry.position());
-            if (message != null) {
-                messages.add(new Delivery.Received(message, entry.attempt()));
+            Position position = entry.position();
+            // Most messages are in the same batch as the one before.
+            if (batch == null
+                    || !batch.key().has(position.offset())
+                    || messages.getLast().message().position().queue() != position.queue()) {
+                batch = batch(topic, group, position);
+            }
+            if (batch != null) {
+                messages.add(new Delivery.Received(message(batch, position), entry.attempt()));
             }
         }
-        return new Delivery(stored.id(), stored.expiresMillis(), messages);
+        return new Delivery(id, stored.expiresMillis(), messages);
     }
 
     /// Returns the revision in which a consumer got its messages; 0 if it has none.
     public long deliveredAt(String topic, String group, long id) {
-        var pair = keys.get(MessagingKeys.numbered(MessagingKeys.DELIVERY, topic, group, id));
-        return pair == null ? 0 : pair.createRevision();
+        var row = DELIVERIES.row(keys, new ConsumerKey(topic, group, id));
+        return row == null ? 0 : row.createRevision();
     }
 
-    /// The key that changes when a consumer does not wait any more: it has got its delivery, or its lease has
-    /// ended.
+    /// Returns the key that changes when a consumer does not wait any more: it has got its delivery, or its
+    /// lease has ended.
     public static KeyRange changesOfWaiting(String topic, String group, long id) {
-        return KeyRange.single(MessagingKeys.numbered(MessagingKeys.WAITER, topic, group, id));
+        return KeyRange.single(WAITERS.bytesOf(new ConsumerKey(topic, group, id)));
     }
 
-    /// Whether a consumer waits for this delivery.
+    /// Returns whether a consumer waits for this delivery.
     public boolean isWaiting(String topic, String group, long id) {
-        return keys.get(MessagingKeys.numbered(MessagingKeys.WAITER, topic, group, id)) != null;
+        return WAITERS.contains(keys, new ConsumerKey(topic, group, id));
     }
 
-    /// The keys that change when a topic gets messages.
-    public static KeyRange changesOfTopic(String topic) {
-        return MessagingKeys.allOf(MessagingKeys.MESSAGES, topic);
+    /// Returns the keys that change when a queue gets messages.
+    public static KeyRange changesOfQueue(String topic, int queue) {
+        return BATCHES.where(topic, queue).range();
     }
 
     @Nullable
-    Subscription subscription(String topic, String group) {
-        var pair = keys.get(MessagingKeys.named(MessagingKeys.SUBSCRIPTION, topic, group));
-        return pair == null ? null : RecordCodec.subscription(pair);
+    StoredSubscription subscription(String topic, String group) {
+        return SUBSCRIPTIONS.get(keys, new SubscriptionKey(topic, group));
     }
 
-    /// What a group has left of a topic; null if it never read it. Costs little.
+    /// Returns what a group has left of a topic; null if it never read it. Costs little.
     public @Nullable GroupState state(String topic, String group) {
         var subscription = subscription(topic, group);
         if (subscription == null) {
             return null;
         }
         long waiting = 0;
-        for (int queue = 0; queue < subscription.next.length; queue++) {
+        for (int queue = 0; queue < subscription.next().size(); queue++) {
             var end = end(topic, queue);
-            waiting += Math.max(0, end.nextOffset() - Math.max(end.firstOffset(), subscription.next[queue]));
+            waiting += Math.max(
+                    0,
+                    end.nextOffset()
+                            - Math.max(end.firstOffset(), subscription.next().get(queue)));
         }
-        String generation = MessagingKeys.generation(group, subscription.generation);
+        var generation = new Generation(topic, group, subscription.generation());
         return new GroupState(
                 topic,
                 group,
                 waiting,
-                keys.count(MessagingKeys.allOf(MessagingKeys.DELIVERY, topic, group)),
-                keys.count(MessagingKeys.allOf(MessagingKeys.RETRY, topic, generation)),
-                keys.count(MessagingKeys.allOf(MessagingKeys.BLOCKED, topic, generation)),
-                keys.count(MessagingKeys.allOf(MessagingKeys.WAITER, topic, group)),
-                subscription.filter);
+                DELIVERIES.where(topic, group).count(keys),
+                RETRIES.where(generation).count(keys),
+                BLOCKED.where(generation).count(keys),
+                WAITERS.where(topic, group).count(keys),
+                subscription.filter());
     }
 
-    /// When the oldest message was stored that was never delivered to a group; 0 if there is none.
+    /// Returns when the oldest message was stored that was never delivered to a group; 0 if there is none.
     public long oldestWaitingMillis(String topic, String group) {
         var offsets = offsets(topic, group);
         return IntStream.range(0, offsets.size())
-                .mapToObj(queue ->
-                        keys.rangeWithoutValues(MessagingKeys.messagesFrom(topic, queue, offsets.get(queue)), 1))
+                .mapToObj(queue -> batchesFrom(topic, queue, offsets.get(queue)).keys(keys, 1))
                 .flatMap(List::stream)
-                .mapToLong(pair -> MessagingKeys.messages(pair.key()).millis())
+                .mapToLong(BatchKey::millis)
                 .min()
                 .orElse(0);
     }
 
-    /// Where a group continues: the next offset of each queue; empty if it never read the topic.
+    /// Returns where a group continues: the next offset of each queue; empty if it never read the topic.
     public List<Long> offsets(String topic, String group) {
         var subscription = subscription(topic, group);
-        return subscription == null
-                ? List.of()
-                : Arrays.stream(subscription.next).boxed().toList();
+        return subscription == null ? List.of() : subscription.next();
     }
 
-    /// The groups that have read a topic.
+    /// Returns the groups that have read a topic.
     public List<String> groupsOf(String topic) {
-        return keys
-                .rangeWithoutValues(MessagingKeys.allOf(MessagingKeys.SUBSCRIPTION, topic), Integer.MAX_VALUE)
-                .stream()
-                .map(pair -> MessagingKeys.second(pair.key()))
+        return SUBSCRIPTIONS
+                .where(topic)
+                .scan(keys)
+                .map(row -> row.key().group())
                 .toList();
     }
 
-    /// The topics that a group has read.
+    /// Returns the topics that a group has read.
     public List<String> topicsOf(String group) {
-        return keys
-                .rangeWithoutValues(MessagingKeys.allOf(MessagingKeys.TOPIC_OF_GROUP, group), Integer.MAX_VALUE)
-                .stream()
-                .map(pair -> MessagingKeys.second(pair.key()))
+        return TOPICS_OF_GROUPS
+                .where(group)
+                .scan(keys)
+                .map(row -> row.key().topic())
                 .toList();
     }
 
-    /// How many messages no consumer of a group could process.
+    /// Returns how many messages no consumer of a group could process.
     public int deadLetters(String group) {
-        return keys.count(MessagingKeys.allOf(MessagingKeys.MESSAGES, ConsumerGroup.deadLetters(group)));
+        return BATCHES.where(ConsumerGroup.deadLetters(group)).count(keys);
     }
 
-    /// Whether this request of a producer was applied, so that a repetition adds no messages.
+    /// Returns whether this request of a producer was applied, so that a repetition adds no messages.
     public boolean isRepeated(MessagingOperation.Publish publish) {
-        var pair = publish.producer().isEmpty()
-                ? null
-                : keys.get(MessagingKeys.named(MessagingKeys.PRODUCER, publish.producer()));
-        return pair != null && RecordCodec.producer(pair).contains(publish.sequence());
+        return PRODUCERS.get(keys, publish.producer()) instanceof ProducerWindow window
+                && window.contains(publish.sequence());
     }
 
-    public PreparedReader prepared() {
-        return new PreparedReader(keys);
+    /// Returns prepared messages whose senders have to be asked by now, the first ones first. It looks at a
+    /// limited number of them.
+    ///
+    /// @param canAsk whether a producer can be asked now. Other messages stay due, so continue behind them
+    /// @param token [DueChecks#nextToken] of the last call; empty for the beginning
+    public DueChecks dueChecks(long nowMillis, Predicate<PreparedMessage> canAsk, String token, int limit) {
+        var due = new ArrayList<PreparedMessage>();
+        var page = CHECKS.all().through(nowMillis).afterToken(token).page(keys, CHECKS_SCANNED_MAX, _ -> true);
+        for (var row : page.rows()) {
+            String id = row.key().transaction();
+            var open = (PreparedEntry.Open) Objects.requireNonNull(PREPARED.get(keys, id));
+            var prepared = new PreparedMessage(
+                    id, open.topic(), open.message(), open.checks(), open.checkMillis(), open.sender());
+            if (canAsk.test(prepared) && due.add(prepared) && due.size() == limit) {
+                return new DueChecks(due, new Page<>(List.of(), row).token());
+            }
+        }
+        return new DueChecks(due, page.token());
     }
 
-    /// When [MessagingOperation.RunDue] has something to do; [Long#MAX_VALUE] if never. Costs little.
+    /// Returns when the next sender has to be asked; [Long#MAX_VALUE] if never.
+    public long nextCheckMillis() {
+        return Timer.nextMillis(CHECKS, keys);
+    }
+
+    /// Returns when [MessagingOperation.RunDue] has something to do; [Long#MAX_VALUE] if never. Costs little.
     public long nextDueMillis() {
-        return Math.min(firstMillis(keys, MessagingKeys.TIMER), firstMillis(keys, MessagingKeys.SCHEDULED));
+        return Math.min(Timer.nextMillis(TIMERS, keys), Timer.nextMillis(SCHEDULED, keys));
     }
 
-    /// Returns the time of the first key of a kind; [Long#MAX_VALUE] if there is none.
-    static long firstMillis(KeyspaceView keys, char kind) {
-        var first = keys.rangeWithoutValues(MessagingKeys.all(kind), 1);
-        return first.isEmpty()
-                ? Long.MAX_VALUE
-                : MessagingKeys.millis(first.getFirst().key());
+    /// Returns the keys that change when [#nextDueMillis] does.
+    public static List<KeyRange> changesOfDue() {
+        return List.of(TIMERS.all().range(), SCHEDULED.all().range());
     }
 
-    /// The keys that change when [#nextDueMillis] does.
-    public static KeyRange changesOfDue() {
-        return new KeyRange(
-                MessagingKeys.all(MessagingKeys.TIMER).from(),
-                MessagingKeys.all(MessagingKeys.SCHEDULED).to());
-    }
-
-    /// How many messages wait for their time.
+    /// Returns how many messages wait for their time.
     public int scheduled() {
-        return keys.count(MessagingKeys.all(MessagingKeys.SCHEDULED));
+        return SCHEDULED.all().count(keys);
     }
 }

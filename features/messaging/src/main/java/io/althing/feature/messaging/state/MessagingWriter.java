@@ -1,5 +1,8 @@
 package io.althing.feature.messaging.state;
 
+import static io.althing.feature.messaging.state.entry.MessagingTables.SCHEDULED;
+import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
+
 import io.althing.feature.messaging.state.MessagingOperation.OfSubscription;
 import io.althing.feature.messaging.state.MessagingOperation.Publish;
 import io.althing.feature.messaging.state.MessagingOperation.ReplayDeadLetters;
@@ -8,16 +11,15 @@ import io.althing.feature.messaging.state.MessagingResponse.Acknowledged;
 import io.althing.feature.messaging.state.MessagingResponse.Completed;
 import io.althing.feature.messaging.state.MessagingResponse.Extended;
 import io.althing.feature.messaging.state.MessagingResponse.Published;
-import io.althing.feature.messaging.state.MessagingResponse.Reason;
 import io.althing.feature.messaging.state.MessagingResponse.Replayed;
 import io.althing.feature.messaging.state.MessagingResponse.Result;
 import io.althing.feature.messaging.state.MessagingResponse.Saved;
 import io.althing.feature.messaging.state.MessagingResponse.Taken;
-import io.althing.feature.messaging.state.entry.MessagingKeys;
-import io.althing.feature.messaging.state.entry.RecordCodec;
+import io.althing.feature.messaging.state.entry.Demand;
+import io.althing.feature.messaging.state.entry.MessagingTables.ScheduledKey;
+import io.althing.feature.messaging.state.entry.MessagingTables.ScheduledMessage;
+import io.althing.feature.messaging.state.entry.PreparedEntry;
 import io.althing.feature.messaging.state.entry.StoredDelivery;
-import io.althing.feature.messaging.state.entry.Subscription;
-import io.althing.feature.messaging.state.entry.Waiter;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.Position;
@@ -26,6 +28,7 @@ import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.store.module.Workspace;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Executes the operations of one request.
@@ -34,7 +37,6 @@ final class MessagingWriter {
     static final int NUMBERS_MAX = 1 << 12;
 
     private final Workspace keys;
-    private final long nowMillis;
     private final MessagingReader reader;
     private final TopicWriter topics;
     private final QueueWriter queues;
@@ -42,17 +44,16 @@ final class MessagingWriter {
     private final GroupFilters filters;
     private int numbers;
 
-    MessagingWriter(Workspace keys, long nowMillis) {
+    MessagingWriter(Workspace keys) {
         this.keys = keys;
-        this.nowMillis = nowMillis;
         this.reader = new MessagingReader(keys);
         this.topics = new TopicWriter(keys);
-        this.queues = new QueueWriter(keys, nowMillis);
-        this.prepared = new PreparedWriter(keys, nowMillis);
-        this.filters = new GroupFilters(keys, nowMillis);
+        this.queues = new QueueWriter(keys);
+        this.prepared = new PreparedWriter(keys);
+        this.filters = new GroupFilters(keys);
     }
 
-    Result execute(MessagingOperation operation) throws RefusalException {
+    Result execute(MessagingOperation operation) {
         switch (operation) {
             case Publish publish -> {
                 return publish(publish);
@@ -69,26 +70,26 @@ final class MessagingWriter {
             }
             case MessagingOperation.DeleteGroup(var group) -> topics.deleteGroup(group);
             case MessagingOperation.Prepare prepare -> {
-                var topic = topic(prepare.topic());
+                var topic = reader.requireTopic(prepare.topic());
                 check(topic, TopicType.TRANSACTIONAL);
                 topics.checkQuota(topic, List.of(prepare.message()));
                 prepared.prepare(prepare);
             }
             case MessagingOperation.EndPrepared(var id, var isCommit) -> {
-                var committed = prepared.end(id, isCommit);
-                if (committed != null) {
-                    send(committed.topic(), List.of(committed.message()));
+                if (prepared.end(id, isCommit) instanceof PreparedEntry.Open committed) {
+                    send(reader.requireTopic(committed.topic()), List.of(committed.message()));
                 }
             }
             case MessagingOperation.TakeCheck(var id, var checks) -> prepared.takeCheck(id, checks);
             case MessagingOperation.CancelScheduled(var dueMillis, var scheduled) -> {
-                var key = MessagingKeys.scheduled(dueMillis, scheduled);
-                if (keys.get(key) == null) {
-                    throw new RefusalException(Reason.NOT_SCHEDULED, Long.toString(scheduled));
+                var key = new ScheduledKey(dueMillis, scheduled);
+                if (!SCHEDULED.contains(keys, key)) {
+                    throw MessagingRefusal.NOT_SCHEDULED.because(
+                            "the message was delivered or cancelled before: " + scheduled);
                 }
-                keys.delete(key);
+                SCHEDULED.delete(keys, key);
             }
-            case MessagingOperation.RunDue _ -> new DueWork(keys, nowMillis, this).run();
+            case MessagingOperation.RunDue _ -> new DueWork(keys, this).run();
         }
         return new Completed();
     }
@@ -100,17 +101,11 @@ final class MessagingWriter {
         return keys.nextRevision() * NUMBERS_MAX + numbers++;
     }
 
-    private Topic topic(String name) throws RefusalException {
-        var topic = reader.topic(name);
-        if (topic == null) {
-            throw new RefusalException(Reason.NO_SUCH_TOPIC, name);
-        }
-        return topic;
-    }
-
-    private static void check(Topic topic, TopicType type) throws RefusalException {
+    private static void check(Topic topic, TopicType type) {
         if (!topic.accepts(type)) {
-            throw new RefusalException(Reason.WRONG_TYPE, topic.name());
+            throw MessagingRefusal.WRONG_TYPE.because(
+                    "the topic " + topic.name() + " does not accept messages of this type: see ctl topic list."
+                            + " A fifo topic needs an order key, and a delay topic a time");
         }
     }
 
@@ -120,25 +115,26 @@ final class MessagingWriter {
                 : message.orderKey().isEmpty() ? TopicType.NORMAL : TopicType.ORDERED;
     }
 
-    private Published publish(Publish publish) throws RefusalException {
-        var topic = topic(publish.topic());
+    private Published publish(Publish publish) {
+        var topic = reader.requireTopic(publish.topic());
         for (Message message : publish.messages()) {
             check(topic, type(publish, message));
         }
-        if (!publish.producer().isEmpty() && !topics.isFirst(publish.producer(), publish.sequence(), nowMillis)) {
+        if (!publish.producer().isEmpty() && !topics.isFirst(publish.producer(), publish.sequence())) {
             return new Published(List.of(), topics.scheduledBy(publish.producer(), publish.sequence()), true);
         }
         topics.checkQuota(topic, publish.messages());
-        if (publish.deliverAtMillis() <= nowMillis) {
-            return new Published(send(topic.name(), publish.messages()), 0, false);
+        if (publish.deliverAtMillis() <= keys.timeMillis()) {
+            return new Published(send(topic, publish.messages()), 0, false);
         }
         long first = 0;
         for (Message message : publish.messages()) {
             long number = number();
             first = first == 0 ? number : first;
-            keys.put(
-                    MessagingKeys.scheduled(publish.deliverAtMillis(), number),
-                    RecordCodec.encode(topic.name(), message));
+            SCHEDULED.put(
+                    keys,
+                    new ScheduledKey(publish.deliverAtMillis(), number),
+                    new ScheduledMessage(topic.name(), message));
         }
         if (!publish.producer().isEmpty()) {
             topics.rememberScheduled(publish.producer(), publish.sequence(), first);
@@ -146,66 +142,59 @@ final class MessagingWriter {
         return new Published(List.of(), first, false);
     }
 
-    /// Adds messages to a topic, and gives them to the consumers that wait. Does nothing if the topic was
-    /// deleted meanwhile.
-    List<Position> send(String name, List<Message> messages) {
-        var topic = reader.topic(name);
-        if (topic == null) {
-            return List.of();
-        }
+    /// Adds messages to a topic, and gives them to the consumers that wait.
+    List<Position> send(Topic topic, List<Message> messages) {
         var positions = queues.append(topic, messages);
-        serve(name);
+        serve(topic);
         return positions;
     }
 
     /// Gives the messages of a topic to all consumers that wait.
-    void serve(String name) {
-        var rest = MessagingKeys.allOf(MessagingKeys.WAITER, name);
-        while (true) {
-            var first = keys.rangeWithoutValues(rest, 1);
-            if (first.isEmpty()) {
-                return;
-            }
-            String group = MessagingKeys.second(first.getFirst().key());
-            serve(name, group);
-            rest = MessagingKeys.after(MessagingKeys.allOf(MessagingKeys.WAITER, name, group), rest);
-        }
-    }
-
-    /// Does nothing if the topic or the group was deleted.
     ///
     /// @return how many messages it has looked at
-    int serve(String topic, String group) {
+    int serve(Topic topic) {
+        int looked = 0;
+        var waiters = WAITERS.where(topic.name());
+        for (var first = waiters.first(keys); first != null; first = waiters.first(keys)) {
+            looked += serve(topic, first.key().group());
+            waiters = waiters.after(topic.name(), first.key().group());
+        }
+        return looked;
+    }
+
+    /// Gives the messages of a topic to the consumers of a group that wait.
+    ///
+    /// @return how many messages it has looked at
+    int serve(@Nullable Topic topic, String group) {
         var dispatcher = dispatcher(topic, group);
         return dispatcher == null ? 1 : dispatcher.serve();
     }
 
     /// Returns null if the group has not read the topic, or one of them was deleted.
     @Nullable
-    Dispatcher dispatcher(String topic, String group) {
-        var found = reader.topic(topic);
-        var consumers = reader.group(group);
-        var subscription = reader.subscription(topic, group);
-        return found == null || consumers == null || subscription == null
+    Dispatcher dispatcher(@Nullable Topic topic, String name) {
+        var group = reader.group(name);
+        var subscription = topic == null ? null : reader.subscription(topic.name(), name);
+        return topic == null || group == null || subscription == null
                 ? null
-                : new Dispatcher(keys, nowMillis, found, consumers, subscription);
+                : new Dispatcher(keys, topic, group, subscription);
     }
 
-    private Result execute(OfSubscription operation) throws RefusalException {
-        var topic = topic(operation.topic());
+    private Result execute(OfSubscription operation) {
+        var topic = reader.requireTopic(operation.topic());
         if (operation instanceof Take take) {
             return take(topic, take);
         }
         var group = reader.group(operation.group());
         if (group == null) {
-            throw new RefusalException(Reason.NO_SUCH_GROUP, operation.group());
+            throw MessagingRefusal.noSuchGroup(operation.group());
         }
         var subscription = topics.subscription(topic, group, number());
         if (isOfConsumer(operation)) {
-            filters.markUsed(topic.name(), group.name(), subscription);
+            subscription = filters.markUsed(topic.name(), group.name(), subscription);
         }
-        var dispatcher = new Dispatcher(keys, nowMillis, topic, group, subscription);
-        var deliveries = new DeliveryWriter(keys, nowMillis, dispatcher);
+        var dispatcher = new Dispatcher(keys, topic, group, subscription);
+        var deliveries = new DeliveryWriter(keys, dispatcher);
         return switch (operation) {
             case Take _ -> throw new IllegalStateException("handled before");
             case MessagingOperation.Acknowledge acknowledge ->
@@ -222,23 +211,17 @@ final class MessagingWriter {
             }
             case MessagingOperation.SeekTime seek -> {
                 topics.forgetDeliveries(topic.name(), group.name(), subscription);
-                var moved = new Subscription(subscription.filter, number(), subscription.next, subscription.usedMillis);
-                for (int queue = 0; queue < topic.queues(); queue++) {
-                    moved.next[queue] = reader.offsetAt(topic.name(), queue, seek.toMillis());
-                }
-                var next = new Dispatcher(keys, nowMillis, topic, group, moved);
-                next.save();
+                var offsets = IntStream.range(0, topic.queues())
+                        .mapToObj(queue -> reader.offsetAt(topic.name(), queue, seek.toMillis()))
+                        .toList();
+                var next = new Dispatcher(keys, topic, group, subscription.movedTo(number(), offsets));
+                next.saveOffsets();
                 next.serve();
                 yield new Completed();
             }
             case MessagingOperation.SeekOffset seek -> {
-                if (seek.queue() < 0 || seek.queue() >= topic.queues()) {
-                    throw new RefusalException(Reason.NO_SUCH_QUEUE, topic.name());
-                }
-                subscription.next[seek.queue()] = Math.clamp(
-                        seek.offset(), 0, reader.end(topic.name(), seek.queue()).nextOffset());
-                dispatcher.save();
-                dispatcher.serve();
+                reader.requireQueue(topic.name(), seek.queue());
+                dispatcher.seek(seek.queue(), seek.offset());
                 yield new Completed();
             }
             case ReplayDeadLetters replay -> replay(replay, dispatcher);
@@ -251,35 +234,31 @@ final class MessagingWriter {
                 || operation instanceof ReplayDeadLetters);
     }
 
-    private Taken take(Topic topic, Take take) throws RefusalException {
+    private Taken take(Topic topic, Take take) {
         if (take.lease() != 0 && !keys.hasClientLease(take.lease())) {
-            throw new RefusalException(Reason.NO_SUCH_LEASE, take.group());
+            throw MessagingRefusal.NO_SUCH_LEASE.because("the lease of the consumer has ended");
         }
         var group = topics.groupOrNew(take.group(), topic);
         var subscription = filters.select(take, topics.subscription(topic, group, number()));
-        var dispatcher = new Dispatcher(keys, nowMillis, topic, group, subscription);
+        var dispatcher = new Dispatcher(keys, topic, group, subscription);
         var existing = take.id() == 0 ? null : reader.delivery(topic.name(), group.name(), take.id());
         if (existing != null) {
             // The request is repeated.
             return new Taken(existing, 0);
         }
-        var waiter = new Waiter(
-                take.id() == 0 ? number() : take.id(),
+        long id = take.id() == 0 ? number() : take.id();
+        var demand = new Demand(
                 take.messagesMax(),
                 take.bytesMax(),
                 take.expiresAfterMillis(),
-                take.lease(),
-                take.endsWithLease());
-        var delivery = dispatcher.take(waiter);
+                take.endsWithLease() ? take.lease() : 0);
+        var delivery = dispatcher.take(id, demand);
         if (delivery != null || !take.isWaiting()) {
             return new Taken(delivery, 0);
         }
-        keys.put(
-                MessagingKeys.numbered(MessagingKeys.WAITER, topic.name(), group.name(), waiter.id()),
-                RecordCodec.encode(waiter),
-                waiter.lease());
+        WAITERS.put(keys, dispatcher.consumer(id), demand, take.lease());
         dispatcher.continueLater();
-        return new Taken(null, waiter.id());
+        return new Taken(null, id);
     }
 
     private Replayed replay(ReplayDeadLetters replay, Dispatcher dispatcher) {
@@ -298,13 +277,5 @@ final class MessagingWriter {
         dispatcher.serve();
         return new Replayed(
                 count, messages.isEmpty() ? -1 : messages.getLast().position().offset() + 1);
-    }
-
-    /// Ends a delivery whose time is up.
-    ///
-    /// @return how many messages it has looked at
-    int expire(String topic, String group, long id) {
-        var dispatcher = dispatcher(topic, group);
-        return dispatcher == null ? 1 : new DeliveryWriter(keys, nowMillis, dispatcher).expire(id);
     }
 }

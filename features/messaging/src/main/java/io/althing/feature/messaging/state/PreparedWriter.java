@@ -1,13 +1,11 @@
 package io.althing.feature.messaging.state;
 
-import io.althing.feature.messaging.state.MessagingResponse.Reason;
+import static io.althing.feature.messaging.state.entry.MessagingTables.PREPARED;
+
 import io.althing.feature.messaging.state.entry.DueTask;
-import io.althing.feature.messaging.state.entry.MessagingKeys;
 import io.althing.feature.messaging.state.entry.PreparedEntry;
-import io.althing.feature.messaging.state.entry.PreparedEntry.State;
-import io.althing.feature.messaging.state.entry.RecordCodec;
-import io.althing.feature.messaging.state.entry.RecordCodec.Scheduled;
-import io.althing.store.data.Bytes;
+import io.althing.feature.messaging.state.entry.PreparedEntry.Open;
+import io.althing.platform.state.RefusalException;
 import io.althing.store.module.Workspace;
 import org.jspecify.annotations.Nullable;
 
@@ -23,97 +21,64 @@ final class PreparedWriter {
     private static final long KEPT_MILLIS = 86_400_000;
 
     private final Workspace keys;
-    private final long nowMillis;
-    private final MessagingReader reader;
 
-    PreparedWriter(Workspace keys, long nowMillis) {
+    PreparedWriter(Workspace keys) {
         this.keys = keys;
-        this.nowMillis = nowMillis;
-        this.reader = new MessagingReader(keys);
     }
 
-    void prepare(MessagingOperation.Prepare prepare) throws RefusalException {
-        var existing = reader.prepared().entry(prepare.id());
+    void prepare(MessagingOperation.Prepare prepare) {
+        var existing = PREPARED.get(keys, prepare.id());
         if (existing != null) {
             // A client that repeats a request gives its message another time, and may have decided meanwhile.
-            boolean isSameSender =
-                    !prepare.sender().isEmpty() && prepare.sender().equals(existing.sender());
-            if (prepare.topic().equals(existing.topic())
-                    && (isSameSender || prepare.message().equals(existing.message()))) {
+            boolean isRepeated = !prepare.sender().isEmpty() && prepare.sender().equals(existing.sender())
+                    || existing instanceof Open open && prepare.message().equals(open.message());
+            if (isRepeated && prepare.topic().equals(existing.topic())) {
                 return;
             }
-            throw new RefusalException(Reason.EXISTS, prepare.id());
+            throw MessagingRefusal.exists(prepare.id());
         }
-        long checkMillis = Delays.end(nowMillis, prepare.checkAfterMillis(), Delays.ANSWER_MAX);
-        var entry = new PreparedEntry(
-                State.OPEN,
-                prepare.topic(),
-                prepare.message(),
-                0,
-                prepare.checkAfterMillis(),
-                checkMillis,
-                prepare.sender());
-        save(prepare.id(), entry);
-        var forget = new DueTask(DueTask.Kind.FORGET_PREPARED, prepare.id(), "", 0);
-        keys.put(MessagingKeys.timer(nowMillis + KEPT_MILLIS, forget), Bytes.EMPTY);
+        long checkMillis = Delays.end(keys.timeMillis(), prepare.checkAfterMillis(), Delays.ANSWER_MAX);
+        PREPARED.put(
+                keys, prepare.id(), new Open(prepare.topic(), prepare.sender(), prepare.message(), 0, checkMillis));
+        new DueTask.ForgetPrepared(prepare.id()).runAt(keys.timeMillis() + KEPT_MILLIS, keys);
     }
 
-    private void save(String id, PreparedEntry entry) {
-        if (entry.checkMillis() != 0) {
-            keys.put(MessagingKeys.check(entry.checkMillis(), id), Bytes.EMPTY);
-        }
-        keys.put(MessagingKeys.named(MessagingKeys.PREPARED, id), RecordCodec.encode(entry));
-    }
-
-    /// @return what has to be delivered now; null for nothing
+    /// Returns the message that has to be delivered now; null for none.
     @Nullable
-    Scheduled end(String id, boolean isCommit) throws RefusalException {
-        var entry = reader.prepared().entry(id);
-        if (entry == null) {
-            throw new RefusalException(Reason.NO_SUCH_TRANSACTION, id);
+    Open end(String id, boolean isCommit) {
+        var row = PREPARED.row(keys, id);
+        if (row == null) {
+            throw MessagingRefusal.NO_SUCH_TRANSACTION.because(
+                    "the transaction " + id + " has no prepared message, or was decided long ago");
         }
-        var message = entry.message();
-        if (message != null) {
-            if (isCommit && reader.topic(entry.topic(), reader.prepared().revision(id)) == null) {
-                throw new RefusalException(Reason.NO_SUCH_TOPIC, entry.topic());
+        if (row.value() instanceof Open open) {
+            if (isCommit && new MessagingReader(keys).topic(open.topic(), row.createRevision()) == null) {
+                throw MessagingRefusal.noSuchTopic(open.topic());
             }
-            keys.delete(MessagingKeys.check(entry.checkMillis(), id));
-            save(id, entry.decided(isCommit));
-            return isCommit ? new Scheduled(entry.topic(), message) : null;
+            PREPARED.put(keys, id, open.decided(isCommit));
+            return isCommit ? open : null;
         }
-        if (isCommit != (entry.state() == State.COMMITTED)) {
-            throw new RefusalException(Reason.DECIDED, id);
+        if (isCommit != ((PreparedEntry.Decided) row.value()).isCommit()) {
+            throw decided(id);
         }
         return null;
     }
 
     /// Lets one member ask a sender. After too many questions without answer the message is rolled back.
-    void takeCheck(String id, int checks) throws RefusalException {
-        var entry = reader.prepared().entry(id);
-        if (entry == null || entry.message() == null || entry.checks() != checks) {
-            throw new RefusalException(Reason.DECIDED, id);
+    void takeCheck(String id, int checks) {
+        if (!(PREPARED.get(keys, id) instanceof Open open) || open.checks() != checks) {
+            throw decided(id);
         }
-        keys.delete(MessagingKeys.check(entry.checkMillis(), id));
-        save(
+        long checkMillis = keys.timeMillis() + CHECK_MILLIS;
+        PREPARED.put(
+                keys,
                 id,
                 checks >= CHECKS_MAX
-                        ? entry.decided(false)
-                        : new PreparedEntry(
-                                State.OPEN,
-                                entry.topic(),
-                                entry.message(),
-                                checks + 1,
-                                entry.checkAfterMillis(),
-                                nowMillis + CHECK_MILLIS,
-                                entry.sender()));
+                        ? open.decided(false)
+                        : new Open(open.topic(), open.sender(), open.message(), checks + 1, checkMillis));
     }
 
-    /// Deletes a message whose sender did not decide for a day, or the outcome of one.
-    void forget(String id) {
-        var entry = reader.prepared().entry(id);
-        if (entry != null) {
-            keys.delete(MessagingKeys.check(entry.checkMillis(), id));
-            keys.delete(MessagingKeys.named(MessagingKeys.PREPARED, id));
-        }
+    private static RefusalException decided(String id) {
+        return MessagingRefusal.DECIDED.because(id + " was decided otherwise before");
     }
 }

@@ -1,16 +1,21 @@
 package io.althing.feature.messaging.state;
 
+import static io.althing.feature.messaging.state.entry.MessagingTables.BATCHES;
+import static io.althing.feature.messaging.state.entry.MessagingTables.QUEUES;
+import static io.althing.feature.messaging.state.entry.MessagingTables.TOPICS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
+
 import io.althing.feature.messaging.state.entry.DueTask;
-import io.althing.feature.messaging.state.entry.MessagingKeys;
+import io.althing.feature.messaging.state.entry.MessagingTables.Batch;
+import io.althing.feature.messaging.state.entry.MessagingTables.BatchKey;
+import io.althing.feature.messaging.state.entry.MessagingTables.QueueKey;
+import io.althing.feature.messaging.state.entry.MessagingTables.TopicEntry;
 import io.althing.feature.messaging.state.entry.QueueEnd;
-import io.althing.feature.messaging.state.entry.RecordCodec;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.Position;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
-import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyValue;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,12 +30,10 @@ final class QueueWriter {
     private static final int DELETED_MAX = 500;
 
     private final Workspace keys;
-    private final long nowMillis;
     private final MessagingReader reader;
 
-    QueueWriter(Workspace keys, long nowMillis) {
+    QueueWriter(Workspace keys) {
         this.keys = keys;
-        this.nowMillis = nowMillis;
         this.reader = new MessagingReader(keys);
     }
 
@@ -56,38 +59,32 @@ final class QueueWriter {
     /// @return the offset of the first one
     private long append(Topic topic, int queue, List<Message> messages) {
         var end = reader.end(topic.name(), queue);
-        // The clocks of members differ.
-        long millis = Math.max(nowMillis, end.lastMillis());
+        long millis = keys.timeMillis();
         int sizeBytes = messages.stream().mapToInt(Message::sizeBytes).sum();
         long next = end.nextOffset() + messages.size();
-        keys.put(
-                MessagingKeys.messages(topic.name(), queue, next - 1, millis, sizeBytes), RecordCodec.encode(messages));
+        BATCHES.put(
+                keys,
+                new BatchKey(topic.name(), queue, next - 1, messages.size(), millis, sizeBytes),
+                new Batch(messages));
         long timerMillis = end.timerMillis();
         if (timerMillis == 0) {
             timerMillis = Delays.end(millis, topic.retentionMillis(), Delays.RETENTION_MAX);
-            keys.put(timer(topic.name(), queue, timerMillis), Bytes.EMPTY);
+            new DueTask.DeleteOld(topic.name(), queue).runAt(timerMillis, keys);
         }
-        var full = new QueueEnd(next, end.sizeBytes() + sizeBytes, millis, timerMillis, end.firstOffset());
-        keys.put(MessagingKeys.queue(topic.name(), queue), RecordCodec.encode(trim(topic, queue, full)));
+        var full = new QueueEnd(next, end.sizeBytes() + sizeBytes, timerMillis, end.firstOffset());
+        QUEUES.put(keys, new QueueKey(topic.name(), queue), trim(topic, queue, full));
         return end.nextOffset();
-    }
-
-    static Bytes timer(String topic, int queue, long millis) {
-        return MessagingKeys.timer(millis, new DueTask(DueTask.Kind.DELETE_OLD, topic, "", queue));
     }
 
     /// Deletes the oldest messages of a queue that is too large. The latest ones stay, however large they are.
     private QueueEnd trim(Topic topic, int queue, QueueEnd end) {
         var left = end;
         for (int i = 0; i < TRIMMED_MAX && left.sizeBytes() > topic.queueBytesMax(); i++) {
-            var oldest = keys.rangeWithoutValues(MessagingKeys.messagesFrom(topic.name(), queue, 0), 1)
-                    .getFirst()
-                    .key();
-            var found = MessagingKeys.messages(oldest);
+            var found = BATCHES.where(topic.name(), queue).keys(keys, 1).getFirst();
             if (found.lastOffset() == end.nextOffset() - 1) {
                 break;
             }
-            keys.delete(oldest);
+            BATCHES.delete(keys, found);
             left = left.without(found.lastOffset(), found.sizeBytes());
         }
         return left;
@@ -100,51 +97,43 @@ final class QueueWriter {
     int deleteOld(Topic topic, int queue) {
         var end = reader.end(topic.name(), queue);
         var left = end;
-        long before = nowMillis - topic.retentionMillis();
+        long before = keys.timeMillis() - topic.retentionMillis();
         long timerMillis = 0;
         int deleted = 0;
-        for (KeyValue pair :
-                keys.rangeWithoutValues(MessagingKeys.messagesFrom(topic.name(), queue, 0), DELETED_MAX + 1)) {
-            var found = MessagingKeys.messages(pair.key());
+        for (BatchKey found : BATCHES.where(topic.name(), queue).keys(keys, DELETED_MAX + 1)) {
             boolean isTooLarge = left.sizeBytes() > topic.queueBytesMax() && found.lastOffset() < end.nextOffset() - 1;
             if (found.millis() > before && !isTooLarge || deleted == DELETED_MAX) {
                 timerMillis = isTooLarge
-                        ? nowMillis
+                        ? keys.timeMillis()
                         : Delays.end(found.millis(), topic.retentionMillis(), Delays.RETENTION_MAX);
                 break;
             }
-            keys.delete(pair.key());
+            BATCHES.delete(keys, found);
             left = left.without(found.lastOffset(), found.sizeBytes());
             deleted++;
         }
         if (timerMillis != 0) {
-            keys.put(timer(topic.name(), queue, timerMillis), Bytes.EMPTY);
+            new DueTask.DeleteOld(topic.name(), queue).runAt(timerMillis, keys);
         }
-        keys.put(
-                MessagingKeys.queue(topic.name(), queue),
-                RecordCodec.encode(new QueueEnd(
-                        end.nextOffset(), left.sizeBytes(), end.lastMillis(), timerMillis, left.firstOffset())));
+        QUEUES.put(
+                keys,
+                new QueueKey(topic.name(), queue),
+                new QueueEnd(end.nextOffset(), left.sizeBytes(), timerMillis, left.firstOffset()));
         return deleted;
     }
 
     /// Deletes a dead letter that was processed in the end. Each has a key of its own.
     void deleteDeadLetter(String group, long offset) {
         String topic = ConsumerGroup.deadLetters(group);
-        var pair = keys.rangeWithoutValues(MessagingKeys.messagesFrom(topic, 0, offset), 1);
-        if (!pair.isEmpty()) {
-            var found = MessagingKeys.messages(pair.getFirst().key());
-            if (found.lastOffset() == offset) {
-                keys.delete(pair.getFirst().key());
-                var end = reader.end(topic, 0);
-                keys.put(
-                        MessagingKeys.queue(topic, 0),
-                        RecordCodec.encode(new QueueEnd(
-                                end.nextOffset(),
-                                end.sizeBytes() - found.sizeBytes(),
-                                end.lastMillis(),
-                                end.timerMillis(),
-                                end.firstOffset())));
-            }
+        var batch = reader.batch(topic, group, new Position(0, offset));
+        if (batch != null) {
+            BATCHES.delete(keys, batch.key());
+            var end = reader.end(topic, 0);
+            long sizeBytes = end.sizeBytes() - batch.key().sizeBytes();
+            QUEUES.put(
+                    keys,
+                    new QueueKey(topic, 0),
+                    new QueueEnd(end.nextOffset(), sizeBytes, end.timerMillis(), end.firstOffset()));
         }
     }
 
@@ -152,15 +141,15 @@ final class QueueWriter {
     /// first one; while it is being deleted, this one is deleted too.
     void addDeadLetter(String group, Message message) {
         String name = ConsumerGroup.deadLetters(group);
-        var entry = reader.topicEntry(name);
+        var entry = TOPICS.get(keys, name);
         if (entry == null) {
-            entry = new RecordCodec.TopicEntry(Topic.of(name, TopicType.ANY), false);
-            keys.put(MessagingKeys.named(MessagingKeys.TOPIC, name), RecordCodec.encode(entry));
+            entry = new TopicEntry(Topic.of(name, TopicType.ANY), false);
+            TOPICS.put(keys, name, entry);
         }
         if (!entry.isDeleted()) {
             append(entry.topic(), List.of(message));
-            if (keys.count(MessagingKeys.allOf(MessagingKeys.WAITER, name)) > 0) {
-                keys.put(MessagingKeys.timer(0, new DueTask(DueTask.Kind.SERVE, name, "", 0)), Bytes.EMPTY);
+            if (!WAITERS.where(name).isEmpty(keys)) {
+                new DueTask.ServeTopic(name).runAt(0, keys);
             }
         }
     }

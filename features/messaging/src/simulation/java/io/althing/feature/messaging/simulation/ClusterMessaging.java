@@ -1,10 +1,10 @@
 package io.althing.feature.messaging.simulation;
 
+import io.althing.feature.messaging.service.ConnectedProducers;
 import io.althing.feature.messaging.state.MessagingModule;
 import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingReader;
 import io.althing.feature.messaging.state.MessagingRequest;
-import io.althing.feature.messaging.state.MessagingResponse;
 import io.althing.node.membership.FeatureGate;
 import io.althing.platform.feature.Features;
 import io.althing.simulation.Workload;
@@ -16,11 +16,10 @@ import io.althing.simulation.workload.RequestRecorder;
 import io.althing.store.StoreView;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.ModuleResponse;
 import io.althing.store.module.StateMachineModules;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -79,14 +78,13 @@ public final class ClusterMessaging implements MessagingMembers, Workload {
     }
 
     @Override
-    public SortedMap<Long, StoreView> leaders() {
-        var leaders = new TreeMap<Long, StoreView>();
-        for (SimMember member : cluster.up()) {
-            if (member.member().status().leaderId() == member.id.value()) {
-                leaders.put(member.id.value(), member.member().store());
-            }
+    public <T> @Nullable T provide(Class<T> type, SimMember member) {
+        if (type != ConnectedProducers.class) {
+            return null;
         }
-        return leaders;
+        var connected = new ConnectedProducers();
+        connected.findIn(() -> List.of(workload.producerAt(member.id.value())));
+        return type.cast(connected);
     }
 
     @Override
@@ -95,32 +93,19 @@ public final class ClusterMessaging implements MessagingMembers, Workload {
     }
 
     @Override
-    public long nowMillis(long member) {
-        return member == ANY
-                ? cluster.timeMillis()
-                : cluster.up().stream()
-                        .filter(each -> each.id.value() == member)
-                        .mapToLong(each -> each.member().clusterClock().millis())
-                        .findFirst()
-                        .orElse(0);
+    public long nowMillis() {
+        return cluster.timeMillis();
     }
 
     @Override
-    public void write(
-            int client, long member, MessagingOperation operation, Consumer<@Nullable MessagingResponse> then) {
-        var through = member == ANY
-                ? recorder.anyMember(random)
-                : cluster.up().stream()
-                        .filter(each -> each.id.value() == member)
-                        .findFirst();
-        long nowMillis = through.map(SimMember::wallMillis).orElse(0L);
+    public void write(int client, MessagingOperation operation, Consumer<@Nullable ModuleResponse> then) {
         write(
                 client,
-                through,
-                MessagingRequest.of(nowMillis, operation).command(),
+                recorder.anyMember(random),
+                MessagingModule.MACHINE.command(MessagingRequest.of(operation)),
                 call -> then.accept(
                         call != null && call.result() instanceof CommandResult.ModuleResult result
-                                ? (MessagingResponse) result.response()
+                                ? result.response()
                                 : null));
     }
 

@@ -5,12 +5,12 @@ import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingReader;
 import io.althing.feature.messaging.state.MessagingResponse;
 import io.althing.feature.messaging.state.MessagingResponse.Acknowledged;
-import io.althing.feature.messaging.state.MessagingResponse.Done;
 import io.althing.feature.messaging.state.MessagingResponse.Extended;
 import io.althing.feature.messaging.state.MessagingResponse.Taken;
 import io.althing.feature.messaging.state.model.Delivery;
 import io.althing.feature.messaging.state.model.Handle;
 import io.althing.simulation.cluster.SimScheduler;
+import io.althing.store.command.ModuleResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -97,11 +97,11 @@ final class Consumers {
                     isWaiting,
                     isWaiting || endsWithLease ? lease : 0,
                     endsWithLease);
-            members.write(client, MessagingMembers.ANY, take, response -> taken(take, response));
+            members.write(client, take, response -> taken(take, response));
         }
 
-        private void taken(MessagingOperation.Take take, @Nullable MessagingResponse response) {
-            if (!(response instanceof Done(var revision, var results))) {
+        private void taken(MessagingOperation.Take take, @Nullable ModuleResponse response) {
+            if (!(response instanceof MessagingResponse(var revision, var results))) {
                 if (response == null) {
                     lost();
                 }
@@ -149,7 +149,7 @@ final class Consumers {
         /// Messages that have come since the last look are for others.
         private void stop(long id) {
             var stop = new MessagingOperation.StopWaiting(MessagingWorkload.TOPIC, group, id);
-            members.write(client, MessagingMembers.ANY, stop, response -> {
+            members.write(client, stop, response -> {
                 if (response == null) {
                     lost();
                 }
@@ -175,7 +175,7 @@ final class Consumers {
                         message,
                         revision,
                         received.attempt(),
-                        members.nowMillis(MessagingMembers.ANY),
+                        members.nowMillis(),
                         scheduler.nowNanos(),
                         endsWithLease ? leaseEndNanos : Long.MAX_VALUE,
                         delivery.handle(received));
@@ -218,8 +218,8 @@ final class Consumers {
                 return;
             }
             var operation = new MessagingOperation.Acknowledge(MessagingWorkload.TOPIC, group, handles(receipts));
-            members.write(client, MessagingMembers.ANY, operation, response -> {
-                if (response instanceof Done(var revision, var results)) {
+            members.write(client, operation, response -> {
+                if (response instanceof MessagingResponse(var revision, var results)) {
                     var known = ((Acknowledged) results.getFirst()).known();
                     for (int i = 0; i < receipts.size(); i++) {
                         if (known.get(i)) {
@@ -242,8 +242,8 @@ final class Consumers {
         private void giveUp(List<Receipt> receipts) {
             receipts.forEach(receipt -> receipt.isGivenUp = true);
             var operation = new MessagingOperation.GiveUp(MessagingWorkload.TOPIC, group, handles(receipts));
-            members.write(client, MessagingMembers.ANY, operation, response -> {
-                if (response instanceof Done(var revision, var results)) {
+            members.write(client, operation, response -> {
+                if (response instanceof MessagingResponse(var revision, var results)) {
                     var known = ((Acknowledged) results.getFirst()).known();
                     for (int i = 0; i < receipts.size(); i++) {
                         receipts.get(i).endRevision = known.get(i) ? revision : 0;
@@ -256,12 +256,12 @@ final class Consumers {
         private void reject(List<Receipt> receipts) {
             receipts.forEach(receipt -> receipt.isReturned = true);
             long delayMillis = random.nextInt(-1, 2) * random.nextLong(1, 1_000);
-            long earliestMillis = members.nowMillis(MessagingMembers.ANY)
-                    + Math.max(delayMillis, delayMillis < 0 ? history.group.firstDelayMillis() : 0);
+            long earliestMillis =
+                    members.nowMillis() + Math.max(delayMillis, delayMillis < 0 ? history.group.firstDelayMillis() : 0);
             var operation =
                     new MessagingOperation.Reject(MessagingWorkload.TOPIC, group, handles(receipts), delayMillis);
-            members.write(client, MessagingMembers.ANY, operation, response -> {
-                if (response instanceof Done(var _, var results)) {
+            members.write(client, operation, response -> {
+                if (response instanceof MessagingResponse(var _, var results)) {
                     var known = ((Acknowledged) results.getFirst()).known();
                     for (int i = 0; i < receipts.size(); i++) {
                         receipts.get(i).retryMillis = known.get(i) ? earliestMillis : 0;
@@ -276,8 +276,8 @@ final class Consumers {
             var receipt = receipts.getFirst();
             var operation =
                     new MessagingOperation.Extend(MessagingWorkload.TOPIC, group, receipt.handle, EXPIRES_MILLIS);
-            members.write(client, MessagingMembers.ANY, operation, response -> {
-                if (response instanceof Done(var _, var results)) {
+            members.write(client, operation, response -> {
+                if (response instanceof MessagingResponse(var _, var results)) {
                     receipt.handle = ((Extended) results.getFirst()).handle();
                     scheduler.after(
                             random.nextLong(EXPIRES_MILLIS * 900_000),

@@ -1,31 +1,24 @@
 package io.althing.feature.messaging.simulation;
 
 import io.althing.feature.messaging.state.MessagingOperation;
-import io.althing.feature.messaging.state.MessagingResponse;
 import io.althing.store.StoreView;
-import java.util.SortedMap;
+import io.althing.store.command.ModuleResponse;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The members that a [MessagingWorkload] uses. Their clocks can be far apart.
+/// The members that a [MessagingWorkload] uses.
 public interface MessagingMembers {
-    /// For [#write]: any member that runs.
-    long ANY = 0;
-
-    /// The states of the members that consider themselves the leader, by id.
-    SortedMap<Long, StoreView> leaders();
-
-    /// The state of any member, which can lag behind; null if none runs.
+    /// Returns the state of any member, which can lag behind; null if none runs.
     @Nullable
     StoreView state();
 
-    /// The time of the cluster as a member knows it; for [#ANY] that of the last request that was applied.
-    long nowMillis(long member);
+    /// Returns the time of the last request that was applied.
+    long nowMillis();
 
-    /// Sends a request through a member, with the time of its clock.
+    /// Sends a request through any member that runs.
     ///
     /// @param then gets null if the outcome is unknown, or the request was not accepted
-    void write(int client, long member, MessagingOperation operation, Consumer<@Nullable MessagingResponse> then);
+    void write(int client, MessagingOperation operation, Consumer<@Nullable ModuleResponse> then);
 
     /// Grants a lease that is not renewed.
     ///

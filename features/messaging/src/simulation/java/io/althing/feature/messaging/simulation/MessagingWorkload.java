@@ -1,8 +1,9 @@
 package io.althing.feature.messaging.simulation;
 
+import io.althing.feature.messaging.service.ConnectedProducers;
 import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingReader;
-import io.althing.feature.messaging.state.MessagingResponse.Done;
+import io.althing.feature.messaging.state.MessagingResponse;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Position;
 import io.althing.feature.messaging.state.model.StoredMessage;
@@ -26,7 +27,6 @@ public final class MessagingWorkload {
     private final MessagingMembers members;
     private final Producers producers;
     private final Consumers consumers;
-    private final MessagingLeaders leaders;
     private final List<GroupHistory> groups;
     private boolean isStarted;
 
@@ -35,7 +35,6 @@ public final class MessagingWorkload {
         this.members = members;
         this.producers = new Producers(simScheduler, members, pauseNanosMax);
         this.consumers = new Consumers(simScheduler, members, producers.sent);
-        this.leaders = new MessagingLeaders(simScheduler, members, producers);
         this.groups = List.of(group("mail", false, ""), group("stock", true, ""), group("reports", true, "tag1"));
     }
 
@@ -48,8 +47,6 @@ public final class MessagingWorkload {
         var setUp = new ArrayList<MessagingOperation>();
         setUp.add(new MessagingOperation.SaveTopic(new Topic(TOPIC, TopicType.ANY, 2, 1L << 40, 1L << 40), true));
         groups.forEach(each -> setUp.add(new MessagingOperation.SaveGroup(each.group, true)));
-        leaders.lostAnswers = 0.2;
-        leaders.run();
         setUp(setUp, clients);
     }
 
@@ -70,10 +67,15 @@ public final class MessagingWorkload {
         }
         members.write(
                 FIRST_CLIENT,
-                MessagingMembers.ANY,
                 operations.getFirst(),
                 response -> setUp(
-                        response instanceof Done ? operations.subList(1, operations.size()) : operations, clients));
+                        response instanceof MessagingResponse ? operations.subList(1, operations.size()) : operations,
+                        clients));
+    }
+
+    /// Returns the producer that is connected to a member, and that answers for all senders.
+    public ConnectedProducers.Producer producerAt(long member) {
+        return producers.new Connection(member);
     }
 
     static void checkStored(SentMessage message, StoredMessage stored) {
@@ -89,7 +91,6 @@ public final class MessagingWorkload {
     public void calm() {
         producers.isClosed = true;
         consumers.isCalm = true;
-        leaders.lostAnswers = 0;
     }
 
     /// Returns whether all messages were consumed. Consumers stop then.
@@ -99,7 +100,7 @@ public final class MessagingWorkload {
         }
         boolean isOver = producers.isIdle()
                 && reader.scheduled() == 0
-                && reader.prepared().nextCheckMillis() == Long.MAX_VALUE
+                && reader.nextCheckMillis() == Long.MAX_VALUE
                 && groups.stream().allMatch(each -> isConsumed(reader, each.group.name()));
         consumers.isStopped |= isOver;
         return isOver;

@@ -1,12 +1,15 @@
 package io.althing.feature.messaging.simulation;
 
+import io.althing.feature.messaging.service.ConnectedProducers;
 import io.althing.feature.messaging.simulation.SentMessage.Fate;
 import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingResponse;
-import io.althing.feature.messaging.state.MessagingResponse.Done;
 import io.althing.feature.messaging.state.MessagingResponse.Published;
+import io.althing.feature.messaging.state.model.PreparedMessage;
+import io.althing.platform.state.Refusal;
 import io.althing.simulation.check.Checks;
 import io.althing.simulation.cluster.SimScheduler;
+import io.althing.store.command.ModuleResponse;
 import java.util.ArrayList;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -25,10 +28,18 @@ final class Producers {
 
     private static final int ORDER_KEYS = 4;
     private static final int TAGS = 3;
+    private static final int ANSWERING_CLIENT = 500;
+
+    /// A message names one of so many connections as its sender. The last one is at no member.
+    private static final int SENDERS = 4;
+
+    /// The share of questions without an answer, until the producers are closed.
+    private static final double LOST_ANSWERS = 0.2;
 
     private final SimScheduler scheduler;
     private final MessagingMembers members;
     private final long pauseNanosMax;
+    private final RandomGenerator answers;
     private int active;
 
     /// By text.
@@ -41,6 +52,7 @@ final class Producers {
         this.scheduler = simScheduler;
         this.members = members;
         this.pauseNanosMax = pauseNanosMax;
+        this.answers = simScheduler.randomness().of("check-backs", 0);
     }
 
     void start(int client) {
@@ -51,18 +63,43 @@ final class Producers {
         return isClosed && active == 0;
     }
 
-    /// What a sender says of a prepared message; null if it has not decided.
-    @Nullable
-    Boolean decision(String transaction) {
-        var fate = Objects.requireNonNull(sent.get(transaction)).fate;
-        return fate == Fate.OPEN ? null : fate == Fate.SENT;
+    /// Answers the questions of one member.
+    final class Connection implements ConnectedProducers.Producer {
+        private final long member;
+
+        Connection(long member) {
+            this.member = member;
+        }
+
+        @Override
+        public String clientId() {
+            return "sender" + Math.floorMod(member, SENDERS - 1);
+        }
+
+        @Override
+        public boolean maySend(String topic) {
+            return true;
+        }
+
+        @Override
+        public boolean sendsTo(String topic) {
+            return true;
+        }
+
+        @Override
+        public void ask(PreparedMessage prepared) {
+            var fate = Objects.requireNonNull(sent.get(prepared.id())).fate;
+            if (fate != Fate.OPEN && (isClosed || answers.nextDouble() >= LOST_ANSWERS)) {
+                var end = new MessagingOperation.EndPrepared(prepared.id(), fate == Fate.SENT);
+                members.write(ANSWERING_CLIENT, end, response -> checkDecided(prepared.id(), response));
+            }
+        }
     }
 
     /// Checks the response to a decision.
-    static void checkDecided(String transaction, @Nullable MessagingResponse response) {
+    private static void checkDecided(String transaction, @Nullable ModuleResponse response) {
         Checks.require(
-                !(response instanceof MessagingResponse.Refused),
-                () -> "the decision of " + transaction + " was refused: " + response);
+                !(response instanceof Refusal), () -> "the decision of " + transaction + " was refused: " + response);
     }
 
     private final class Run {
@@ -112,7 +149,7 @@ final class Producers {
         }
 
         private void publish(boolean isLater) {
-            long atMillis = isLater ? members.nowMillis(MessagingMembers.ANY) + random.nextLong(3_000) : 0;
+            long atMillis = isLater ? members.nowMillis() + random.nextLong(3_000) : 0;
             var messages = new ArrayList<SentMessage>();
             for (int i = random.nextInt(1, 4); i > 0; i--) {
                 messages.add(message(atMillis, false));
@@ -124,7 +161,7 @@ final class Producers {
                     ++sequence,
                     atMillis);
             send(operation, ATTEMPTS_MAX, response -> {
-                if (!(response instanceof Done(var _, var results))) {
+                if (!(response instanceof MessagingResponse(var _, var results))) {
                     end();
                     return;
                 }
@@ -147,8 +184,8 @@ final class Producers {
         /// Sends a request until its outcome is known, or too often.
         ///
         /// @param then gets null if it is not known
-        private void send(MessagingOperation operation, int attempts, Consumer<@Nullable MessagingResponse> then) {
-            members.write(client, MessagingMembers.ANY, operation, response -> {
+        private void send(MessagingOperation operation, int attempts, Consumer<@Nullable ModuleResponse> then) {
+            members.write(client, operation, response -> {
                 if (response == null && attempts > 1) {
                     send(operation, attempts - 1, then);
                 } else {
@@ -161,10 +198,10 @@ final class Producers {
             var operation = new MessagingOperation.CancelScheduled(message.deliverAtMillis, scheduled);
             scheduler.after(
                     random.nextLong(2 * SECOND),
-                    () -> members.write(client, MessagingMembers.ANY, operation, response -> {
+                    () -> members.write(client, operation, response -> {
                         if (response == null) {
                             message.fate = Fate.OPEN;
-                        } else if (response instanceof Done) {
+                        } else if (response instanceof MessagingResponse) {
                             message.fate = Fate.NEVER;
                         }
                         end();
@@ -175,9 +212,13 @@ final class Producers {
         private void prepare() {
             var message = message(0, true);
             var operation = new MessagingOperation.Prepare(
-                    message.text, MessagingWorkload.TOPIC, message.message(), random.nextLong(500, 3_000));
+                    message.text,
+                    MessagingWorkload.TOPIC,
+                    message.message(),
+                    random.nextLong(500, 3_000),
+                    "sender" + random.nextInt(SENDERS));
             send(operation, 3, response -> {
-                if (response instanceof Done) {
+                if (response instanceof MessagingResponse) {
                     scheduler.after(random.nextLong(4 * SECOND), () -> decide(message));
                 } else {
                     message.fate = Fate.NEVER;

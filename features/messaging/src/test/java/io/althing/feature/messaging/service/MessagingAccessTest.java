@@ -1,8 +1,11 @@
 package io.althing.feature.messaging.service;
 
+import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.althing.feature.messaging.MessagingFeature;
+import io.althing.feature.messaging.state.MessagingModule;
 import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingOperation.Take;
 import io.althing.feature.messaging.state.MessagingResponse.Published;
@@ -14,10 +17,18 @@ import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.SoloMember;
 import io.althing.platform.TestOptions;
+import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.read.Consistency;
+import io.althing.platform.read.Observed;
+import io.althing.platform.read.Observer;
+import io.althing.platform.read.ReadPermission;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.RangePermission;
+import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -39,6 +50,7 @@ class MessagingAccessTest {
 
     @BeforeEach
     void createTopic() throws Exception {
+        context.controllers().start("messaging", new MessagingFeature().controllers());
         send(new MessagingOperation.SaveTopic(Topic.of("orders", TopicType.ANY), true));
     }
 
@@ -103,6 +115,56 @@ class MessagingAccessTest {
         var taken = messaging.take(Caller.ANONYMOUS, take, LONG_MILLIS, abandoned);
         member.write(new Command.RevokeLease(lease), _ -> {});
         assertThat(get(taken)).isNull();
+    }
+
+    @Test
+    void aRequestThatWaitsEndsWhenItsUserLosesThePermission() throws Exception {
+        var all =
+                new RangePermission(RangePermission.Access.READ_WRITE, new KeyRange(Bytes.utf8("a"), Bytes.utf8("z")));
+        List.of(
+                        new AuthChange.AddUser("root", ""),
+                        new AuthChange.AddRole("root"),
+                        new AuthChange.GrantRole("root", "root"),
+                        new AuthChange.AddUser("ann", ""),
+                        new AuthChange.AddRole("shop"),
+                        new AuthChange.GrantPermission("shop", all),
+                        new AuthChange.GrantRole("ann", "shop"),
+                        new AuthChange.Enable(Bytes.utf8("key")))
+                .forEach(change -> member.write(change, _ -> {}));
+        var take = new Take("orders", "mail", "", 10, 1 << 20, LONG_MILLIS, false, 0, false);
+        var taken = messaging.take(Caller.of("ann"), take, LONG_MILLIS, abandoned);
+        awaitWaitingRequests(1);
+
+        member.write(new AuthChange.RevokeRole("ann", "shop").onBehalfOf(ControllerContext.MEMBER), _ -> {});
+
+        assertThatThrownBy(() -> get(taken)).hasMessageContaining("permission denied");
+        awaitWaitingRequests(0);
+    }
+
+    private void awaitWaitingRequests(int count) throws Exception {
+        var reached = new CompletableFuture<Void>();
+        var waiters = WAITERS.all();
+        var observer = new Observer<Integer>() {
+            @Override
+            public void next(Integer value) {
+                if (value == count) {
+                    reached.complete(null);
+                }
+            }
+
+            @Override
+            public void ended(StatusRuntimeException error) {
+                reached.completeExceptionally(error);
+            }
+        };
+        context.access(MessagingModule.MACHINE)
+                .observe(
+                        ControllerContext.MEMBER,
+                        ReadPermission.ROOT,
+                        Consistency.LINEARIZABLE,
+                        keys -> Observed.of(waiters.count(keys), waiters.range()),
+                        observer);
+        get(reached);
     }
 
     @Test

@@ -6,17 +6,22 @@ import static io.althing.feature.messaging.state.MessagingFixture.handles;
 import static io.althing.feature.messaging.state.MessagingFixture.message;
 import static io.althing.feature.messaging.state.MessagingFixture.tagged;
 import static io.althing.feature.messaging.state.MessagingFixture.texts;
+import static io.althing.feature.messaging.state.entry.MessagingTables.GROUPS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.feature.messaging.state.MessagingResponse.Reason;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.platform.state.Row;
 import io.althing.store.command.Command;
+import io.althing.store.data.Bytes;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 final class ConsumeTest {
@@ -159,7 +164,7 @@ final class ConsumeTest {
 
         assertThat(texts(messaging.reader().delivery(TOPIC, GROUP, taken.waiting())))
                 .containsExactly("yes");
-        assertThat(messaging.refusal(MessagingFixture.take(5, "||", 0, false))).isEqualTo(Reason.BAD_FILTER);
+        assertThat(messaging.refusal(MessagingFixture.take(5, "||", 0, false))).isEqualTo(MessagingRefusal.BAD_FILTER);
     }
 
     private MessagingResponse.Taken take(String filter, long lease) {
@@ -170,8 +175,8 @@ final class ConsumeTest {
 
     private void assertRefused(String filter) {
         var refused = messaging.refused(MessagingFixture.take(5, filter, 0, false));
-        assertThat(refused.reason()).isEqualTo(Reason.OTHER_FILTER);
-        assertThat(refused.name()).isEqualTo("mail reads orders with the filter \"A||B\"");
+        assertThat(refused.reason()).isEqualTo(MessagingRefusal.OTHER_FILTER);
+        assertThat(refused.message()).contains("group mail reads orders with the filter \"A||B\", and");
     }
 
     @Test
@@ -213,7 +218,7 @@ final class ConsumeTest {
         long lease = messaging.lease();
         take("A||B", lease);
         messaging.pass(600_000);
-        messaging.revoke(lease);
+        messaging.apply(new Command.RevokeLease(lease));
         assertRefused("A");
     }
 
@@ -237,7 +242,35 @@ final class ConsumeTest {
         }
         messaging.done(new MessagingOperation.DeleteTopic("b"));
 
-        assertThat(messaging.reader().topics("", 2)).extracting(Topic::name).containsExactly("a", "c");
+        assertThat(messaging.reader().topics("", 2, _ -> true).rows())
+                .extracting(Row::key)
+                .containsExactly("a", "c");
+    }
+
+    @Test
+    void aPageTokenNamesNothingThatTheCallerMayNotRead() {
+        for (String name : List.of("a", "b-secret", "c")) {
+            messaging.done(
+                    new MessagingOperation.SaveTopic(Topic.of(name, TopicType.ANY), true),
+                    new MessagingOperation.SaveGroup(ConsumerGroup.of(name, false), true));
+        }
+        Predicate<String> mayRead = name -> name.length() == 1;
+        var reader = messaging.reader();
+
+        String topics = reader.topics("", 1, mayRead).token();
+        String groups = reader.groups("", 1, mayRead).token();
+
+        assertThat(TOPICS.keyOf(Bytes.wrap(Base64.getUrlDecoder().decode(topics))))
+                .isEqualTo("a");
+        assertThat(GROUPS.keyOf(Bytes.wrap(Base64.getUrlDecoder().decode(groups))))
+                .isEqualTo("a");
+        assertThat(reader.topics(topics, 1, mayRead).rows())
+                .extracting(Row::key)
+                .containsExactly("c");
+        assertThat(reader.groups(groups, 1, mayRead).rows())
+                .extracting(Row::key)
+                .containsExactly("c");
+        assertThat(reader.topics(topics, 1, mayRead).token()).isEmpty();
     }
 
     @Test
@@ -269,7 +302,7 @@ final class ConsumeTest {
 
         assertThat(messaging.tryTake(1)).isNull();
         assertThat(messaging.refusal(new MessagingOperation.Extend(TOPIC, GROUP, handle, 30_000)))
-                .isEqualTo(Reason.HANDLE_EXPIRED);
+                .isEqualTo(MessagingRefusal.HANDLE_EXPIRED);
         assertThat(messaging.acknowledge(List.of(extended.handle()))).containsExactly(true);
     }
 

@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.feature.messaging.state.MessagingOperation.Publish;
 import io.althing.feature.messaging.state.MessagingOperation.Take;
-import io.althing.feature.messaging.state.MessagingResponse.Reason;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.GroupState;
 import io.althing.feature.messaging.state.model.Handle;
@@ -44,8 +43,8 @@ final class LimitsTest {
         messaging.done(new Publish("small", List.of(message("later", "")), "p", 2, messaging.nowMillis + 50));
 
         var refused = messaging.refused(new Publish("small", two, "p", 3, 0));
-        assertThat(refused.reason()).isEqualTo(Reason.TOPIC_FULL);
-        assertThat(refused.name()).isEqualTo("small keeps 2 messages of 3, and the request has 2");
+        assertThat(refused.reason()).isEqualTo(MessagingRefusal.TOPIC_FULL);
+        assertThat(refused.message()).contains(": small keeps 2 messages of 3, and the request has 2;");
         messaging.done(new Publish("small", two, "p", 1, 0));
         messaging.done(new Publish("small", List.of(message("c", "")), "p", 3, 0));
         messaging.publish("another topic");
@@ -54,13 +53,13 @@ final class LimitsTest {
         assertThat(messaging.reader().scheduled()).as("accepted before").isZero();
         assertThat(messaging
                         .refused(new Publish("small", List.of(message("d", "")), "p", 4, 0))
-                        .name())
-                .startsWith("small keeps 4 messages of 3");
+                        .message())
+                .contains(": small keeps 4 messages of 3");
         messaging.pass(10_100);
         messaging.done(new Publish("small", two, "p", 4, 0));
         assertThat(messaging
                         .refused(new Publish("small", List.of(message("x".repeat(2_000), "")), "p", 5, 0))
-                        .name())
+                        .message())
                 .contains(" bytes of 2000, and the request has 2064");
     }
 
@@ -68,27 +67,23 @@ final class LimitsTest {
     @Test
     void aRequestThatNamesAnImpossibleGroupIsNotSent() {
         for (String name : List.of("", "no group", "a\0b", "x".repeat(195))) {
-            assertThatThrownBy(() -> new Take(TOPIC, name, "", 1, 1, 1, false, 0, false))
-                    .isInstanceOf(IllegalArgumentException.class);
+            MessagingFixture.assertInvalid(new Take(TOPIC, name, "", 1, 1, 1, false, 0, false));
         }
     }
 
     @Test
     void aRequestHasBoundedWork() {
         var handle = new Handle(1, new Position(0, 0), 0);
-        assertThatThrownBy(() -> new MessagingOperation.Acknowledge(TOPIC, GROUP, Collections.nCopies(100_000, handle)))
-                .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> new MessagingOperation.ReplayDeadLetters(TOPIC, GROUP, 0, 100_000))
-                .isInstanceOf(IllegalArgumentException.class);
+        MessagingFixture.assertInvalid(
+                new MessagingOperation.Acknowledge(TOPIC, GROUP, Collections.nCopies(100_000, handle)));
+        MessagingFixture.assertInvalid(new MessagingOperation.ReplayDeadLetters(TOPIC, GROUP, 0, 100_000));
         var takes = Collections.nCopies(100, new Take(TOPIC, GROUP, "", 1_000, 1, 1, false, 0, false));
-        assertThatThrownBy(() -> new MessagingRequest(1, List.copyOf(takes)))
-                .isInstanceOf(IllegalArgumentException.class);
+        MessagingFixture.assertInvalid(takes.toArray(Take[]::new));
     }
 
     @Test
     void aProducerWithAnImpossibleNameIsNotKeptForEver() {
-        assertThatThrownBy(() -> new Publish(TOPIC, List.of(message("a", "")), "a\0b", 1, 0))
-                .isInstanceOf(IllegalArgumentException.class);
+        MessagingFixture.assertInvalid(new Publish(TOPIC, List.of(message("a", "")), "a\0b", 1, 0));
     }
 
     @ParameterizedTest
@@ -107,7 +102,7 @@ final class LimitsTest {
                 new MessagingOperation.Reject(TOPIC, GROUP, handles(others).subList(2, 3), -1));
 
         assertThat(messaging.reader().nextDueMillis()).isGreaterThan(messaging.nowMillis);
-        assertThat(messaging.reader().prepared().nextCheckMillis()).isGreaterThan(messaging.nowMillis);
+        assertThat(messaging.reader().nextCheckMillis()).isGreaterThan(messaging.nowMillis);
         messaging.pass(YEAR_MILLIS);
         assertThat(messaging.reader().nextDueMillis()).isGreaterThan(messaging.nowMillis);
         var state = Objects.requireNonNull(messaging.reader().state(TOPIC, GROUP));
@@ -118,7 +113,7 @@ final class LimitsTest {
     @Test
     void aMessageForLaterThanAYearIsNotSent() {
         var later = new Publish(TOPIC, List.of(message("a", "")), "", 0, messaging.nowMillis + YEAR_MILLIS + 1);
-        assertThatThrownBy(() -> MessagingRequest.of(messaging.nowMillis, later))
+        assertThatThrownBy(() -> MessagingRequest.of(later).checkDelays(messaging.nowMillis))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -182,10 +177,11 @@ final class LimitsTest {
 
     @Test
     void aConsumerNeedsALeaseThatExists() {
-        assertThat(messaging.refusal(MessagingFixture.take(1, "", 5, true))).isEqualTo(Reason.NO_SUCH_LEASE);
+        assertThat(messaging.refusal(MessagingFixture.take(1, "", 5, true))).isEqualTo(MessagingRefusal.NO_SUCH_LEASE);
         long lease = messaging.lease();
         messaging.apply(new Command.RevokeLease(lease));
-        assertThat(messaging.refusal(MessagingFixture.take(1, "", lease, true))).isEqualTo(Reason.NO_SUCH_LEASE);
+        assertThat(messaging.refusal(MessagingFixture.take(1, "", lease, true)))
+                .isEqualTo(MessagingRefusal.NO_SUCH_LEASE);
     }
 
     @Test
@@ -197,7 +193,7 @@ final class LimitsTest {
             messaging.done(publish);
         }
 
-        assertThat(messaging.refusal(publish)).isEqualTo(Reason.TOPIC_FULL);
+        assertThat(messaging.refusal(publish)).isEqualTo(MessagingRefusal.TOPIC_FULL);
     }
 
     @Test
@@ -209,7 +205,8 @@ final class LimitsTest {
         var smaller = new MessagingOperation.SaveTopic(
                 new Topic(TOPIC, TopicType.ANY, 1, Topic.RETENTION_MILLIS_DEFAULT, 1), false);
 
-        assertThat(MessagingRequest.of(1, smaller).command().takesSpace()).isFalse();
+        assertThat(messaging.module.command(MessagingRequest.of(smaller)).takesSpace())
+                .isFalse();
         messaging.done(smaller);
         messaging.runDue();
 

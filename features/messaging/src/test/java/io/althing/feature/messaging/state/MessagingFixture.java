@@ -1,6 +1,7 @@
 package io.althing.feature.messaging.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.feature.messaging.state.MessagingOperation.Take;
 import io.althing.feature.messaging.state.MessagingResponse.Result;
@@ -8,11 +9,14 @@ import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Delivery;
 import io.althing.feature.messaging.state.model.Handle;
 import io.althing.feature.messaging.state.model.Message;
+import io.althing.feature.messaging.state.model.PreparedMessage;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.platform.state.Refusal;
 import io.althing.store.Store;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import io.althing.store.engine.MemoryDirectory;
 import io.althing.store.module.StateMachineModules;
@@ -28,7 +32,7 @@ final class MessagingFixture {
     static final String GROUP = "mail";
     static final int EXPIRES_MILLIS = 30_000;
 
-    final MessagingModule module = new MessagingModule();
+    final MessagingModule module = MessagingModule.MACHINE;
     final Store store = Store.open(new MemoryDirectory().open(), StateMachineModules.of(module));
     long nowMillis = 1_000_000;
 
@@ -45,7 +49,7 @@ final class MessagingFixture {
     }
 
     CommandResult apply(Command command) {
-        var result = store.apply(1, ++index, List.of(command)).getFirst();
+        var result = store.apply(1, ++index, nowMillis, List.of(command)).getFirst();
         store.publish();
         if (index % checkEvery == 0) {
             module.checkInvariants(store.keys(MessagingModule.NUMBER));
@@ -53,27 +57,27 @@ final class MessagingFixture {
         return result;
     }
 
-    MessagingResponse send(MessagingOperation... operations) {
-        var command = MessagingRequest.of(nowMillis, operations).command();
-        return (MessagingResponse) ((CommandResult.ModuleResult) apply(command)).response();
+    ModuleResponse send(MessagingOperation... operations) {
+        var command = module.command(MessagingRequest.of(operations));
+        return ((CommandResult.ModuleResult) apply(command)).response();
     }
 
     List<Result> done(MessagingOperation... operations) {
         var response = send(operations);
-        assertThat(response).isInstanceOf(MessagingResponse.Done.class);
-        return ((MessagingResponse.Done) response).results();
+        assertThat(response).isInstanceOf(MessagingResponse.class);
+        return ((MessagingResponse) response).results();
     }
 
-    MessagingResponse.Reason refusal(MessagingOperation... operations) {
+    Refusal.Reason refusal(MessagingOperation... operations) {
         return refused(operations).reason();
     }
 
-    MessagingResponse.Refused refused(MessagingOperation... operations) {
+    Refusal refused(MessagingOperation... operations) {
         long revision = store.revision();
         var response = send(operations);
-        assertThat(response).isInstanceOf(MessagingResponse.Refused.class);
+        assertThat(response).isInstanceOf(Refusal.class);
         assertThat(store.revision()).isEqualTo(revision);
-        return (MessagingResponse.Refused) response;
+        return (Refusal) response;
     }
 
     MessagingReader reader() {
@@ -128,10 +132,14 @@ final class MessagingFixture {
         return id;
     }
 
-    /// Ends a lease in a log entry that has the current time.
-    void revoke(long lease) {
-        store.apply(1, ++index, nowMillis, List.of(new Command.RevokeLease(lease)));
-        store.publish();
+    /// Asserts that a request cannot be proposed.
+    static void assertInvalid(MessagingOperation... operations) {
+        assertThatThrownBy(() -> MessagingModule.MACHINE.command(MessagingRequest.of(operations)))
+                .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    List<PreparedMessage> dueChecks() {
+        return reader().dueChecks(nowMillis, _ -> true, "", 10).messages();
     }
 
     static List<String> texts(@Nullable Delivery delivery) {

@@ -8,11 +8,9 @@ import static io.althing.feature.messaging.state.MessagingFixture.tagged;
 import static io.althing.feature.messaging.state.MessagingFixture.take;
 import static io.althing.feature.messaging.state.MessagingFixture.texts;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.feature.messaging.state.MessagingOperation.Publish;
 import io.althing.feature.messaging.state.MessagingOperation.Take;
-import io.althing.feature.messaging.state.MessagingResponse.Reason;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.Topic;
@@ -97,8 +95,8 @@ final class NothingIsStuckTest {
     /// The cluster puts dead letters into the first queue.
     @Test
     void aTopicOfDeadLettersHasOneQueue() {
-        assertThatThrownBy(() -> new Topic(ConsumerGroup.deadLetters(GROUP), TopicType.ANY, 4, 1_000, 1_000))
-                .isInstanceOf(IllegalArgumentException.class);
+        MessagingFixture.assertInvalid(new MessagingOperation.SaveTopic(
+                new Topic(ConsumerGroup.deadLetters(GROUP), TopicType.ANY, 4, 1_000, 1_000), true));
     }
 
     @Test
@@ -108,7 +106,7 @@ final class NothingIsStuckTest {
         messaging.done(new MessagingOperation.GiveUp(TOPIC, GROUP, handles(messaging.take(1))));
 
         var prepare = new MessagingOperation.Prepare("t1", ConsumerGroup.deadLetters(GROUP), message("a", ""), 6_000);
-        assertThat(messaging.refusal(prepare)).isEqualTo(Reason.WRONG_TYPE);
+        assertThat(messaging.refusal(prepare)).isEqualTo(MessagingRefusal.WRONG_TYPE);
     }
 
     @Test
@@ -155,7 +153,7 @@ final class NothingIsStuckTest {
 
         messaging.pass(1_000);
         assertThat(messaging.refusal(new MessagingOperation.EndPrepared("t1", true)))
-                .isEqualTo(Reason.NO_SUCH_TOPIC);
+                .isEqualTo(MessagingRefusal.NO_SUCH_TOPIC);
 
         assertThat(messaging.drain()).isEmpty();
     }
@@ -165,6 +163,6 @@ final class NothingIsStuckTest {
         messaging.done(new MessagingOperation.SaveTopic(Topic.of("other", TopicType.ANY), true));
         messaging.done(new MessagingOperation.Prepare("t1", TOPIC, message("a", ""), 6_000));
         assertThat(messaging.refusal(new MessagingOperation.Prepare("t1", "other", message("a", ""), 6_000)))
-                .isEqualTo(Reason.EXISTS);
+                .isEqualTo(MessagingRefusal.EXISTS);
     }
 }

@@ -3,14 +3,14 @@ package io.althing.feature.messaging.state;
 import static io.althing.feature.messaging.state.MessagingFixture.GROUP;
 import static io.althing.feature.messaging.state.MessagingFixture.TOPIC;
 import static io.althing.feature.messaging.state.MessagingFixture.message;
+import static io.althing.feature.messaging.state.entry.MessagingTables.PREPARED;
+import static io.althing.feature.messaging.state.entry.MessagingTables.SCHEDULED_BY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.feature.messaging.state.MessagingOperation.EndPrepared;
 import io.althing.feature.messaging.state.MessagingOperation.Prepare;
 import io.althing.feature.messaging.state.MessagingOperation.Publish;
 import io.althing.feature.messaging.state.MessagingResponse.Published;
-import io.althing.feature.messaging.state.MessagingResponse.Reason;
-import io.althing.feature.messaging.state.entry.MessagingKeys;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.store.data.Bytes;
@@ -56,7 +56,7 @@ final class PublishTest {
         assertThat(messaging.drain()).isEmpty();
         var cancel = new MessagingOperation.CancelScheduled(now + 1_500, cancelled.scheduled());
         messaging.done(cancel);
-        assertThat(messaging.refusal(cancel)).isEqualTo(Reason.NOT_SCHEDULED);
+        assertThat(messaging.refusal(cancel)).isEqualTo(MessagingRefusal.NOT_SCHEDULED);
 
         messaging.pass(3_000);
 
@@ -89,39 +89,32 @@ final class PublishTest {
         messaging.done(new EndPrepared("t2", false));
 
         assertThat(messaging.drain()).containsExactly("a");
-        assertThat(messaging.refusal(new EndPrepared("t1", false))).isEqualTo(Reason.DECIDED);
-        assertThat(messaging.refusal(new EndPrepared("t3", true))).isEqualTo(Reason.NO_SUCH_TRANSACTION);
+        assertThat(messaging.refusal(new EndPrepared("t1", false))).isEqualTo(MessagingRefusal.DECIDED);
+        assertThat(messaging.refusal(new EndPrepared("t3", true))).isEqualTo(MessagingRefusal.NO_SUCH_TRANSACTION);
     }
 
     @Test
     void aSenderThatDoesNotDecideIsAskedAndItsMessageIsRolledBackInTheEnd() {
         messaging.done(new Prepare("t1", TOPIC, message("a", ""), 6_000));
-        assertThat(messaging.reader().prepared().dueChecks(messaging.nowMillis, 10))
-                .isEmpty();
+        assertThat(messaging.dueChecks()).isEmpty();
         messaging.nowMillis += 6_000;
         assertThat(messaging
                         .reader()
-                        .prepared()
-                        .dueChecks(messaging.nowMillis, each -> !each.topic().equals(TOPIC), Bytes.EMPTY, 10)
+                        .dueChecks(messaging.nowMillis, each -> !each.topic().equals(TOPIC), "", 10)
                         .messages())
                 .isEmpty();
         for (int i = 0; i <= 15; i++) {
-            var due = messaging
-                    .reader()
-                    .prepared()
-                    .dueChecks(messaging.nowMillis, 10)
-                    .getFirst();
+            var due = messaging.dueChecks().getFirst();
             var check = new MessagingOperation.TakeCheck(due.id(), due.checks());
             messaging.done(check);
-            assertThat(messaging.refusal(check)).isEqualTo(Reason.DECIDED);
+            assertThat(messaging.refusal(check)).isEqualTo(MessagingRefusal.DECIDED);
             messaging.nowMillis += 30_000;
         }
 
-        assertThat(messaging.reader().prepared().dueChecks(messaging.nowMillis, 10))
-                .isEmpty();
-        assertThat(messaging.refusal(new EndPrepared("t1", true))).isEqualTo(Reason.DECIDED);
+        assertThat(messaging.dueChecks()).isEmpty();
+        assertThat(messaging.refusal(new EndPrepared("t1", true))).isEqualTo(MessagingRefusal.DECIDED);
         messaging.pass(86_400_000);
-        assertThat(messaging.store.keys(MessagingModule.NUMBER).count(MessagingKeys.all(MessagingKeys.PREPARED)))
+        assertThat(PREPARED.all().count(messaging.store.keys(MessagingModule.NUMBER)))
                 .isZero();
     }
 
@@ -153,9 +146,9 @@ final class PublishTest {
         messaging.take(10);
         messaging.done(new MessagingOperation.DeleteTopic(TOPIC));
         assertThat(messaging.refusal(new Publish(TOPIC, List.of(message("a", "")), "", 0, 0)))
-                .isEqualTo(Reason.NO_SUCH_TOPIC);
+                .isEqualTo(MessagingRefusal.NO_SUCH_TOPIC);
         assertThat(messaging.refusal(new MessagingOperation.SaveTopic(Topic.of(TOPIC, TopicType.ANY), true)))
-                .isEqualTo(Reason.BEING_DELETED);
+                .isEqualTo(MessagingRefusal.BEING_DELETED);
 
         messaging.runDue();
         messaging.done(new MessagingOperation.DeleteGroup(GROUP));
@@ -173,10 +166,10 @@ final class PublishTest {
         messaging.done(new MessagingOperation.SaveTopic(Topic.of("fifo", TopicType.ORDERED), true));
 
         assertThat(messaging.refusal(new Publish("fifo", List.of(message("a", "")), "", 0, 0)))
-                .isEqualTo(Reason.WRONG_TYPE);
+                .isEqualTo(MessagingRefusal.WRONG_TYPE);
         messaging.done(new Publish("fifo", List.of(message("a", "key")), "", 0, 0));
         assertThat(messaging.refusal(new Publish("mail.dead-letters", List.of(message("a", "")), "", 0, 0)))
-                .isEqualTo(Reason.NO_SUCH_TOPIC);
+                .isEqualTo(MessagingRefusal.NO_SUCH_TOPIC);
     }
 
     @Test
@@ -191,16 +184,14 @@ final class PublishTest {
 
         var first = messaging
                 .reader()
-                .prepared()
-                .dueChecks(messaging.nowMillis, each -> each.topic().equals(TOPIC), Bytes.EMPTY, 10);
+                .dueChecks(messaging.nowMillis, each -> each.topic().equals(TOPIC), "", 10);
         var second = messaging
                 .reader()
-                .prepared()
-                .dueChecks(messaging.nowMillis, each -> each.topic().equals(TOPIC), first.next(), 10);
+                .dueChecks(messaging.nowMillis, each -> each.topic().equals(TOPIC), first.nextToken(), 10);
 
         assertThat(first.messages()).isEmpty();
         assertThat(second.messages()).extracting(each -> each.id()).containsExactly("t1");
-        assertThat(second.next()).isEqualTo(Bytes.EMPTY);
+        assertThat(second.nextToken()).isEmpty();
     }
 
     @Test
@@ -214,7 +205,7 @@ final class PublishTest {
 
         messaging.pass(3_600_000);
         assertThat(messaging.drain()).isEmpty();
-        assertThat(messaging.store.keys(MessagingModule.NUMBER).count(MessagingKeys.all(MessagingKeys.SCHEDULED_BY)))
+        assertThat(SCHEDULED_BY.all().count(messaging.store.keys(MessagingModule.NUMBER)))
                 .isZero();
     }
 }

@@ -2,6 +2,7 @@ package io.althing.protocol.rocketmq.client;
 
 import apache.rocketmq.v2.Settings;
 import apache.rocketmq.v2.TelemetryCommand;
+import io.althing.feature.messaging.service.ConnectedProducers;
 import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.protocol.rocketmq.wire.Statuses;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -149,29 +150,13 @@ public final class ClientSessions {
         });
     }
 
-    boolean hasProducers() {
-        return open.values().stream().anyMatch(ClientSession::isProducer);
-    }
-
-    /// The clients that send to a topic. Their settings can name any, so this leaves out those without
-    /// permission.
-    List<ClientSession> producers(String topic) {
+    /// Returns the clients that can be asked about transactional messages.
+    public List<ConnectedProducers.Producer> producers() {
         return open.entrySet().stream()
-                .filter(each -> each.getValue().sendsTo(topic)
-                        && access.mayWrite(each.getKey().caller(), topic))
-                .map(Map.Entry::getValue)
+                .filter(each -> each.getValue().isProducer())
+                .<ConnectedProducers.Producer>map(
+                        each -> new TransactionProducer(each.getKey(), each.getValue(), access))
                 .toList();
-    }
-
-    /// Returns the client with this id if it may send to the topic; null if it is not connected here.
-    @Nullable
-    ClientSession sender(String clientId, String topic) {
-        return open.entrySet().stream()
-                .filter(each -> each.getKey().clientId().equals(clientId)
-                        && access.mayWrite(each.getKey().caller(), topic))
-                .map(Map.Entry::getValue)
-                .findAny()
-                .orElse(null);
     }
 
     public int count() {

@@ -96,7 +96,7 @@ public final class ClientSettings {
 
     /// Returns a group; one that is new keeps the order of message groups.
     public CompletableFuture<ConsumerGroup> group(ClientCall client, String name) {
-        return access.readOwnState(reader -> Optional.ofNullable(reader.group(name)))
+        return access.readOwnState(client.caller(), reader -> Optional.ofNullable(reader.group(name)))
                 .thenCompose(found -> found.map(CompletableFuture::completedFuture)
                         .orElseGet(() -> create(
                                 client, new ConsumerGroup(name, true, DELIVERY_ATTEMPTS, 1_000, RETRY_MILLIS_MAX))));

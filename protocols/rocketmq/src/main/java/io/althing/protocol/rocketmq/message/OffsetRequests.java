@@ -16,7 +16,6 @@ import io.althing.protocol.rocketmq.wire.ResourceNames;
 import io.althing.protocol.rocketmq.wire.StatusException;
 import io.althing.protocol.rocketmq.wire.Statuses;
 import io.althing.protocol.rocketmq.wire.WireTimes;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /// Where consumer groups are in queues.
@@ -45,9 +44,9 @@ public final class OffsetRequests {
     public CompletableFuture<GetOffsetResponse> get(ClientCall client, GetOffsetRequest request) {
         String topic = ResourceNames.topic(request.getMessageQueue().getTopic());
         String group = ResourceNames.group(request.getGroup());
-        return access.read(client.caller(), reader -> {
-            access.checkRead(client.caller(), topic);
-            int queue = PullRequests.checkQueue(reader, topic, request.getMessageQueue());
+        return access.read(client.caller(), MessagingAccess.toRead(topic), reader -> {
+            int queue = request.getMessageQueue().getId();
+            reader.requireQueue(topic, queue);
             var offsets = reader.offsets(topic, group);
             if (offsets.isEmpty()) {
                 throw new StatusException(Code.OFFSET_NOT_FOUND, "the group " + group + " has not read " + topic);
@@ -61,8 +60,7 @@ public final class OffsetRequests {
 
     public CompletableFuture<QueryOffsetResponse> query(ClientCall client, QueryOffsetRequest request) {
         String topic = ResourceNames.topic(request.getMessageQueue().getTopic());
-        return access.read(client.caller(), reader -> {
-            access.checkRead(client.caller(), topic);
+        return access.read(client.caller(), MessagingAccess.toRead(topic), reader -> {
             return QueryOffsetResponse.newBuilder()
                     .setStatus(Statuses.OK)
                     .setOffset(offset(reader, topic, request))
@@ -71,8 +69,9 @@ public final class OffsetRequests {
     }
 
     private static long offset(MessagingReader reader, String topic, QueryOffsetRequest request) {
-        int queue = PullRequests.checkQueue(reader, topic, request.getMessageQueue());
-        var state = reader.queues(Objects.requireNonNull(reader.topic(topic))).get(queue);
+        int queue = request.getMessageQueue().getId();
+        reader.requireQueue(topic, queue);
+        var state = reader.queue(topic, queue);
         return switch (request.getQueryOffsetPolicy()) {
             case BEGINNING -> state.firstOffset();
             case END -> state.nextOffset();

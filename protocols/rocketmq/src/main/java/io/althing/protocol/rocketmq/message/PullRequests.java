@@ -1,18 +1,13 @@
 package io.althing.protocol.rocketmq.message;
 
 import apache.rocketmq.v2.Code;
-import apache.rocketmq.v2.MessageQueue;
 import apache.rocketmq.v2.PullMessageRequest;
 import apache.rocketmq.v2.PullMessageResponse;
 import apache.rocketmq.v2.SystemProperties;
 import io.althing.feature.messaging.service.MessagingAccess;
-import io.althing.feature.messaging.service.MessagingErrors;
-import io.althing.feature.messaging.state.MessagingModule;
 import io.althing.feature.messaging.state.MessagingReader;
-import io.althing.feature.messaging.state.MessagingResponse.Reason;
 import io.althing.feature.messaging.state.filter.MessageFilter;
 import io.althing.feature.messaging.state.model.StoredMessage;
-import io.althing.feature.messaging.state.model.Topic;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.waiting.WaitingCall;
@@ -25,8 +20,6 @@ import io.althing.protocol.rocketmq.wire.WireTimes;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.Consumer;
 
 /// Messages by offset, for consumers that keep their own position.
 public final class PullRequests {
@@ -68,46 +61,31 @@ public final class PullRequests {
 
         void start() {
             long waitMillis = Math.clamp(WireTimes.millis(request.getLongPollingTimeout()), 0, POLLING_MILLIS_MAX);
-            read(page -> {
-                if (!page.scanned().isEmpty() || waitMillis == 0) {
-                    waiting.onNext(page);
-                    return;
-                }
-                waiting.setTimeout(waitMillis, () -> waiting.onNext(page));
-                waiting.follow(
-                        context.member().store().watches(MessagingModule.NUMBER),
-                        MessagingReader.changesOfTopic(topic),
-                        context.member().store().revision() + 1,
-                        _ -> lookAgain());
-                // One may have come before the watch.
-                lookAgain();
-            });
-        }
-
-        private void lookAgain() {
-            read(page -> {
-                if (!page.scanned().isEmpty()) {
-                    waiting.onNext(page);
-                }
-            });
-        }
-
-        private void read(Consumer<Page> then) {
-            access.read(client.caller(), reader -> {
-                        access.checkRead(client.caller(), topic);
-                        return page(reader);
-                    })
-                    .thenAccept(then)
-                    .exceptionally(failure -> {
-                        waiting.onError(failure);
-                        return null;
+            access.read(client.caller(), MessagingAccess.toRead(topic), this::page)
+                    .whenComplete((page, failure) -> {
+                        if (failure != null) {
+                            waiting.onError(failure);
+                        } else if (!page.scanned().isEmpty() || waitMillis == 0) {
+                            waiting.onNext(page);
+                        } else {
+                            waiting.setTimeout(waitMillis, () -> waiting.onNext(page));
+                            var changes = MessagingReader.changesOfQueue(
+                                    topic, request.getMessageQueue().getId());
+                            access.observe(waiting, client.caller(), topic, changes, this::page, this::receive);
+                        }
                     });
         }
 
+        private void receive(Page page) {
+            if (!page.scanned().isEmpty()) {
+                waiting.onNext(page);
+            }
+        }
+
         private Page page(MessagingReader reader) {
-            int queue = checkQueue(reader, topic, request.getMessageQueue());
-            var state =
-                    reader.queues(Objects.requireNonNull(reader.topic(topic))).get(queue);
+            int queue = request.getMessageQueue().getId();
+            reader.requireQueue(topic, queue);
+            var state = reader.queue(topic, queue);
             long offset = request.getOffset();
             if (offset < 0 || offset > state.nextOffset()) {
                 throw new StatusException(
@@ -162,17 +140,6 @@ public final class PullRequests {
         } catch (IllegalArgumentException e) {
             throw new StatusException(Code.ILLEGAL_FILTER_EXPRESSION, String.valueOf(e.getMessage()));
         }
-    }
-
-    static int checkQueue(MessagingReader reader, String name, MessageQueue queue) {
-        Topic topic = reader.topic(name);
-        if (topic == null) {
-            throw MessagingErrors.of(Reason.NO_SUCH_TOPIC, name);
-        }
-        if (queue.getId() < 0 || queue.getId() >= topic.queues()) {
-            throw MessagingErrors.of(Reason.NO_SUCH_QUEUE, name);
-        }
-        return queue.getId();
     }
 
     /// Ends the call in any case. To be called within the handler itself.

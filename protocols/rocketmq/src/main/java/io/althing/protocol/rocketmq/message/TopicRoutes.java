@@ -13,12 +13,12 @@ import apache.rocketmq.v2.QueryRouteRequest;
 import apache.rocketmq.v2.QueryRouteResponse;
 import apache.rocketmq.v2.Resource;
 import io.althing.feature.messaging.service.MessagingAccess;
-import io.althing.feature.messaging.service.MessagingErrors;
 import io.althing.feature.messaging.state.MessagingOperation;
-import io.althing.feature.messaging.state.MessagingResponse.Reason;
+import io.althing.feature.messaging.state.MessagingRefusal;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.platform.grpc.GrpcErrors;
 import io.althing.protocol.rocketmq.client.ClientCall;
 import io.althing.protocol.rocketmq.wire.ResourceNames;
 import io.althing.protocol.rocketmq.wire.StatusException;
@@ -74,17 +74,15 @@ public final class TopicRoutes {
 
     private CompletableFuture<Topic> topic(ClientCall client, Resource resource) {
         String name = ResourceNames.topic(resource);
-        return access.read(client.caller(), reader -> {
-                    access.checkReadOrWrite(client.caller(), name);
-                    return Optional.ofNullable(reader.topic(name));
-                })
+        var permission = MessagingAccess.toSend(name).or(MessagingAccess.toRead(name));
+        return access.read(client.caller(), permission, reader -> Optional.ofNullable(reader.topic(name)))
                 .thenCompose(
                         found -> found.map(CompletableFuture::completedFuture).orElseGet(() -> create(client, name)));
     }
 
     private CompletableFuture<Topic> create(ClientCall client, String name) {
         if (!createsTopics || ConsumerGroup.isDeadLetters(name)) {
-            return CompletableFuture.failedFuture(MessagingErrors.of(Reason.NO_SUCH_TOPIC, name));
+            return CompletableFuture.failedFuture(GrpcErrors.of(MessagingRefusal.noSuchTopic(name)));
         }
         var topic = Topic.of(name, TopicType.ANY);
         return access.send(client.caller(), new MessagingOperation.SaveTopic(topic, true))

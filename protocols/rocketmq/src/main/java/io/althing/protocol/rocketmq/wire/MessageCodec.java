@@ -51,7 +51,8 @@ public final class MessageCodec {
                 body(sent),
                 WireTimes.millis(system.getBornTimestamp()));
         try {
-            return withDetails(message.checkProperties(), system);
+            message.validate();
+            return withDetails(message, system);
         } catch (IllegalArgumentException e) {
             throw new StatusException(Code.MESSAGE_PROPERTIES_TOO_LARGE, String.valueOf(e.getMessage()));
         }
@@ -73,7 +74,8 @@ public final class MessageCodec {
                 message.body(),
                 message.bornMillis());
         try {
-            return detailed.checkProperties();
+            detailed.validate();
+            return detailed;
         } catch (IllegalArgumentException _) {
             return message;
         }

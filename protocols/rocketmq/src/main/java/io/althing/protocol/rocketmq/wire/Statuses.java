@@ -2,7 +2,7 @@ package io.althing.protocol.rocketmq.wire;
 
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Status;
-import io.althing.feature.messaging.state.MessagingResponse.Reason;
+import io.althing.feature.messaging.state.MessagingRefusal;
 import io.althing.platform.grpc.GrpcErrors;
 import io.grpc.StatusRuntimeException;
 import java.util.Objects;
@@ -23,6 +23,8 @@ public final class Statuses {
         return switch (failure) {
             case CompletionException outer when outer.getCause() != null -> of(outer.getCause());
             case StatusException refused -> of(refused.code(), message(refused));
+            // A read of the state wraps what it does not know.
+            case StatusRuntimeException outer when outer.getCause() != null -> of(outer.getCause());
             case StatusRuntimeException error -> of(code(error), message(error));
             case IllegalArgumentException invalid -> of(Code.BAD_REQUEST, message(invalid));
             case ArithmeticException _ -> of(Code.BAD_REQUEST, "a time is out of range");
@@ -37,7 +39,7 @@ public final class Statuses {
     private static Code code(StatusRuntimeException error) {
         String reason = GrpcErrors.reason(error);
         if (!reason.isEmpty()) {
-            return code(Reason.valueOf(reason));
+            return code(MessagingRefusal.valueOf(reason));
         }
         return switch (error.getStatus().getCode()) {
             case UNAUTHENTICATED -> Code.UNAUTHORIZED;
@@ -50,7 +52,7 @@ public final class Statuses {
         };
     }
 
-    private static Code code(Reason reason) {
+    private static Code code(MessagingRefusal reason) {
         return switch (reason) {
             case NO_SUCH_TOPIC, BEING_DELETED -> Code.TOPIC_NOT_FOUND;
             case NO_SUCH_GROUP -> Code.CONSUMER_GROUP_NOT_FOUND;

@@ -11,12 +11,14 @@ import io.althing.feature.coordination.state.OwnerId;
 import io.althing.feature.coordination.state.ResourceRequest;
 import io.althing.feature.coordination.state.ResourceType;
 import io.althing.feature.messaging.service.MessagingAccess;
+import io.althing.feature.messaging.state.MessagingModule;
 import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingRequest;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.grpc.ModuleRequests;
 import io.althing.platform.state.Refusal;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.Command;
@@ -50,9 +52,9 @@ final class CommitCall {
             var messages = request.getMessagesList().stream()
                     .map(each -> MessagingMessages.publish(each, nowMillis))
                     .toArray(MessagingOperation[]::new);
-            var publish = MessagingRequest.of(nowMillis, messages);
-            access.checkSpace(publish);
-            commands.add(publish.command());
+            var publish = MessagingRequest.of(messages);
+            commands.add(MessagingModule.MACHINE.command(publish));
+            access.admit(publish);
         }
         if (commands.isEmpty()) {
             throw new IllegalArgumentException("the request has no messages, no keys and no lock: add some");
@@ -121,14 +123,8 @@ final class CommitCall {
             case CommandResult.Failed(var _, var failure) -> GrpcErrors.of(failure);
             case CommandResult.ModuleResult(var _, Refusal(CoordinationReason reason, var message)) ->
                 GrpcErrors.withReason(Status.FAILED_PRECONDITION.withDescription(message), reason.name());
-            case CommandResult.ModuleResult(var _, var response) -> {
-                try {
-                    MessagingAccess.results(response);
-                    yield Status.INTERNAL.asRuntimeException();
-                } catch (StatusRuntimeException e) {
-                    yield e;
-                }
-            }
+            case CommandResult.ModuleResult(var _, Refusal refusal) -> GrpcErrors.of(refusal);
+            case CommandResult.ModuleResult(var _, var response) -> ModuleRequests.unexpected(response);
             default ->
                 GrpcErrors.withReason(
                         Status.FAILED_PRECONDITION.withDescription(

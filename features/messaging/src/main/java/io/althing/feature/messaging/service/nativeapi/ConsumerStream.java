@@ -16,7 +16,6 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -122,8 +121,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
             } else if (!MessagingAccess.isTemporary(GrpcErrors.of(failure))) {
                 fail(failure);
             } else if (!isOver()) {
-                CompletableFuture.delayedExecutor(SETTLE_AGAIN_MILLIS, TimeUnit.MILLISECONDS)
-                        .execute(() -> send(settlements));
+                access.later(SETTLE_AGAIN_MILLIS, () -> send(settlements));
             }
         });
     }

@@ -3,12 +3,8 @@ package io.althing.feature.messaging.service.nativeapi;
 import io.althing.api.v1.FetchRequest;
 import io.althing.api.v1.FetchResponse;
 import io.althing.feature.messaging.service.MessagingAccess;
-import io.althing.feature.messaging.service.MessagingErrors;
-import io.althing.feature.messaging.state.MessagingModule;
 import io.althing.feature.messaging.state.MessagingReader;
-import io.althing.feature.messaging.state.MessagingResponse.Reason;
 import io.althing.feature.messaging.state.model.StoredMessage;
-import io.althing.platform.ProtocolContext;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.store.auth.Caller;
@@ -22,19 +18,15 @@ final class FetchCall {
     private static final int BYTES_MAX = 4 << 20;
     private static final int WAIT_MILLIS_MAX = 60_000;
 
-    private final ProtocolContext context;
     private final MessagingAccess access;
     private final Caller caller;
     private final FetchRequest request;
     private final WaitingCall<FetchResponse> call;
 
-    FetchCall(
-            ProtocolContext context,
-            MessagingAccess access,
-            Caller caller,
-            FetchRequest request,
-            WaitingCall<FetchResponse> call) {
-        this.context = context;
+    /// The response if the time is up now.
+    private volatile List<StoredMessage> latest = List.of();
+
+    FetchCall(MessagingAccess access, Caller caller, FetchRequest request, WaitingCall<FetchResponse> call) {
         this.access = access;
         this.caller = caller;
         this.request = request;
@@ -42,44 +34,33 @@ final class FetchCall {
     }
 
     /// @param isEnough whether the client need not wait for more
-    private record Found(List<StoredMessage> messages, boolean isEnough, long revision) {}
+    private record Found(List<StoredMessage> messages, boolean isEnough) {}
 
     void start() {
-        access.read(caller, reader -> {
-                    access.checkRead(caller, request.getTopic());
-                    var topic = reader.topic(request.getTopic());
-                    if (topic == null) {
-                        throw MessagingErrors.of(Reason.NO_SUCH_TOPIC, request.getTopic());
-                    }
-                    if (request.getQueue() < 0 || request.getQueue() >= topic.queues()) {
-                        throw MessagingErrors.of(Reason.NO_SUCH_QUEUE, request.getTopic());
-                    }
+        String topic = request.getTopic();
+        access.read(caller, MessagingAccess.toRead(topic), reader -> {
+                    reader.requireQueue(topic, request.getQueue());
                     return find(reader);
                 })
                 .whenComplete((found, failure) -> {
                     if (failure != null) {
                         call.onError(GrpcErrors.of(failure));
                     } else if (found.isEnough() || request.getWaitMillis() <= 0) {
-                        respond(found);
+                        respond(found.messages());
                     } else {
-                        call.follow(
-                                context.member().store().watches(MessagingModule.NUMBER),
-                                MessagingReader.changesOfTopic(request.getTopic()),
-                                found.revision() + 1,
-                                _ -> look(false));
-                        call.setTimeout(Math.min(request.getWaitMillis(), WAIT_MILLIS_MAX), () -> look(true));
+                        latest = found.messages();
+                        var changes = MessagingReader.changesOfQueue(topic, request.getQueue());
+                        access.observe(call, caller, topic, changes, this::find, this::receive);
+                        call.setTimeout(Math.min(request.getWaitMillis(), WAIT_MILLIS_MAX), () -> respond(latest));
                     }
                 });
     }
 
-    private void look(boolean isLast) {
-        access.readOwnState(this::find).whenComplete((found, failure) -> {
-            if (failure != null) {
-                call.onError(GrpcErrors.of(failure));
-            } else if (isLast || found.isEnough()) {
-                respond(found);
-            }
-        });
+    private void receive(Found found) {
+        latest = found.messages();
+        if (found.isEnough()) {
+            respond(found.messages());
+        }
     }
 
     private Found find(MessagingReader reader) {
@@ -91,7 +72,7 @@ final class FetchCall {
                 && (messages.size() == countMax
                         || bodyBytes(messages) >= request.getMinBytes()
                         || hasMore(reader, messages.getLast()));
-        return new Found(messages, isEnough, reader.revision());
+        return new Found(messages, isEnough);
     }
 
     private static long bodyBytes(List<StoredMessage> messages) {
@@ -102,18 +83,17 @@ final class FetchCall {
 
     /// Whether there is a further message, which does not fit into the response.
     private boolean hasMore(MessagingReader reader, StoredMessage last) {
-        long next = last.position().offset() + 1;
-        return !reader.messages(request.getTopic(), request.getQueue(), next, 1, 1)
-                .isEmpty();
+        return reader.hasMessages(
+                request.getTopic(), request.getQueue(), last.position().offset() + 1);
     }
 
-    private void respond(Found found) {
+    private void respond(List<StoredMessage> messages) {
         var response = FetchResponse.newBuilder()
                 .setNextOffset(
-                        found.messages().isEmpty()
+                        messages.isEmpty()
                                 ? request.getOffset()
-                                : found.messages().getLast().position().offset() + 1);
-        found.messages().forEach(each -> response.addMessages(MessagingMessages.wire(each)));
+                                : messages.getLast().position().offset() + 1);
+        messages.forEach(each -> response.addMessages(MessagingMessages.wire(each)));
         call.onNext(response.build());
     }
 }

@@ -9,12 +9,13 @@ import io.althing.api.v1.QueueDescription;
 import io.althing.api.v1.SubscriptionDescription;
 import io.althing.api.v1.TopicDescription;
 import io.althing.feature.messaging.service.MessagingAccess;
-import io.althing.feature.messaging.service.MessagingErrors;
 import io.althing.feature.messaging.state.MessagingReader;
-import io.althing.feature.messaging.state.MessagingResponse.Reason;
+import io.althing.feature.messaging.state.MessagingRefusal;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
+import io.althing.feature.messaging.state.model.MessagingNames;
 import io.althing.feature.messaging.state.model.QueueState;
 import io.althing.feature.messaging.state.model.Topic;
+import io.althing.platform.read.ReadPermission;
 import io.althing.store.auth.Caller;
 import java.util.List;
 import java.util.Objects;
@@ -42,20 +43,15 @@ final class MessagingListing {
         var response =
                 ListTopicsResponse.newBuilder().setRevision(reader.revision()).setScheduledMessages(reader.scheduled());
         if (!request.getTopic().isEmpty()) {
-            access.checkRead(caller, request.getTopic());
-            var topic = reader.topic(request.getTopic());
-            if (topic == null) {
-                throw MessagingErrors.of(Reason.NO_SUCH_TOPIC, request.getTopic());
-            }
-            return response.addTopics(describe(topic)).build();
+            return response.addTopics(describe(reader.requireTopic(request.getTopic())))
+                    .build();
         }
-        int limit = limit(request.getLimit());
-        var page = reader.topics(request.getPage(), limit);
-        page.stream()
-                .filter(each -> access.mayRead(caller, each.name()))
-                .forEach(each -> response.addTopics(describe(each)));
-        return response.setNextPage(page.size() < limit ? "" : page.getLast().name())
-                .build();
+        var page = reader.topics(
+                request.getPage(),
+                limit(request.getLimit()),
+                topic -> access.may(caller, MessagingAccess.toRead(topic)));
+        page.rows().forEach(each -> response.addTopics(describe(each.value().topic())));
+        return response.setNextPage(page.token()).build();
     }
 
     private TopicDescription describe(Topic topic) {
@@ -95,20 +91,18 @@ final class MessagingListing {
         var response = ListGroupsResponse.newBuilder().setRevision(reader.revision());
         if (!request.getGroup().isEmpty()) {
             var group = reader.group(request.getGroup());
-            if (group == null || !mayRead(group)) {
-                throw MessagingErrors.of(Reason.NO_SUCH_GROUP, request.getGroup());
+            if (group == null || !mayRead(group.name())) {
+                throw MessagingRefusal.noSuchGroup(request.getGroup());
             }
             return response.addGroups(describe(group)).build();
         }
-        int limit = limit(request.getLimit());
-        var page = reader.groups(request.getPage(), limit);
-        page.stream().filter(this::mayRead).forEach(each -> response.addGroups(describe(each)));
-        return response.setNextPage(page.size() < limit ? "" : page.getLast().name())
-                .build();
+        var page = reader.groups(request.getPage(), limit(request.getLimit()), this::mayRead);
+        page.rows().forEach(each -> response.addGroups(describe(each.value())));
+        return response.setNextPage(page.token()).build();
     }
 
-    private boolean mayRead(ConsumerGroup group) {
-        return access.mayRead(caller, MessagingReader.permissionOfGroup(group.name()));
+    private boolean mayRead(String group) {
+        return access.may(caller, ReadPermission.of(MessagingNames.permissionOfGroup(group)));
     }
 
     private GroupDescription describe(ConsumerGroup group) {

@@ -22,20 +22,17 @@ import java.util.concurrent.TimeUnit;
 
 /// Converts messages of the API to operations, and what was read to messages.
 ///
-/// An invalid message throws an [IllegalArgumentException].
+/// A message that cannot be converted throws an [IllegalArgumentException].
 final class MessagingMessages {
-    private static final TopicType[] TYPES = TopicType.values();
-
     private MessagingMessages() {}
 
     static Topic topic(io.althing.api.v1.Topic topic) {
-        int type = topic.getTypeValue();
-        if (type < 0 || type >= TYPES.length) {
+        if (topic.getType() == io.althing.api.v1.TopicType.UNRECOGNIZED) {
             throw new IllegalArgumentException("unknown type of a topic: upgrade the server");
         }
         return new Topic(
                 topic.getName(),
-                TYPES[type],
+                TopicType.valueOf(topic.getType().name()),
                 topic.getQueues() == 0 ? 1 : topic.getQueues(),
                 orDefault(topic.getRetentionMillis(), Topic.RETENTION_MILLIS_DEFAULT),
                 orDefault(topic.getRetentionBytes(), Topic.RETENTION_BYTES_DEFAULT),
@@ -46,7 +43,7 @@ final class MessagingMessages {
     static io.althing.api.v1.Topic wire(Topic topic) {
         return io.althing.api.v1.Topic.newBuilder()
                 .setName(topic.name())
-                .setTypeValue(topic.type().ordinal())
+                .setType(io.althing.api.v1.TopicType.valueOf(topic.type().name()))
                 .setQueues(topic.queues())
                 .setRetentionMillis(topic.retentionMillis())
                 .setRetentionBytes(topic.retentionBytes())

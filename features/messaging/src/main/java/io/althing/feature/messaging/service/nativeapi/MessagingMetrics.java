@@ -5,9 +5,9 @@ import io.althing.feature.messaging.state.MessagingReader;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.GroupState;
 import io.althing.feature.messaging.state.model.Topic;
-import io.althing.node.Member;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.state.Row;
 import java.util.List;
 import java.util.Objects;
 
@@ -19,10 +19,10 @@ final class MessagingMetrics implements MetricsSource {
 
     private static final int GROUPS_MAX = 500;
 
-    private final Member member;
+    private final MessagingAccess access;
 
-    MessagingMetrics(Member member) {
-        this.member = member;
+    MessagingMetrics(MessagingAccess access) {
+        this.access = access;
     }
 
     /// @param quotaShare how much of the quota is in use; negative without one
@@ -52,10 +52,12 @@ final class MessagingMetrics implements MetricsSource {
     private record Found(
             List<Size> topics, List<Backlog> groups, List<String> names, List<Integer> deadLetters, int scheduled) {
         static Found of(MessagingReader reader) {
-            var groups = reader.groups("", GROUPS_MAX);
+            var groups = reader.groups("", GROUPS_MAX, _ -> true).rows().stream()
+                    .map(Row::value)
+                    .toList();
             return new Found(
-                    reader.topics("", TOPICS_MAX).stream()
-                            .map(each -> Size.of(reader, each))
+                    reader.topics("", TOPICS_MAX, _ -> true).rows().stream()
+                            .map(each -> Size.of(reader, each.value().topic()))
                             .toList(),
                     groups.stream()
                             .flatMap(group -> reader.topicsOf(group.name()).stream()
@@ -70,7 +72,7 @@ final class MessagingMetrics implements MetricsSource {
 
     @Override
     public void writeMetrics(PrometheusText out) {
-        var found = MessagingAccess.read(member, Found::of);
+        var found = access.readNow(Found::of);
         out.gauge("althing_topic_bytes", "Size of the messages that a topic keeps.");
         found.topics().forEach(each -> out.sample(each.bytes(), "topic", each.topic()));
         out.counter("althing_topic_messages_total", "Messages that a topic has received.");

@@ -47,6 +47,7 @@ import io.althing.platform.grpc.RequiredField;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.read.ReadPermission;
 import io.althing.store.auth.Caller;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -135,9 +136,12 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
 
     @Override
     public void listTopics(ListTopicsRequest request, StreamObserver<ListTopicsResponse> call) {
+        var permission =
+                request.getTopic().isEmpty() ? ReadPermission.ANY_USER : MessagingAccess.toRead(request.getTopic());
         respond(
                 call,
-                caller -> access.read(caller, reader -> new MessagingListing(access, reader, caller).topics(request)));
+                caller -> access.read(
+                        caller, permission, reader -> new MessagingListing(access, reader, caller).topics(request)));
     }
 
     @Override
@@ -260,7 +264,7 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
     public void fetch(FetchRequest request, StreamObserver<FetchResponse> call) {
         Caller caller = AuthenticationInterceptor.currentCaller();
         var waiting = context.waitingCalls().movable(call, fetches);
-        new FetchCall(context, access, caller, request, waiting).start();
+        new FetchCall(access, caller, request, waiting).start();
     }
 
     @Override
@@ -302,7 +306,7 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
 
     @Override
     public void writeMetrics(PrometheusText out) {
-        new MessagingMetrics(context.member()).writeMetrics(out);
+        new MessagingMetrics(access).writeMetrics(out);
         out.gauge("althing_message_consumers", "Consumers that are connected to this member over the native API.")
                 .sample(consumers.size());
     }

@@ -43,7 +43,7 @@ final class SettlementBatch {
         var kind = new Kind(MessagingMessages.outcome(settlement), settlement.getDelayMillis());
         var handles = settlement.getHandlesList().stream().map(Handle::parse).toList();
         // Checks the outcome and the number of handles.
-        var _ = operation(kind, handles);
+        operation(kind, handles).validate();
         handlesByKind.computeIfAbsent(kind, _ -> new ArrayList<>()).addAll(handles);
         count += handles.size();
     }

@@ -1,24 +1,42 @@
 package io.althing.feature.messaging.state.entry;
 
-/// What [MessagingOperation.RunDue] does at a time.
-///
-/// @param name of the topic, the producer or the transaction
-/// @param second of the group, or [MessagingKeys#generation]; empty if the task has none
-/// @param number of the delivery or the queue; 0 if the task has none
-public record DueTask(Kind kind, String name, String second, long number) {
-    /// Ordinals are on disk.
-    public enum Kind {
-        /// The messages of a delivery were not acknowledged in time.
-        END_DELIVERY,
-        /// A group has messages for consumers that wait, or all groups of a topic have.
-        SERVE,
-        /// A queue has messages that are too old.
-        DELETE_OLD,
-        /// A topic was deleted, or a group has forgotten what it had of it.
-        DELETE_ALL,
-        /// A producer was not seen for long.
-        FORGET_PRODUCER,
-        /// A prepared message is too old, or its outcome.
-        FORGET_PREPARED
+import static io.althing.feature.messaging.state.entry.MessagingTables.TIMERS;
+
+import io.althing.feature.messaging.state.entry.MessagingTables.ConsumerKey;
+import io.althing.feature.messaging.state.entry.MessagingTables.Generation;
+import io.althing.feature.messaging.state.entry.MessagingTables.TaskTimer;
+import io.althing.store.module.Workspace;
+
+/// What the state machine does when a timer is due.
+public sealed interface DueTask {
+    /// The messages of a delivery were not acknowledged in time.
+    record EndDelivery(ConsumerKey delivery) implements DueTask {}
+
+    /// A group has messages for consumers that wait.
+    record ServeGroup(String topic, String group) implements DueTask {}
+
+    /// All groups of a topic have messages for consumers that wait.
+    record ServeTopic(String topic) implements DueTask {}
+
+    /// A queue has messages that are too old.
+    record DeleteOld(String topic, int queue) implements DueTask {}
+
+    /// A topic was deleted, and its rows are left.
+    record PurgeTopic(String topic) implements DueTask {}
+
+    /// A group has forgotten what it had of a topic.
+    record PurgeGeneration(Generation generation) implements DueTask {}
+
+    /// A producer was not seen for long.
+    record ForgetProducer(String producer) implements DueTask {}
+
+    /// A prepared message is too old, or its outcome is.
+    record ForgetPrepared(String transaction) implements DueTask {}
+
+    /// Sets a timer for this task.
+    ///
+    /// @param dueMillis since 1970; 0 for at once
+    default void runAt(long dueMillis, Workspace keys) {
+        TIMERS.add(keys, new TaskTimer(dueMillis, this));
     }
 }

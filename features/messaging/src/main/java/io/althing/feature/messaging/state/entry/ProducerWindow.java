@@ -1,5 +1,6 @@
 package io.althing.feature.messaging.state.entry;
 
+import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -10,6 +11,10 @@ import java.util.TreeSet;
 /// @param floor all requests up to this number were applied, or are too old to know
 /// @param above applied requests above the floor
 public record ProducerWindow(long seenMillis, long floor, SortedSet<Long> above) {
+    public ProducerWindow {
+        above = Collections.unmodifiableSortedSet(above);
+    }
+
     /// How far a request may be behind the latest one.
     public static final int SIZE_MAX = 1_000;
 

@@ -4,16 +4,15 @@ package io.althing.feature.messaging.state.entry;
 ///
 /// @param nextOffset of the next message
 /// @param sizeBytes of all messages that are kept
-/// @param lastMillis when the last message came
 /// @param timerMillis when the oldest message is looked at to delete it; 0 if the queue was empty then
 /// @param firstOffset of the oldest message; dead letters can have a later one
-public record QueueEnd(long nextOffset, long sizeBytes, long lastMillis, long timerMillis, long firstOffset) {
-    public static final QueueEnd EMPTY = new QueueEnd(0, 0, 0, 0, 0);
+public record QueueEnd(long nextOffset, long sizeBytes, long timerMillis, long firstOffset) {
+    public static final QueueEnd EMPTY = new QueueEnd(0, 0, 0, 0);
 
-    /// After the oldest messages were deleted.
+    /// Returns this end after the oldest messages were deleted.
     ///
     /// @param lastOffset of the last one of them
     public QueueEnd without(long lastOffset, long bytes) {
-        return new QueueEnd(nextOffset, sizeBytes - bytes, lastMillis, timerMillis, lastOffset + 1);
+        return new QueueEnd(nextOffset, sizeBytes - bytes, timerMillis, lastOffset + 1);
     }
 }

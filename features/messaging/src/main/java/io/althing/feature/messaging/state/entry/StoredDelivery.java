@@ -4,9 +4,7 @@ import io.althing.feature.messaging.state.model.Position;
 import java.util.List;
 
 /// A delivery as it is stored: the messages that are not acknowledged yet.
-///
-/// @param lease of the consumer; 0 for none
-public record StoredDelivery(long id, long expiresMillis, long lease, List<Entry> entries) {
+public record StoredDelivery(long expiresMillis, List<Entry> entries) {
     public StoredDelivery {
         entries = List.copyOf(entries);
     }
@@ -14,8 +12,4 @@ public record StoredDelivery(long id, long expiresMillis, long lease, List<Entry
     /// @param attempt from 1
     /// @param orderKey that the message blocks for its group; empty if none
     public record Entry(Position position, int attempt, String orderKey) {}
-
-    public StoredDelivery with(List<Entry> rest) {
-        return new StoredDelivery(id, expiresMillis, lease, rest);
-    }
 }

@@ -1,4 +1,4 @@
-/// What the module stores: keys, values and their format.
+/// The tables of the state machine, with their keys and values.
 @NullMarked
 package io.althing.feature.messaging.state.entry;
 

@@ -1,5 +1,7 @@
 package io.althing.feature.messaging.state.model;
 
+import io.althing.platform.encoding.Validated;
+
 /// Consumers that share the messages of their topics: each message goes to one of them, and again to
 /// one after a failure.
 ///
@@ -10,12 +12,12 @@ package io.althing.feature.messaging.state.model;
 /// @param firstDelayMillis until the second delivery of a message that a consumer rejects; each further
 ///     delay is twice as long
 /// @param maxDelayMillis at least the first delay
-public record ConsumerGroup(
-        String name, boolean isOrdered, int maxAttempts, long firstDelayMillis, long maxDelayMillis) {
+public record ConsumerGroup(String name, boolean isOrdered, int maxAttempts, long firstDelayMillis, long maxDelayMillis)
+        implements Validated {
     private static final String DEAD_LETTERS = ".dead-letters";
 
-    /// @throws IllegalArgumentException if a parameter is outside its limits
-    public ConsumerGroup {
+    @Override
+    public void validate() {
         checkName(name);
         if (maxAttempts < 1 || firstDelayMillis < 0 || maxDelayMillis < firstDelayMillis) {
             throw new IllegalArgumentException("a consumer group needs at least one attempt, and a greatest delay of at"
@@ -30,7 +32,7 @@ public record ConsumerGroup(
         MessagingNames.check("dead letter topic", deadLetters(name));
     }
 
-    /// With defaults for all else.
+    /// Returns a group with defaults for all else.
     public static ConsumerGroup of(String name, boolean isOrdered) {
         return new ConsumerGroup(name, isOrdered, 16, 1_000, 600_000);
     }

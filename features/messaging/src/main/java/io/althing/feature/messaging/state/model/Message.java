@@ -1,5 +1,6 @@
 package io.althing.feature.messaging.state.model;
 
+import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Bytes;
 import java.util.Collections;
 import java.util.List;
@@ -23,7 +24,8 @@ public record Message(
         List<String> keys,
         SortedMap<String, String> properties,
         Bytes body,
-        long bornMillis) {
+        long bornMillis)
+        implements Validated {
     public static final int BODY_BYTES_MAX = 1_000_000;
     public static final int TEXT_LENGTH_MAX = 128;
     public static final int PROPERTIES_MAX = 128;
@@ -32,31 +34,27 @@ public record Message(
     /// In a dead letter: the topic that it was sent to.
     public static final String ORIGINAL_TOPIC = "althing.topic";
 
-    /// @throws IllegalArgumentException if a parameter is outside its limits
     public Message {
+        keys = List.copyOf(keys);
+        properties = Collections.unmodifiableSortedMap(new TreeMap<>(properties));
+    }
+
+    /// Checks what a sender may send: a dead letter has one property more.
+    @Override
+    public void validate() {
         MessagingNames.checkText("id of a message", id, TEXT_LENGTH_MAX);
         MessagingNames.checkText("order key of a message", orderKey, TEXT_LENGTH_MAX);
         MessagingNames.checkText("tag of a message", tag, TEXT_LENGTH_MAX);
-        keys = List.copyOf(keys);
-        properties = Collections.unmodifiableSortedMap(new TreeMap<>(properties));
         if (body.length() > BODY_BYTES_MAX) {
             throw new IllegalArgumentException("the body of a message can have " + BODY_BYTES_MAX + " bytes, not "
                     + body.length() + ": store it elsewhere and send a reference");
         }
-    }
-
-    /// Checks what a sender may send: a dead letter has one property more.
-    ///
-    /// @return this message
-    /// @throws IllegalArgumentException if it has too many properties
-    public Message checkProperties() {
         int length = propertiesLength();
         if (properties.size() > PROPERTIES_MAX || length > PROPERTIES_LENGTH_MAX) {
             throw new IllegalArgumentException("a message can have " + PROPERTIES_MAX + " properties and "
                     + PROPERTIES_LENGTH_MAX + " characters in keys and properties, not " + properties.size() + " and "
                     + length);
         }
-        return this;
     }
 
     private int propertiesLength() {
@@ -70,7 +68,7 @@ public record Message(
         return length;
     }
 
-    /// The same as a dead letter.
+    /// Returns this message as a dead letter.
     ///
     /// @param topic that it was sent to
     public Message asDeadLetter(String topic) {
@@ -79,7 +77,7 @@ public record Message(
         return new Message(id, orderKey, tag, keys, more, body, bornMillis);
     }
 
-    /// What it counts for limits.
+    /// Returns the size that counts for limits.
     public int sizeBytes() {
         return body.length() + propertiesLength() + 64;
     }

@@ -1,14 +1,30 @@
 package io.althing.feature.messaging.state.model;
 
+import io.althing.store.data.Bytes;
 import java.util.regex.Pattern;
 
-/// Names of topics and consumer groups.
+/// Names of topics and consumer groups, and the keys that stand for them in permissions.
 public final class MessagingNames {
     public static final int LENGTH_MAX = 200;
 
     private static final Pattern ALLOWED = Pattern.compile("[A-Za-z0-9._%|-]{1," + LENGTH_MAX + "}");
 
     private MessagingNames() {}
+
+    /// Returns the key that callers need permission for: write to send, read to consume.
+    public static Bytes permissionOfTopic(String topic) {
+        return Bytes.utf8("topic/" + topic);
+    }
+
+    /// Returns the key that callers need write permission for to consume as a group.
+    public static Bytes permissionOfGroup(String group) {
+        return Bytes.utf8("consumer-group/" + group);
+    }
+
+    /// Returns the key that callers need write permission for to create, change and delete a topic.
+    public static Bytes permissionOfSettings(String topic) {
+        return Bytes.utf8("topic-settings/" + topic);
+    }
 
     /// @param what is named, for the error
     /// @return the name

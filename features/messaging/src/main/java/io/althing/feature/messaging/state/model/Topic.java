@@ -1,5 +1,7 @@
 package io.althing.feature.messaging.state.model;
 
+import io.althing.platform.encoding.Validated;
+
 /// A topic as its operator defines it.
 ///
 /// @param queues 1 to 64; cannot be changed. All messages with the same order key are in one queue
@@ -14,13 +16,14 @@ public record Topic(
         long retentionMillis,
         long retentionBytes,
         long quotaMessages,
-        long quotaBytes) {
+        long quotaBytes)
+        implements Validated {
     public static final int QUEUES_MAX = 64;
     public static final long RETENTION_MILLIS_DEFAULT = 3 * 86_400_000L;
     public static final long RETENTION_BYTES_DEFAULT = 1L << 30;
 
-    /// @throws IllegalArgumentException if a parameter is outside its limits
-    public Topic {
+    @Override
+    public void validate() {
         MessagingNames.check("topic", name);
         if (queues < 1 || queues > QUEUES_MAX) {
             throw new IllegalArgumentException("a topic has 1 to " + QUEUES_MAX + " queues, not " + queues);
@@ -42,7 +45,7 @@ public record Topic(
         }
     }
 
-    /// Without a quota.
+    /// Creates a topic without a quota.
     public Topic(String name, TopicType type, int queues, long retentionMillis, long retentionBytes) {
         this(name, type, queues, retentionMillis, retentionBytes, 0, 0);
     }
@@ -62,7 +65,7 @@ public record Topic(
         return quotaMessages != 0 || quotaBytes != 0;
     }
 
-    /// With defaults for all else.
+    /// Returns a topic with defaults for all else.
     public static Topic of(String name, TopicType type) {
         return new Topic(name, type, 1, RETENTION_MILLIS_DEFAULT, RETENTION_BYTES_DEFAULT);
     }

@@ -1,6 +1,6 @@
 package io.althing.feature.messaging.state.model;
 
-/// Which messages a topic accepts. Ordinals are on disk.
+/// Which messages a topic accepts.
 public enum TopicType {
     /// All.
     ANY,

@@ -55,7 +55,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 
 /// The calls of RocketMQ's clients. Results are in the responses: gRPC's own status is always OK.
-final class MessagingService extends MessagingServiceGrpc.MessagingServiceImplBase {
+final class RocketMqService extends MessagingServiceGrpc.MessagingServiceImplBase {
     private final RocketMqAuthenticator authenticator;
     private final ClientSessions sessions;
     private final TopicRoutes routes;
@@ -66,7 +66,7 @@ final class MessagingService extends MessagingServiceGrpc.MessagingServiceImplBa
     private final OffsetRequests offsets;
     private final LongAdder requests = new LongAdder();
 
-    MessagingService(
+    RocketMqService(
             RocketMqAuthenticator authenticator,
             ClientSessions sessions,
             TopicRoutes routes,
@@ -190,7 +190,7 @@ final class MessagingService extends MessagingServiceGrpc.MessagingServiceImplBa
     @Override
     public void syncLiteSubscription(
             SyncLiteSubscriptionRequest request, StreamObserver<SyncLiteSubscriptionResponse> call) {
-        respond(request, call, MessagingService::refuseLiteTopics, SyncLiteSubscriptionResponse.getDefaultInstance());
+        respond(request, call, RocketMqService::refuseLiteTopics, SyncLiteSubscriptionResponse.getDefaultInstance());
     }
 
     private static CompletableFuture<SyncLiteSubscriptionResponse> refuseLiteTopics(
