@@ -34,6 +34,7 @@ class CommitCommandTest {
     void replicatedDecisionOutlivesItsCoordinator() {
         assertThat(run(0, "replicated-crash", "replicated-partition"))
                 .contains("crashes", "cuts m")
+                .doesNotContain("locked for 0.0 s")
                 .containsPattern("(?s)agree: COMMITTED.*agree: COMMITTED");
     }
 

@@ -1,5 +1,6 @@
 package io.althing.feature.transactions.simulation;
 
+import io.althing.feature.transactions.service.ParticipantCaller;
 import io.althing.feature.transactions.state.TransactionOperation;
 import io.althing.feature.transactions.state.TransactionRequest;
 import io.althing.feature.transactions.state.model.BranchCall;
@@ -27,7 +28,9 @@ import io.althing.simulation.workload.RequestRecorder;
 import io.althing.store.data.Bytes;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// A transfer on three simulated members with the production code. The leader fails right after the
 /// decision, before it has told a participant.
@@ -74,7 +77,14 @@ public final class ReplicatedDecision {
         var recorder = new RequestRecorder(scheduler, cluster, 0);
         this.members = new ClusterTransactions(scheduler, cluster, recorder, 0);
         this.participants = members.workload.participants;
-        cluster.addProvider(members);
+        cluster.addProvider(new SimMember.Provider() {
+            /// No call leaves the first leader before it fails.
+            @Override
+            public <T> @Nullable T provide(Class<T> type, SimMember member) {
+                ParticipantCaller silent = _ -> new CompletableFuture<>();
+                return !isDecided && type.isInstance(silent) ? type.cast(silent) : members.provide(type, member);
+            }
+        });
         // The controllers of the other features run too, and need their simulated I/O.
         var histories = new TreeMap<Integer, HistoryRecorder>();
         Features.stateMachines()
