@@ -69,12 +69,12 @@ final class RocketMqCluster implements AutoCloseable {
 
     /// @param type a `TopicType`
     void createTopic(String name, String type) {
-        assertThat(commands.apply("create-topic " + name + " " + type)).contains("Done");
+        assertThat(commands.apply("create-topic " + name + " " + type)).contains("Saved");
     }
 
     /// @param attempts how often a message is delivered before it is a dead letter
     void createGroup(String name, int attempts) {
-        assertThat(commands.apply("create-group " + name + " " + attempts)).contains("Done");
+        assertThat(commands.apply("create-group " + name + " " + attempts)).contains("Saved");
     }
 
     /// Returns the number of the member that was the leader.
