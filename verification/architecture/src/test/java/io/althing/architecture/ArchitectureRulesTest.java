@@ -127,6 +127,8 @@ class ArchitectureRulesTest {
                     .as(module)
                     .isTrue();
         }
+        // Consul's sessions end with health checks.
+        uses.merge("feature.consul.simulation", " feature.registry", String::concat);
         Map<String, String> modules = new HashMap<>();
         Set<String> findings = new TreeSet<>();
         for (JavaClass each : CLASSES) {

@@ -20,7 +20,8 @@ public final class ScriptText {
             "registryClients",
             "configClients",
             "transactionClients",
-            "messagingClients");
+            "messagingClients",
+            "consulClients");
 
     private ScriptText() {}
 

@@ -19,8 +19,9 @@ import java.util.random.RandomGenerator;
 /// @param registryClients how many clients own service instances
 /// @param configClients how many clients change and read configuration
 /// @param transactionClients how many applications have transactions
-/// @param messagingClients how many clients send messages; generated last, so that older seeds keep their
-///     other conditions
+/// @param messagingClients how many clients send messages
+/// @param consulClients how many clients have Consul's sessions; generated last, so that older seeds keep
+///     their other conditions
 public record SimConditions(
         int members,
         int clients,
@@ -44,7 +45,8 @@ public record SimConditions(
         int registryClients,
         int configClients,
         int transactionClients,
-        int messagingClients) {
+        int messagingClients,
+        int consulClients) {
     private static final long MILLI = 1_000_000;
 
     static SimConditions draw(RandomGenerator random) {
@@ -78,7 +80,8 @@ public record SimConditions(
                 new int[] {0, 0, 2, 5}[random.nextInt(4)],
                 new int[] {0, 0, 2, 3}[random.nextInt(4)],
                 random.nextInt(6) == 0 ? 2 : 0,
-                random.nextInt(6) == 0 ? 2 : 0);
+                random.nextInt(6) == 0 ? 2 : 0,
+                random.nextInt(5) == 0 ? 3 : 0);
     }
 
     private static double some(RandomGenerator random, double max) {

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Deliberate bugs of the configuration, of transactions and of messaging. One store is enough to notice them.
+/// Deliberate bugs of features that one store or one small cluster is enough to notice.
 class ModuleMutantsTest {
     /// Only members that apply the same entries at different times differ.
     private static final String NEEDS_A_CLUSTER = "configuration-time-of-the-member";
@@ -19,29 +19,35 @@ class ModuleMutantsTest {
 
     @Test
     void theModelOfTheConfigurationNoticesEachBug() throws ReflectiveOperationException {
-        assertThat(unnoticed("configuration-", ConfigCheckTest.class, "randomRequestsDoWhatTheModelSays"))
+        assertThat(unnoticed("configuration-", 10, ConfigCheckTest.class, "randomRequestsDoWhatTheModelSays"))
                 .isEmpty();
     }
 
     @Test
     void participantsOfTransactionsNoticeEachBug() throws ReflectiveOperationException {
-        assertThat(unnoticed("transaction-", TransactionWorkloadTest.class, "allTransactionsEndAsTheyWereDecided"))
+        assertThat(unnoticed("transaction-", 10, TransactionWorkloadTest.class, "allTransactionsEndAsTheyWereDecided"))
                 .isEmpty();
     }
 
     @Test
     void consumersOfMessagesNoticeEachBug() throws ReflectiveOperationException {
-        assertThat(unnoticed("messaging-", MessagingWorkloadTest.class, "eachMessageIsConsumedAsItWasSent"))
+        assertThat(unnoticed("messaging-", 10, MessagingWorkloadTest.class, "eachMessageIsConsumedAsItWasSent"))
                 .isEmpty();
     }
 
-    private static List<String> unnoticed(String prefix, Class<?> test, String method)
+    @Test
+    void theModelOfConsulNoticesEachBug() throws ReflectiveOperationException {
+        assertThat(unnoticed("consul-", 6, ConsulWorkloadTest.class, "keysAndSessionsDoWhatTheModelSays"))
+                .isEmpty();
+    }
+
+    private static List<String> unnoticed(String prefix, int mutantsMin, Class<?> test, String method)
             throws ReflectiveOperationException {
         var mutants = PatchFile.of(Patch.Kind.MUTANT).stream()
                 .filter(mutant -> mutant.name().startsWith(prefix))
                 .filter(mutant -> !mutant.name().equals(NEEDS_A_CLUSTER))
                 .toList();
-        assertThat(mutants).hasSizeGreaterThanOrEqualTo(10);
+        assertThat(mutants).hasSizeGreaterThanOrEqualTo(mutantsMin);
         var unnoticed = new ArrayList<String>();
         for (Patch mutant : mutants) {
             var classes = SharedPatchCompiler.INSTANCE.runner(mutant).getClass().getClassLoader();

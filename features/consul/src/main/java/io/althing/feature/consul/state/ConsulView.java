@@ -4,6 +4,7 @@ import static io.althing.feature.consul.state.ConsulTables.DELETIONS;
 import static io.althing.feature.consul.state.ConsulTables.ENTRIES;
 import static io.althing.feature.consul.state.ConsulTables.EVENTS;
 import static io.althing.feature.consul.state.ConsulTables.LAST_CHANGES;
+import static io.althing.feature.consul.state.ConsulTables.LOCK_DELAYS;
 import static io.althing.feature.consul.state.ConsulTables.QUERIES;
 import static io.althing.feature.consul.state.ConsulTables.QUERY_NAMES;
 import static io.althing.feature.consul.state.ConsulTables.SESSIONS;
@@ -80,6 +81,11 @@ public final class ConsulView {
             rest = end < 0 ? rest.after(name) : rest.beyond(ENTRIES.startingWith(name));
         }
         return found;
+    }
+
+    /// Returns the keys that no session can lock now.
+    public List<String> keysInLockDelay() {
+        return LOCK_DELAYS.all().keys(keys, Integer.MAX_VALUE);
     }
 
     /// Returns the revision of the last change of a key, or of a later deletion of another one.

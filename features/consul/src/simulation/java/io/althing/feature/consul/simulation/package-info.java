@@ -1,4 +1,4 @@
-/// The place of the simulated workload of Consul's state, and of its checks.
+/// Simulated clients of Consul's keys, sessions and locks, and the model that checks them.
 @NullMarked
 package io.althing.feature.consul.simulation;
 
