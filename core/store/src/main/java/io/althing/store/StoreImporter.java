@@ -67,9 +67,10 @@ public final class StoreImporter {
 
     /// Adds a lease, with its full time to live.
     ///
+    /// @param isOfModule see [StoreSnapshot#isOfModule]
     /// @param index the log index of the imported state
-    public void lease(Store.Lease lease, long index) {
-        byte[] row = new MetaRows.LeaseRow(lease.id(), lease.ttl().toMillis(), index, false).encode(scratch);
+    public void lease(Store.Lease lease, boolean isOfModule, long index) {
+        byte[] row = new MetaRows.LeaseRow(lease.id(), lease.ttl().toMillis(), index, isOfModule).encode(scratch);
         put(Column.META, MetaRows.leaseKey(lease.id()), row);
         hash.addLease(lease.id(), lease.ttl().toMillis());
     }

@@ -11,6 +11,7 @@ import io.althing.store.encoding.MetaRows;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
 import io.althing.store.keyspace.KeyspaceState;
+import io.althing.store.keyspace.LeaseEntry;
 import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
@@ -89,6 +90,12 @@ public final class StoreSnapshot implements AutoCloseable {
     /// Every lease, by id.
     public List<Store.Lease> leases() {
         return publishedState.leaseList();
+    }
+
+    /// Whether a state machine module granted this lease for itself, so that requests may not name it.
+    public boolean isOfModule(Store.Lease lease) {
+        var entry = publishedState.leases().get(LeaseEntry.keyOf(lease.id()));
+        return entry != null && entry.isOfModule;
     }
 
     public AuthState auth() {

@@ -34,7 +34,7 @@ class StoreImporterTest {
         Store.Applied applied;
         try (StoreSnapshot storeSnapshot = original.snapshot()) {
             storeSnapshot.versions(target::version);
-            storeSnapshot.leases().forEach(lease -> target.lease(lease, 100));
+            storeSnapshot.leases().forEach(lease -> target.lease(lease, storeSnapshot.isOfModule(lease), 100));
             target.auth(storeSnapshot.auth());
             applied = target.finish(
                     1, 100, storeSnapshot.applied().revision(), storeSnapshot.compactedRevision(), new byte[] {7});

@@ -1,8 +1,6 @@
 package io.althing.format.snapshot;
 
-import com.google.protobuf.Empty;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Message;
 import io.althing.format.bolt.BoltBucket;
 import io.althing.format.bolt.BoltCursor;
 import io.althing.format.bolt.BoltFile;
@@ -35,8 +33,6 @@ public final class SnapshotReader {
     private static final int RECORDS_TOLD = 512;
 
     private static final int MODULES_MAX = 255;
-    private static final int LEASE_ID = 1;
-    private static final int LEASE_TTL = 2;
 
     private final Path path;
     private final BoltFile file;
@@ -239,19 +235,14 @@ public final class SnapshotReader {
     private void leases(long index) throws IOException {
         var boltCursor = bucket(BucketNames.LEASE).cursor();
         while (boltCursor.next()) {
-            var record = Empty.parseFrom(boltCursor.value());
-            var lease = Store.Lease.ofSeconds(number(record, LEASE_ID), number(record, LEASE_TTL));
+            var record = LeaseRecord.decode(boltCursor.value());
+            var lease = record.lease();
             if (lease.id() == 0 || !lease.ttl().isPositive()) {
                 throw new SnapshotException(path + " is damaged: lease " + Long.toHexString(lease.id())
                         + " has a TTL of " + lease.ttlSeconds() + " seconds");
             }
-            target.lease(lease, index);
+            target.lease(lease, record.isOfModule(), index);
         }
-    }
-
-    private static long number(Message record, int field) {
-        var values = record.getUnknownFields().getField(field).getVarintList();
-        return values.isEmpty() ? 0 : values.getLast();
     }
 
     private void auth() throws IOException {

@@ -1,8 +1,5 @@
 package io.althing.format.snapshot;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnknownFieldSet;
-import com.google.protobuf.UnknownFieldSet.Field;
 import io.althing.format.bolt.BoltWriter;
 import io.althing.store.Store;
 import io.althing.store.StoreSnapshot;
@@ -32,8 +29,6 @@ public final class SnapshotWriter {
     public static final String STORAGE_VERSION = "3.6.0";
 
     private static final int CORRUPT = 2;
-    private static final int LEASE_ID = 1;
-    private static final int LEASE_TTL = 2;
 
     private final StoreSnapshot storeSnapshot;
     private final BoltWriter out;
@@ -180,14 +175,7 @@ public final class SnapshotWriter {
     private void leases() throws IOException {
         out.bucket(BucketNames.LEASE);
         for (Store.Lease lease : storeSnapshot.leases()) {
-            ByteString record = UnknownFieldSet.newBuilder()
-                    .addField(LEASE_ID, Field.newBuilder().addVarint(lease.id()).build())
-                    .addField(
-                            LEASE_TTL,
-                            Field.newBuilder().addVarint(lease.ttlSeconds()).build())
-                    .build()
-                    .toByteString();
-            out.put(BucketNames.number(lease.id()), record.toByteArray());
+            out.put(BucketNames.number(lease.id()), new LeaseRecord(lease, storeSnapshot.isOfModule(lease)).encode());
         }
     }
 

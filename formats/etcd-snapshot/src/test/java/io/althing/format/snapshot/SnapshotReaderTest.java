@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CancellationException;
@@ -92,6 +93,10 @@ class SnapshotReaderTest {
     }
 
     private static Store read(Path file) throws IOException {
+        return read(file, StateMachineModules.NONE);
+    }
+
+    private static Store read(Path file, StateMachineModules modules) throws IOException {
         var engine = new MemoryDirectory().open();
         SnapshotReader.read(
                 file,
@@ -99,7 +104,7 @@ class SnapshotReaderTest {
                 SnapshotReader.RestoreOptions.NONE,
                 new byte[] {1},
                 SnapshotReader.ReadProgress.NONE);
-        return Store.open(engine);
+        return Store.open(engine, modules);
     }
 
     @Test
@@ -141,6 +146,25 @@ class SnapshotReaderTest {
                         .getFirst();
                 assertThat(next.ownerId().owner()).isEqualTo("second");
                 assertThat(next.token()).isGreaterThan(token);
+            }
+        }
+    }
+
+    @Test
+    void aRestoredLeaseHasItsExactTtlAndATimerStaysClosedToClients() throws IOException {
+        try (Store original = Store.open(new MemoryDirectory().open(), Features.stateMachines())) {
+            apply(original, new Command.GrantLease(1, Duration.ofMillis(1_500)));
+            var forAMinute = new CoordinationRequest.AcquireOptions(false, false, 0, 60, 0);
+            var ask = new CoordinationRequest.Acquire(new OwnerId(1, "a"), 1, List.of(LOCK), forAMinute, Bytes.EMPTY);
+            apply(original, CoordinationModule.MACHINE.command(ask));
+            original.publish();
+            try (Store copy = read(write(original), Features.stateMachines())) {
+                assertThat(copy.leases())
+                        .filteredOn(
+                                lease -> copy.keys(CoordinationModule.NUMBER).hasClientLease(lease.id()))
+                        .extracting(Store.Lease::id)
+                        .containsExactly(1L);
+                assertThat(copy.leases()).isEqualTo(original.leases()).hasSize(2);
             }
         }
     }
