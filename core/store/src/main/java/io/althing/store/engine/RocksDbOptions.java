@@ -1,6 +1,7 @@
 package io.althing.store.engine;
 
 import java.util.List;
+import java.util.Properties;
 import org.rocksdb.AbstractEventListener;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.Cache;
@@ -25,9 +26,12 @@ final class RocksDbOptions implements AutoCloseable {
 
     RocksDbOptions(AbstractEventListener listener) {
         blockCache = new LRUCache(BLOCK_CACHE_BYTES);
+        // RocksDB would write the name of the host into each file, and has no setter for this option.
+        var withoutHost = new Properties();
+        withoutHost.setProperty("db_host_id", "");
         // The Raft journal is the write-ahead log, so RocksDB's own is disabled for each write;
         // atomic flush then keeps the columns consistent with each other after a crash.
-        database = new DBOptions()
+        database = DBOptions.getDBOptionsFromProps(withoutHost)
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
                 .setAtomicFlush(true)
