@@ -1,0 +1,107 @@
+package io.althing.golden;
+
+import static io.althing.store.data.Bytes.utf8;
+
+import io.althing.feature.messaging.state.MessagingModule;
+import io.althing.feature.messaging.state.MessagingOperation;
+import io.althing.feature.messaging.state.MessagingOperation.Acknowledge;
+import io.althing.feature.messaging.state.MessagingOperation.CancelScheduled;
+import io.althing.feature.messaging.state.MessagingOperation.DeleteGroup;
+import io.althing.feature.messaging.state.MessagingOperation.DeleteTopic;
+import io.althing.feature.messaging.state.MessagingOperation.EndPrepared;
+import io.althing.feature.messaging.state.MessagingOperation.Extend;
+import io.althing.feature.messaging.state.MessagingOperation.GiveBack;
+import io.althing.feature.messaging.state.MessagingOperation.GiveUp;
+import io.althing.feature.messaging.state.MessagingOperation.Prepare;
+import io.althing.feature.messaging.state.MessagingOperation.Publish;
+import io.althing.feature.messaging.state.MessagingOperation.Reject;
+import io.althing.feature.messaging.state.MessagingOperation.ReplayDeadLetters;
+import io.althing.feature.messaging.state.MessagingOperation.RunDue;
+import io.althing.feature.messaging.state.MessagingOperation.SaveGroup;
+import io.althing.feature.messaging.state.MessagingOperation.SaveTopic;
+import io.althing.feature.messaging.state.MessagingOperation.SeekOffset;
+import io.althing.feature.messaging.state.MessagingOperation.SeekTime;
+import io.althing.feature.messaging.state.MessagingOperation.StopWaiting;
+import io.althing.feature.messaging.state.MessagingOperation.Take;
+import io.althing.feature.messaging.state.MessagingOperation.TakeCheck;
+import io.althing.feature.messaging.state.MessagingRequest;
+import io.althing.feature.messaging.state.MessagingResponse;
+import io.althing.feature.messaging.state.model.ConsumerGroup;
+import io.althing.feature.messaging.state.model.Message;
+import io.althing.feature.messaging.state.model.Topic;
+import io.althing.feature.messaging.state.model.TopicType;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/// Every operation and table of the feature `messaging`.
+
+record MessagingScenario(Recording log) {
+    private static final String TOPIC = "orders";
+    private static final String GROUP = "billing";
+    private static final long LONG_MILLIS = Recording.LONG.toMillis();
+
+    void run() {
+        write(new SaveTopic(new Topic(TOPIC, TopicType.ANY, 1, LONG_MILLIS, 1 << 20, 1_000, 1 << 19), true));
+        write(new SaveGroup(new ConsumerGroup(GROUP, true, 3, LONG_MILLIS, LONG_MILLIS), true));
+        consume();
+        deleteAndSeek();
+
+        long dueMillis = log.laterMillis();
+        write(new Publish(TOPIC, messages("scheduled"), "shop", 2, dueMillis));
+        var cancelled =
+                (MessagingResponse.Published) write(new Publish(TOPIC, messages("cancelled"), "", 0, dueMillis));
+        write(new CancelScheduled(dueMillis, cancelled.scheduled()));
+        write(new Prepare("open", TOPIC, messages("open").getFirst(), LONG_MILLIS, "shop-1"));
+        write(new TakeCheck("open", 0));
+        write(new Prepare("committed", TOPIC, messages("committed").getFirst(), LONG_MILLIS));
+        write(new EndPrepared("committed", true));
+        write(new RunDue());
+    }
+
+    private void consume() {
+        long lease = log.grantLease();
+        var deadLetters = ConsumerGroup.deadLetters(GROUP);
+        write(new Publish(TOPIC, messages("a", "b", "c", "d", "e", "f", "b"), "shop", 1, 0));
+        var delivery = Objects.requireNonNull(take(TOPIC, GROUP, lease).delivery());
+        var handles = delivery.messages().stream().map(delivery::handle).toList();
+        write(new Acknowledge(TOPIC, GROUP, handles.subList(0, 1)));
+        write(new Reject(TOPIC, GROUP, handles.subList(1, 2), Reject.DELAY_OF_GROUP));
+        write(new GiveBack(TOPIC, GROUP, handles.subList(2, 3)));
+        write(new GiveUp(TOPIC, GROUP, handles.subList(3, 4)));
+        take(deadLetters, "audit", lease);
+        take(deadLetters, "audit", lease);
+        write(new GiveUp(TOPIC, GROUP, handles.subList(4, 5)));
+        write(new Extend(TOPIC, GROUP, handles.get(5), LONG_MILLIS));
+        write(new ReplayDeadLetters(TOPIC, GROUP, 0, 1));
+        take(TOPIC, GROUP, lease);
+        write(new StopWaiting(TOPIC, GROUP, take(TOPIC, GROUP, lease).waiting()));
+        take(deadLetters, "audit", lease);
+        take(TOPIC, GROUP, lease);
+    }
+
+    private void deleteAndSeek() {
+        write(new SaveGroup(ConsumerGroup.of("deleted", false), true));
+        write(new SeekOffset(TOPIC, "deleted", 0, 2));
+        write(new SeekTime(TOPIC, "deleted", 1));
+        write(new DeleteGroup("deleted"));
+        write(new SaveTopic(Topic.of("deleted", TopicType.NORMAL), true));
+        write(new DeleteTopic("deleted"));
+    }
+
+    private MessagingResponse.Result write(MessagingOperation operation) {
+        var result = log.write(MessagingModule.MACHINE, MessagingRequest.of(operation));
+        return ((MessagingResponse) result.response()).results().getFirst();
+    }
+
+    private MessagingResponse.Taken take(String topic, String group, long lease) {
+        return (MessagingResponse.Taken)
+                write(new Take(topic, group, "paid", 10, 1 << 20, LONG_MILLIS, true, lease, true));
+    }
+
+    private static List<Message> messages(String... orderKeys) {
+        return Stream.of(orderKeys)
+                .map(key -> new Message("id-" + key, key, "paid", List.of("key"), Recording.LABELS, utf8("body"), 1))
+                .toList();
+    }
+}

@@ -1,0 +1,76 @@
+package io.althing.golden;
+
+import static io.althing.store.data.Bytes.utf8;
+
+import io.althing.feature.transactions.state.TransactionOperation;
+import io.althing.feature.transactions.state.TransactionOperation.AddBranch;
+import io.althing.feature.transactions.state.TransactionOperation.Begin;
+import io.althing.feature.transactions.state.TransactionOperation.Decide;
+import io.althing.feature.transactions.state.TransactionOperation.EnterBarrier;
+import io.althing.feature.transactions.state.TransactionOperation.ReplaceInput;
+import io.althing.feature.transactions.state.TransactionOperation.ReportCall;
+import io.althing.feature.transactions.state.TransactionOperation.ReportSaga;
+import io.althing.feature.transactions.state.TransactionOperation.ReportTry;
+import io.althing.feature.transactions.state.TransactionOperation.Resolve;
+import io.althing.feature.transactions.state.TransactionOperation.RetryNow;
+import io.althing.feature.transactions.state.TransactionOperation.RunDue;
+import io.althing.feature.transactions.state.TransactionRequest;
+import io.althing.feature.transactions.state.TransactionsModule;
+import io.althing.feature.transactions.state.model.BranchCall;
+import io.althing.feature.transactions.state.model.BranchSpec;
+import io.althing.feature.transactions.state.model.CallOutcome;
+import io.althing.feature.transactions.state.model.DueCall;
+import io.althing.feature.transactions.state.model.RetryPolicy;
+import io.althing.feature.transactions.state.model.TransactionKind;
+import io.althing.feature.transactions.state.model.TransactionState;
+import io.althing.store.data.Bytes;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Every operation and table of the feature `transactions`. No worker is connected, so the scenario
+/// reports all calls.
+
+record TransactionsScenario(Recording log) {
+    private static final BranchCall CALL = new BranchCall("worker:shop", "reserve", BranchCall.TIMEOUT_MILLIS_MAX);
+
+    void run() {
+        write(
+                begin("saga", TransactionKind.SAGA, null, true, branch("first"), branch("second", "first")),
+                report("saga", "first", CallOutcome.Kind.SUCCEEDED),
+                report("saga", "second", CallOutcome.Kind.FAILED));
+
+        write(begin("tcc", TransactionKind.TCC, null, false));
+        write(new AddBranch("tcc", branch("stock"), true));
+        write(new EnterBarrier("tcc", "stock", "try", false));
+        write(new ReplaceInput("tcc", "stock", utf8("other input")));
+        write(new ReportTry("tcc", "stock", true, "reserved"));
+        write(new Decide("tcc", true, "paid"), report("tcc", "stock", CallOutcome.Kind.FAILED));
+        write(new RetryNow("tcc", "stock"), new Resolve("tcc", "stock", "done by hand"));
+
+        write(begin("at", TransactionKind.AT, null, false));
+        write(new AddBranch("at", new BranchSpec("row", List.of(), CALL, CALL, Bytes.EMPTY, List.of("stock:1"))));
+        write(begin("message", TransactionKind.MESSAGE, CALL, false, branch("send")));
+        write(begin("seata", TransactionKind.SEATA_SAGA, null, false, branch("machine")));
+        write(new ReportSaga("seata", TransactionState.ROLLED_BACK, "out of stock"));
+        write(new RunDue(Recording.LONG.toMillis()));
+    }
+
+    private void write(TransactionOperation... operations) {
+        log.write(TransactionsModule.MACHINE, new TransactionRequest("ada", false, List.of(operations)));
+    }
+
+    private static Begin begin(
+            String id, TransactionKind kind, @Nullable BranchCall check, boolean isSubmitted, BranchSpec... branches) {
+        var retry = new RetryPolicy(RetryPolicy.DELAY_MILLIS_MAX, RetryPolicy.DELAY_MILLIS_MAX, 1, 5);
+        return new Begin(id, kind, "shop", Recording.LONG.toMillis(), retry, check, List.of(branches), isSubmitted);
+    }
+
+    private static BranchSpec branch(String name, String... after) {
+        return new BranchSpec(name, List.of(after), CALL, CALL, utf8("input"), List.of());
+    }
+
+    private static ReportCall report(String id, String branch, CallOutcome.Kind kind) {
+        return new ReportCall(
+                id, branch, DueCall.Direction.FORWARD, 1, new CallOutcome(kind, "answer", utf8("result")));
+    }
+}
