@@ -232,12 +232,35 @@ class TokenTest {
     private static void allowAnn(String... keys) throws Exception {
         for (String key : keys) {
             var permission = new RangePermission(RangePermission.Access.WRITE, KeyRange.single(Bytes.utf8(key)));
-            var applied = new CompletableFuture<Object>();
-            CONSUL.member.write(
-                    new Command.Authenticated("root", new AuthChange.GrantPermission("web", permission)),
-                    applied::complete);
-            applied.get(10, TimeUnit.SECONDS);
+            asRoot(new AuthChange.GrantPermission("web", permission));
         }
+    }
+
+    private static void asRoot(AuthChange change) throws Exception {
+        var applied = new CompletableFuture<Object>();
+        CONSUL.member.write(new Command.Authenticated("root", change), applied::complete);
+        applied.get(10, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void aWaitingClientDoesNotGetAChangeAfterItHasLostThePermission() throws Exception {
+        var key = KeyRange.single(ConsulView.nameOfKey("revoked"));
+        asRoot(new AuthChange.GrantPermission("web", new RangePermission(RangePermission.Access.READ, key)));
+        CONSUL.put("/v1/kv/revoked?token=root:1", "1");
+        var first = get("/v1/kv/revoked", "ann:1");
+        assertThat(first.statusCode()).isEqualTo(200);
+        String index = first.headers().firstValue("X-Consul-Index").orElseThrow();
+        var waiting = CONSUL.getLater("/v1/kv/revoked?token=ann:1&wait=60s&index=" + index);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        while (CONSUL.waitingCalls().contains("althing_waiting_calls{kind=\"consul_query\"} 0\n")) {
+            assertThat(System.nanoTime()).as("the call waits").isLessThan(deadline);
+            LockSupport.parkNanos(1_000_000);
+        }
+
+        asRoot(new AuthChange.RevokePermission("web", key));
+        CONSUL.put("/v1/kv/revoked?token=root:1", "2");
+
+        assertThat(waiting.get(20, TimeUnit.SECONDS).statusCode()).isEqualTo(403);
     }
 
     private static List<Integer> writeInUpperCase() throws Exception {
