@@ -185,6 +185,11 @@ public final class ProtocolContext implements AutoCloseable {
         return blockingExecutor;
     }
 
+    /// Returns the threads of connections to targets that clients name.
+    public OutboundThreads outboundThreads() {
+        return shared(OutboundThreads.class, _ -> new OutboundThreads());
+    }
+
     /// Runs short tasks later; they never block.
     public ScheduledExecutorService timers() {
         return timers;

@@ -6,25 +6,28 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 
 /// Looks up the hosts of participants. Any thread; does not block.
 public final class ParticipantAddresses {
-    /// As many as calls of the coordinator. A look-up can take longer than its call, and the next attempt
-    /// begins another one.
+    /// As many as calls of the coordinator. A look-up can take longer than its call.
     private static final int LOOKUPS_MAX = 1_024;
 
     private final TargetNetworks networks;
-    private final Executor blocking;
-    private final Semaphore lookups = new Semaphore(LOOKUPS_MAX);
+    private final Executor threads;
+
+    /// Calls to one host share a look-up, so a host whose name server hangs takes only one thread.
+    private final Map<String, CompletableFuture<InetAddress>> lookups = new ConcurrentHashMap<>();
 
     /// @param networks where participants may be
-    /// @param blocking runs the look-ups, which can take seconds
-    public ParticipantAddresses(TargetNetworks networks, Executor blocking) {
+    /// @param threads run the look-ups, which can take seconds
+    public ParticipantAddresses(TargetNetworks networks, Executor threads) {
         this.networks = networks;
-        this.blocking = blocking;
+        this.threads = threads;
     }
 
     /// Refuses a call that could never be made, as far as that is known without a look-up: the
@@ -55,20 +58,37 @@ public final class ParticipantAddresses {
     ///
     /// @param result fails if there is none, or if the next step throws an exception
     public void find(String host, CompletableFuture<?> result, Next next) {
-        if (!lookups.tryAcquire()) {
+        if (lookups.size() >= LOOKUPS_MAX) {
             result.completeExceptionally(new IOException(
                     "cannot look up " + host + ": " + LOOKUPS_MAX + " look-ups wait for the name server"));
             return;
         }
-        blocking.execute(() -> {
-            try {
-                next.accept(resolve(host));
-            } catch (IOException | RuntimeException e) {
-                result.completeExceptionally(e);
-            } finally {
-                lookups.release();
-            }
-        });
+        var own = new CompletableFuture<InetAddress>();
+        var lookup = Objects.requireNonNullElse(lookups.putIfAbsent(host, own), own);
+        lookup.thenAcceptAsync(
+                        address -> {
+                            try {
+                                next.accept(address);
+                            } catch (IOException e) {
+                                result.completeExceptionally(e);
+                            }
+                        },
+                        threads)
+                .exceptionally(failure -> {
+                    result.completeExceptionally(Objects.requireNonNullElse(failure.getCause(), failure));
+                    return null;
+                });
+        if (lookup.equals(own)) {
+            threads.execute(() -> {
+                try {
+                    own.complete(resolve(host));
+                } catch (IOException | RuntimeException e) {
+                    own.completeExceptionally(e);
+                } finally {
+                    lookups.remove(host);
+                }
+            });
+        }
     }
 
     private InetAddress resolve(String host) throws IOException {

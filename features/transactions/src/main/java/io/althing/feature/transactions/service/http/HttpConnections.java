@@ -1,23 +1,19 @@
 package io.althing.feature.transactions.service.http;
 
 import io.althing.feature.transactions.service.ParticipantAddresses;
+import io.althing.platform.OutboundThreads;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -26,7 +22,6 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,15 +30,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The JDK's client would look up the host again, and could connect to another address than the one that
 /// is allowed.
-public final class HttpConnections implements AutoCloseable {
+public final class HttpConnections {
     private static final int CONNECT_MILLIS_MAX = 10_000;
     private static final int HTTP_PORT = 80;
     private static final int HTTPS_PORT = 443;
 
     private final ParticipantAddresses addresses;
-    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("participants", true), NioIoHandler.newFactory());
-    private final EventLoop loop = loops.next();
+    private final OutboundThreads threads;
 
     /// Connections without a call. Only for the event loop.
     private final Map<Peer, Deque<HttpConnection>> idle = new HashMap<>();
@@ -57,7 +50,8 @@ public final class HttpConnections implements AutoCloseable {
             InetSocketAddress address,
             @Nullable SslContext tls) {}
 
-    public HttpConnections(ParticipantAddresses addresses) {
+    public HttpConnections(ParticipantAddresses addresses, OutboundThreads threads) {
+        this.threads = threads;
         this.addresses = addresses;
     }
 
@@ -72,7 +66,7 @@ public final class HttpConnections implements AutoCloseable {
         int port = uri.getPort() < 0 ? defaultPort : uri.getPort();
         addresses.find(uri.getHost(), answer, address -> {
             var peer = new Peer(uri.getHost(), new InetSocketAddress(address, port), isEncrypted ? tls() : null);
-            loop.execute(() -> exchange(peer, request, answer));
+            threads.eventLoop().execute(() -> exchange(peer, request, answer));
         });
     }
 
@@ -105,7 +99,7 @@ public final class HttpConnections implements AutoCloseable {
 
     private ChannelFuture connect(Peer peer) {
         return new Bootstrap()
-                .group(loop)
+                .group(threads.eventLoop())
                 .channel(NioSocketChannel.class)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
                 .option(ChannelOption.TCP_NODELAY, true)
@@ -139,10 +133,5 @@ public final class HttpConnections implements AutoCloseable {
             connections.remove(connection);
             return connections.isEmpty() ? null : connections;
         });
-    }
-
-    @Override
-    public void close() {
-        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 }

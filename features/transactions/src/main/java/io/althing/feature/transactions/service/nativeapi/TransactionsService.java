@@ -71,11 +71,12 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
         this.workers = new Workers(context);
         this.topics = new TopicTargets(MessagingAccess.of(context));
         context.waitingCalls().register("transaction", waitingCallMetrics);
-        this.addresses = new ParticipantAddresses(participantNetworks, context.blockingExecutor());
-        var http = new HttpConnections(addresses);
+        this.addresses = new ParticipantAddresses(
+                participantNetworks, context.outboundThreads().lookups());
+        var http = new HttpConnections(addresses, context.outboundThreads());
         var grpc = new GrpcCaller(addresses, false);
         var encryptedGrpc = new GrpcCaller(addresses, true);
-        this.connections = List.of(http::close, grpc::close, encryptedGrpc::close);
+        this.connections = List.of(grpc::close, encryptedGrpc::close);
         this.callers = ParticipantCallers.of(context);
         callers.register("http://", new HttpCaller(http));
         callers.register("https://", new HttpCaller(http));

@@ -10,6 +10,7 @@ import io.althing.feature.transactions.state.model.CallOutcome;
 import io.althing.feature.transactions.state.model.DueCall;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TryState;
+import io.althing.platform.OutboundThreads;
 import io.althing.platform.TargetNetworks;
 import io.althing.store.data.Bytes;
 import java.io.BufferedReader;
@@ -36,9 +37,10 @@ class HttpCallerTest {
     private static final int SECONDS_MAX = 60;
     private static final String DONE = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
 
+    private final OutboundThreads threads = new OutboundThreads();
     private final ParticipantAddresses addresses =
-            new ParticipantAddresses(TargetNetworks.parse("127.0.0.1"), Thread::startVirtualThread);
-    private final HttpConnections connections = new HttpConnections(addresses);
+            new ParticipantAddresses(TargetNetworks.parse("127.0.0.1"), threads.lookups());
+    private final HttpConnections connections = new HttpConnections(addresses, threads);
     private final HttpCaller caller = new HttpCaller(connections);
     private final ServerSocket server;
 
@@ -49,7 +51,7 @@ class HttpCallerTest {
     @AfterEach
     void close() throws IOException {
         server.close();
-        connections.close();
+        threads.close();
     }
 
     private CallOutcome call(String branch) throws Exception {
@@ -166,7 +168,8 @@ class HttpCallerTest {
         });
         https.start();
         String url = "https://127.0.0.1:" + https.getAddress().getPort() + "/";
-        try (var trusting = new HttpConnections(addresses)) {
+        var trusting = new HttpConnections(addresses, threads);
+        try {
             assertThat(call(new HttpCaller(connections), url, "a").answer()).contains("certification path");
             System.setProperty("javax.net.ssl.trustStore", file.toString());
             System.setProperty("javax.net.ssl.trustStorePassword", "secret");
