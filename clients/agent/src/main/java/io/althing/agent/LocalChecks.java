@@ -12,6 +12,7 @@ import io.althing.feature.registry.service.healthcheck.probe.CheckRunner;
 import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.Health;
+import io.althing.platform.OutboundThreads;
 import io.althing.platform.TargetNetworks;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.JsonFields;
@@ -21,15 +22,17 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the health checks of services on this machine, and reports changes to the registry. They run on
 /// while no member responds.
-final class LocalChecks implements CheckRegistry, AutoCloseable {
+final class LocalChecks implements CheckRegistry, CheckSchedule.Timers, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(LocalChecks.class.getName());
     private static final int RUNS_MAX = 32;
     private static final Duration REPEAT = Duration.ofMinutes(5);
@@ -39,7 +42,8 @@ final class LocalChecks implements CheckRegistry, AutoCloseable {
     private final Servers servers;
     private final AgentOptions options;
     private final ScriptCommands scripts;
-    private final CheckRunner runner;
+    private final ScheduledExecutorService timers;
+    private final OutboundThreads threads = new OutboundThreads();
     private final CheckSchedule schedule;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Thread reader = Thread.ofVirtual().name("local-checks").unstarted(this::follow);
@@ -55,8 +59,10 @@ final class LocalChecks implements CheckRegistry, AutoCloseable {
         this.servers = servers;
         this.options = options;
         this.scripts = scripts;
-        this.runner = new CheckRunner(TargetNetworks.parse(options.checkNetworks()), scripts::command, RUNS_MAX);
-        this.schedule = new CheckSchedule(this, runner, timers);
+        this.timers = timers;
+        var runner =
+                new CheckRunner(TargetNetworks.parse(options.checkNetworks()), scripts::command, RUNS_MAX, threads);
+        this.schedule = new CheckSchedule(this, runner::run, this, new SplittableRandom());
     }
 
     void start() {
@@ -99,6 +105,20 @@ final class LocalChecks implements CheckRegistry, AutoCloseable {
     }
 
     @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public void schedule(long delayNanos, Runnable task) {
+        try {
+            timers.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException _) {
+            // The agent stops.
+        }
+    }
+
+    @Override
     public @Nullable Check check(CheckId id) {
         return checks.get(id.name());
     }
@@ -135,6 +155,6 @@ final class LocalChecks implements CheckRegistry, AutoCloseable {
         stopped.countDown();
         reader.interrupt();
         schedule.close();
-        runner.close();
+        threads.close();
     }
 }

@@ -1,5 +1,6 @@
 package io.althing.platform.controller;
 
+import io.althing.node.ClusterHealth;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.node.environment.Cancellable;
@@ -93,6 +94,14 @@ public final class ControllerContext implements Executor {
             }
         }));
         return result;
+    }
+
+    /// Returns which members are alive, as the leader sees it. The future fails if no leader responds.
+    public CompletableFuture<ClusterHealth> health() {
+        return ask(reply -> member().health(health -> reply.accept(
+                health.leaderId() == 0
+                        ? new Outcome.Unavailable<>(Outcome.Reason.NO_LEADER, true)
+                        : new Outcome.Answered<>(health))));
     }
 
     /// Wakes the controller after each change of a range, until it is closed.

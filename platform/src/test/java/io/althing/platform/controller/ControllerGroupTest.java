@@ -124,6 +124,22 @@ class ControllerGroupTest {
     }
 
     @Test
+    void onlyALeaderKnowsTheHealthOfMembers() {
+        member.leaderId = 0;
+        start(ControllerSpec.atEveryMember(
+                "test",
+                context -> _ -> context.health().thenApply(health -> {
+                    events.add("alive " + health.isAlive(SoloMember.ID));
+                    return Controller.IDLE;
+                })));
+        runUntil(1_000);
+        assertThat(events).isEmpty();
+        member.leaderId = SoloMember.ID;
+        runUntil(2_000);
+        assertThat(events).containsExactly("alive true");
+    }
+
+    @Test
     void aLeaderThatNoMajorityConfirmsMakesNoPass() {
         member.trouble = Outcome.Reason.TIMED_OUT;
         startAtLeader(_ -> Controller.next(Controller.IDLE));

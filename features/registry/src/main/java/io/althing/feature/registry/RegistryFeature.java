@@ -3,8 +3,14 @@ package io.althing.feature.registry;
 import io.althing.api.v1.LookActivityResponse;
 import io.althing.feature.registry.service.RegistryMetrics;
 import io.althing.feature.registry.service.datacenter.DatacenterFollowers;
+import io.althing.feature.registry.service.datacenter.DatacenterRemoval;
+import io.althing.feature.registry.service.datacenter.RemoteClusters;
+import io.althing.feature.registry.service.healthcheck.CheckMetrics;
+import io.althing.feature.registry.service.healthcheck.CheckProbes;
+import io.althing.feature.registry.service.healthcheck.CheckRunnerLease;
 import io.althing.feature.registry.service.healthcheck.MemberChecks;
 import io.althing.feature.registry.service.healthcheck.MemberLiveness;
+import io.althing.feature.registry.service.healthcheck.probe.CheckRunner;
 import io.althing.feature.registry.service.nativeapi.DatacentersService;
 import io.althing.feature.registry.service.nativeapi.DrainConfirmations;
 import io.althing.feature.registry.service.nativeapi.ServicesService;
@@ -45,22 +51,31 @@ public final class RegistryFeature implements Feature {
 
     @Override
     public List<ControllerSpec> controllers() {
-        return List.of(DrainConfirmations.SPEC);
+        return List.of(
+                DrainConfirmations.SPEC,
+                CheckRunnerLease.SPEC,
+                MemberChecks.SPEC,
+                MemberLiveness.SPEC,
+                DatacenterFollowers.SPEC,
+                DatacenterRemoval.SPEC);
     }
 
     @Override
     public List<ProtocolSetting<?>> settings() {
-        return List.of(HEALTH_CHECK_NETWORKS, DatacenterFollowers.NAME, DatacenterFollowers.FOLLOWED);
+        return List.of(HEALTH_CHECK_NETWORKS, RemoteClusters.NAME, RemoteClusters.FOLLOWED);
     }
 
     @Override
     public RunningFeature start(ProtocolContext context, ProtocolSettings settings) throws IOException {
-        var followers = DatacenterFollowers.start(context, settings);
-        var checks = new MemberChecks(context, settings.get(HEALTH_CHECK_NETWORKS));
-        MemberLiveness.start(context);
+        RemoteClusters.provide(context, settings);
+        var runner =
+                new CheckRunner(settings.get(HEALTH_CHECK_NETWORKS), MemberChecks.RUNS_MAX, context.outboundThreads());
+        context.provide(CheckProbes.class, runner::run);
+        var checks = new CheckMetrics();
+        context.provide(CheckMetrics.class, checks);
         long startedMillis = System.currentTimeMillis();
         var services = new ServicesService(context, revision -> ageMillis(context, startedMillis, revision));
-        return new Running(context, followers, checks, services);
+        return new Running(context, checks, services);
     }
 
     /// Returns how old a revision is at least.
@@ -70,8 +85,7 @@ public final class RegistryFeature implements Feature {
         return Math.max(0, now - (seen == 0 ? startedMillis : seen));
     }
 
-    private record Running(
-            ProtocolContext context, DatacenterFollowers followers, MemberChecks checks, ServicesService services)
+    private record Running(ProtocolContext context, CheckMetrics checks, ServicesService services)
             implements RunningFeature {
         /// Subscriptions change nothing, but operators want to know their clients' addresses.
         @Override
@@ -95,9 +109,7 @@ public final class RegistryFeature implements Feature {
 
         @Override
         public void close() {
-            checks.close();
             services.close();
-            followers.close();
         }
     }
 }

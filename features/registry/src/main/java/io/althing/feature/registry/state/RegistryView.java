@@ -201,6 +201,10 @@ public final class RegistryView {
                 .toList();
     }
 
+    public boolean hasChecksToRun() {
+        return CHECKS_TO_RUN.all().first(keys) != null;
+    }
+
     /// Returns the members that run checks, by id.
     public List<Long> checkRunners() {
         return RUNNERS.all().keys(keys, ALL);

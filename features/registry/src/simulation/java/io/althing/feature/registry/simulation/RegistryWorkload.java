@@ -1,5 +1,6 @@
 package io.althing.feature.registry.simulation;
 
+import io.althing.feature.registry.service.healthcheck.CheckMetrics;
 import io.althing.feature.registry.service.nativeapi.Subscribers;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
@@ -13,6 +14,7 @@ import io.althing.node.membership.FeatureGate;
 import io.althing.platform.feature.Features;
 import io.althing.simulation.Workload;
 import io.althing.simulation.WorkloadContext;
+import io.althing.simulation.check.Checks;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.simulation.script.SimConditions;
@@ -21,18 +23,24 @@ import io.althing.simulation.workload.RequestRecorder;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.module.StateMachineModules;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Owners of service instances. Each registers some on a lease of its own, renews it, reports their
 /// health, changes them, and leaves or fails. Once in each run no owner reaches the cluster for a
-/// while, so that many instances expire at once.
+/// while, so that many instances expire at once. Some runs also have [SimulatedTargets] and a
+/// [SimulatedDatacenter], for the controllers.
 public final class RegistryWorkload implements Workload {
     private static final long SECOND = 1_000_000_000L;
     private static final long THINK_NANOS = SECOND / 5;
     private static final int FIRST_CLIENT = 201;
+
+    /// How long the controllers of a healed cluster may take to bring checks and copies up to date.
+    private static final long SETTLING_NANOS = 90 * SECOND;
 
     private final WorkloadContext context;
     private final SimScheduler scheduler;
@@ -40,6 +48,11 @@ public final class RegistryWorkload implements Workload {
     private final SimConditions simConditions;
     private final StateMachineModules modules = Features.stateMachines();
     private final RegistryObservations observations = new RegistryObservations();
+    private final SimulatedTargets targets;
+    private final SimulatedDatacenter datacenter;
+    private long calmNanos;
+    private boolean isSettled;
+    private int nodesToClear;
     private long lastLease = 1L << 41;
     private long faultNanos;
 
@@ -48,6 +61,10 @@ public final class RegistryWorkload implements Workload {
         this.scheduler = context.scheduler();
         this.recorder = context.recorder();
         this.simConditions = context.conditions();
+        RandomGenerator random = scheduler.randomness().of("registry", 2);
+        this.targets = new SimulatedTargets(
+                context, random, (request, then) -> send(FIRST_CLIENT, request, random, _ -> then.run()));
+        this.datacenter = new SimulatedDatacenter(context);
     }
 
     @Override
@@ -71,12 +88,18 @@ public final class RegistryWorkload implements Workload {
         for (int client = FIRST_CLIENT; client < FIRST_CLIENT + simConditions.registryClients(); client++) {
             open(client, scheduler.randomness().of("registry", client));
         }
+        targets.start();
+        datacenter.start();
     }
 
     /// Simulated members have no subscribers, so they confirm each drain at once.
     @Override
     public <T> @Nullable T provide(Class<T> type, SimMember member) {
-        return type == Subscribers.class ? type.cast(new Subscribers()) : null;
+        return Stream.of(new Subscribers(), new CheckMetrics(), targets, datacenter)
+                .filter(type::isInstance)
+                .map(type::cast)
+                .findFirst()
+                .orElse(null);
     }
 
     private boolean isCutOff() {
@@ -87,6 +110,7 @@ public final class RegistryWorkload implements Workload {
     /// Deletes everything, so that the run does not wait for the last timers. Some runs do wait.
     @Override
     public void calm() {
+        calmNanos = recorder.nowNanos();
         RandomGenerator random = scheduler.randomness().of("registry", 1);
         if (simConditions.registryClients() > 0 && random.nextInt(8) > 0) {
             observations.clears(recorder.nowNanos());
@@ -94,12 +118,33 @@ public final class RegistryWorkload implements Workload {
         }
     }
 
+    /// Waits for the controllers, and then deletes their checks.
+    @Override
+    public boolean isOver() {
+        SimMember leader = isSettled ? null : context.cluster().leader().orElse(null);
+        if (leader != null) {
+            List<String> faults = new ArrayList<>(targets.faults(leader.member()));
+            faults.addAll(datacenter.faults(leader.member()));
+            isSettled = faults.isEmpty();
+            Checks.require(
+                    isSettled || recorder.nowNanos() - calmNanos < SETTLING_NANOS,
+                    () -> "the controllers of the registry do not catch up: " + faults);
+            if (isSettled) {
+                RandomGenerator random = scheduler.randomness().of("registry", 3);
+                targets.nodes().forEach(node -> clear(node, random));
+            }
+        }
+        return isSettled && nodesToClear == 0;
+    }
+
     private void clear(String node, RandomGenerator random) {
+        nodesToClear++;
         var delete = RegistryRequest.of(new RegistryOperation.DeleteNode(node, RegistryOperation.ANY));
         send(FIRST_CLIENT, delete, random, response -> {
             if (response == null) {
                 clear(node, random);
             }
+            nodesToClear--;
         });
     }
 

@@ -5,22 +5,21 @@ import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryResponse;
 import io.althing.feature.registry.state.RegistryResponse.Reason;
+import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.datacenter.Datacenter;
 import io.althing.feature.registry.state.datacenter.DatacenterRequest;
 import io.althing.feature.registry.state.datacenter.DatacentersModule;
 import io.althing.feature.registry.state.datacenter.DatacentersView;
-import io.althing.node.Member;
-import io.althing.node.Outcome;
-import io.althing.store.auth.Caller;
-import io.althing.store.auth.User;
-import io.althing.store.command.CommandResult;
+import io.althing.feature.registry.state.datacenter.RegistryLocation;
+import io.althing.platform.controller.ControllerContext;
+import io.althing.platform.read.OwnState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 
-/// Writes the changes of copies to the log. Used by one thread, which waits for each part.
+/// Reads copies, and writes their changes to the log, one part after the other.
 final class CopyWriter {
     private static final System.Logger LOG = System.getLogger(CopyWriter.class.getName());
 
@@ -30,10 +29,28 @@ final class CopyWriter {
     private static final int BYTES_MAX = 256 << 10;
     private static final long FAILED = -1;
 
-    private final Member member;
+    private final ControllerContext context;
 
-    CopyWriter(Member member) {
-        this.member = member;
+    CopyWriter(ControllerContext context) {
+        this.context = context;
+    }
+
+    /// Returns what is stored of a data centre; with the revision 0 if nothing is.
+    Registered<Datacenter> find(String name) {
+        return context.read(
+                DatacentersModule.MACHINE,
+                keys -> Objects.requireNonNullElse(
+                        new DatacentersView(keys).find(name), new Registered<>(Datacenter.unknown(name), 0, 0)));
+    }
+
+    /// Returns the changes that a copy needs. They are computed on another thread, as a large copy would
+    /// delay the health checks.
+    CompletableFuture<List<RegistryOperation>> compare(
+            String name, Function<RegistryView, List<RegistryOperation>> changes) {
+        return context.offload(() -> OwnState.read(
+                context.member(),
+                DatacentersModule.NUMBER,
+                keys -> changes.apply(RegistryLocation.copyOf(name).view(keys))));
     }
 
     /// Changes a copy. Many changes take several entries of the log; only the last one has the new
@@ -42,26 +59,25 @@ final class CopyWriter {
     /// @param before the state that the changes are based on
     /// @return false if that is outdated, as another member leads and has changed the copy, or if the
     ///     cluster cannot write now: read again
-    boolean write(Registered<Datacenter> before, Datacenter after, List<RegistryOperation> operations)
-            throws InterruptedException {
-        long revision = before.changeRevision();
-        int from = 0;
-        do {
-            int to = end(operations, from);
-            boolean isLast = to == operations.size();
-            revision = writePart(isLast ? after : before.value(), revision, operations.subList(from, to));
-            if (revision == FAILED) {
-                return false;
-            }
-            from = to;
-        } while (from < operations.size());
-        return true;
+    CompletableFuture<Boolean> write(
+            Registered<Datacenter> before, Datacenter after, List<RegistryOperation> operations) {
+        return write(before.value(), before.changeRevision(), after, operations);
     }
 
-    private static int end(List<RegistryOperation> operations, int from) {
+    private CompletableFuture<Boolean> write(
+            Datacenter before, long ifRevision, Datacenter after, List<RegistryOperation> operations) {
+        int end = endOfPart(operations);
+        List<RegistryOperation> rest = operations.subList(end, operations.size());
+        return writePart(rest.isEmpty() ? after : before, ifRevision, operations.subList(0, end))
+                .thenCompose(revision -> revision == FAILED || rest.isEmpty()
+                        ? CompletableFuture.completedFuture(revision != FAILED)
+                        : write(before, revision, after, rest));
+    }
+
+    private static int endOfPart(List<RegistryOperation> operations) {
         int bytes = 0;
-        int end = from;
-        while (end < operations.size() && end - from < OPERATIONS_MAX && bytes < BYTES_MAX) {
+        int end = 0;
+        while (end < operations.size() && end < OPERATIONS_MAX && bytes < BYTES_MAX) {
             bytes += RegistryRequest.of(operations.get(end)).command().request().length();
             end++;
         }
@@ -69,46 +85,34 @@ final class CopyWriter {
     }
 
     /// Returns the revision of this change, or [#FAILED].
-    private long writePart(Datacenter datacenter, long ifRevision, List<RegistryOperation> part)
-            throws InterruptedException {
-        List<RegistryOperation> accepted = new ArrayList<>(part);
-        while (true) {
-            RegistryResponse response = send(new DatacenterRequest.Update(datacenter, ifRevision, accepted));
-            if (!(response instanceof RegistryResponse.Refused(var reason, var operation, var name))) {
-                return response instanceof RegistryResponse.Done(var revision) ? revision : FAILED;
-            }
-            if (accepted.isEmpty() || reason == Reason.CHANGED) {
-                return FAILED;
-            }
-            // The other cluster may have a version with other limits. Its other services are copied.
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "event=datacenter_entry_refused datacenter={0} entry=\"{1}\" reason={2}",
-                    datacenter.name(),
-                    name,
-                    reason);
-            accepted.remove(operation);
-        }
+    private CompletableFuture<Long> writePart(Datacenter datacenter, long ifRevision, List<RegistryOperation> part) {
+        return context.write(DatacentersModule.MACHINE, new DatacenterRequest.Update(datacenter, ifRevision, part))
+                .handle((response, _) -> response)
+                .thenCompose(response -> {
+                    if (!(response instanceof RegistryResponse.Refused(var reason, var operation, var name))
+                            || part.isEmpty()
+                            || reason == Reason.CHANGED) {
+                        return CompletableFuture.completedFuture(
+                                response instanceof RegistryResponse.Done(var revision) ? revision : FAILED);
+                    }
+                    // The other cluster may have a version with other limits. Its other services are copied.
+                    LOG.log(
+                            System.Logger.Level.WARNING,
+                            "event=datacenter_entry_refused datacenter={0} entry=\"{1}\" reason={2}",
+                            datacenter.name(),
+                            name,
+                            reason);
+                    List<RegistryOperation> accepted = new ArrayList<>(part);
+                    accepted.remove(operation);
+                    return writePart(datacenter, ifRevision, accepted);
+                });
     }
 
-    /// Removes a data centre whose copy has no nodes any more.
-    boolean forget(String name) throws InterruptedException {
-        var known = new DatacentersView(member.store()).find(name);
-        return known != null
-                && send(new DatacenterRequest.Forget(name, known.changeRevision())) instanceof RegistryResponse.Done;
-    }
-
-    /// Returns null if the cluster cannot write now.
-    private @Nullable RegistryResponse send(DatacenterRequest request) throws InterruptedException {
-        var outcome = new CompletableFuture<Outcome<CommandResult>>();
-        member.write(DatacentersModule.MACHINE.command(Caller.of(User.ROOT), request), outcome::complete);
-        try {
-            return outcome.get() instanceof Outcome.Answered<CommandResult>(CommandResult.ModuleResult result)
-                            && result.response() instanceof RegistryResponse response
-                    ? response
-                    : null;
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("a write always has an outcome", e);
-        }
+    /// Removes a data centre whose copy has no nodes any more, and returns whether that has succeeded.
+    CompletableFuture<Boolean> forget(String name) {
+        return context.write(
+                        DatacentersModule.MACHINE,
+                        new DatacenterRequest.Forget(name, find(name).changeRevision()))
+                .handle((response, _) -> response instanceof RegistryResponse.Done);
     }
 }

@@ -3,26 +3,32 @@ package io.althing.feature.registry.service.datacenter;
 import io.althing.api.v1.InstanceId;
 import io.althing.api.v1.ReadRegistryRequest;
 import io.althing.api.v1.ReadRegistryResponse;
-import io.althing.client.error.AlthingException;
 import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.datacenter.CopyComparison;
 import io.althing.feature.registry.state.datacenter.Datacenter;
-import io.althing.feature.registry.state.datacenter.DatacentersView;
 import io.althing.feature.registry.state.datacenter.RegistryExport;
-import io.althing.feature.registry.state.datacenter.RegistryLocation;
-import io.althing.node.Member;
+import io.althing.platform.controller.Controller;
+import io.althing.platform.controller.ControllerContext;
 import io.althing.store.data.Bytes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the copy of one registry equal to its source, while this member leads. Used by one thread.
+/// Keeps the copy of one registry equal to its source, for one term of this member as the leader.
 ///
 /// The stored [Datacenter] says which revision of the source the copy has, so the next leader
 /// continues from there.
 final class DatacenterFollower {
+    /// How long the other cluster waits for changes before it confirms that there are none.
+    static final Duration WAIT = Duration.ofSeconds(5);
+
     private static final System.Logger LOG = System.getLogger(DatacenterFollower.class.getName());
 
     /// How often the log notes that a copy is current although nothing has changed.
@@ -36,7 +42,7 @@ final class DatacenterFollower {
     private static final int PROBLEM_LENGTH_MAX = 500;
 
     private final String name;
-    private final Member member;
+    private final ControllerContext context;
     private final Source source;
     private final CopyWriter writer;
 
@@ -52,9 +58,10 @@ final class DatacenterFollower {
     /// Reads from the other cluster.
     @FunctionalInterface
     interface Source {
-        /// @throws AlthingException if the cluster did not respond, or refused the request
-        ReadRegistryResponse read(ReadRegistryRequest request);
+        CompletionStage<ReadRegistryResponse> read(ReadRegistryRequest request);
     }
+
+    private record Reading(ReadRegistryResponse response, List<RegistryOperation> entries, long tookNanos) {}
 
     /// @param cluster and revision of the first page
     /// @param beginMillis when it was current
@@ -67,42 +74,35 @@ final class DatacenterFollower {
             CopyComparison comparison) {}
 
     /// @param name of the other data centre
-    DatacenterFollower(String name, Member member, Source source) {
+    DatacenterFollower(String name, ControllerContext context, Source source) {
         this.name = name;
-        this.member = member;
+        this.context = context;
         this.source = source;
-        this.writer = new CopyWriter(member);
-    }
-
-    /// Forgets what it did as the leader.
-    void reset() {
-        list = null;
-        permissions = 0;
+        this.writer = new CopyWriter(context);
     }
 
     /// Reads once from the other cluster, which may take seconds, and writes what has changed.
     ///
     /// @return after how many milliseconds to call this again
-    long step() throws InterruptedException {
-        var found = new DatacentersView(member.store()).find(name);
-        var known = found == null ? new Registered<>(Datacenter.unknown(name), 0, 0) : found;
+    CompletionStage<Long> step() {
+        Registered<Datacenter> known = writer.find(name);
+        long beginNanos = context.nanoTime();
+        return context.await(source.read(request(known.value())))
+                .thenCompose(response -> {
+                    long tookNanos = context.nanoTime() - beginNanos;
+                    return context.offload(() -> new Reading(response, entries(response), tookNanos));
+                })
+                .handle((reading, failure) -> failure == null ? follow(known, reading) : failed(known, failure))
+                .thenCompose(Function.identity());
+    }
+
+    private CompletionStage<Long> follow(Registered<Datacenter> known, Reading reading) {
         Datacenter before = known.value();
-        long beginNanos = System.nanoTime();
-        ReadRegistryResponse response;
-        List<RegistryOperation> entries;
-        try {
-            response = source.read(request(before));
-            check(response);
-            entries = RegistryExport.decode(Bytes.wrap(response.getOperations().toByteArray()));
-        } catch (AlthingException | IllegalArgumentException e) {
-            if (Thread.interrupted()) {
-                throw new InterruptedException("this member stops");
-            }
-            return failed(known, String.valueOf(e.getMessage()));
-        }
-        long tookMicros = TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - beginNanos);
+        ReadRegistryResponse response = reading.response();
+        List<RegistryOperation> entries = reading.entries();
+        long tookMicros = TimeUnit.NANOSECONDS.toMicros(reading.tookNanos());
         long roundTripMicros = Math.max(1, tookMicros - TimeUnit.MILLISECONDS.toMicros(response.getWaitedMillis()));
-        long currentMillis = System.currentTimeMillis() - TimeUnit.MICROSECONDS.toMillis(roundTripMicros);
+        long currentMillis = context.nowMillis() - TimeUnit.MICROSECONDS.toMillis(roundTripMicros);
         // The time that a response with much data takes is not the distance.
         Datacenter reached = new Datacenter(
                 name,
@@ -121,7 +121,7 @@ final class DatacenterFollower {
                         .setKnownCluster(before.cluster())
                         .setKnownRevision(before.revision())
                         .setKnownPermissions(permissions)
-                        .setWaitMillis(RemoteRegistry.WAIT.toMillis())
+                        .setWaitMillis(WAIT.toMillis())
                         .build()
                 : ReadRegistryRequest.newBuilder()
                         .setKnownCluster(partial.cluster())
@@ -131,101 +131,109 @@ final class DatacenterFollower {
     }
 
     /// @throws IllegalArgumentException with what the operator has to change
-    private void check(ReadRegistryResponse response) {
-        if (response.getCluster() == member.status().clusterId()) {
+    private List<RegistryOperation> entries(ReadRegistryResponse response) {
+        if (response.getCluster() == context.member().status().clusterId()) {
             throw new IllegalArgumentException("the endpoints are those of this cluster itself");
         }
         if (!response.getDatacenter().equals(name)) {
             throw new IllegalArgumentException("the cluster there is the data centre " + response.getDatacenter()
                     + ": start its members with --datacenter " + name + ", or follow it by its name");
         }
+        return RegistryExport.decode(Bytes.wrap(response.getOperations().toByteArray()));
     }
 
-    private long failed(Registered<Datacenter> known, String problem) throws InterruptedException {
+    private CompletionStage<Long> failed(Registered<Datacenter> known, Throwable failure) {
         Datacenter before = known.value();
-        long now = System.currentTimeMillis();
-        if (before.problem().isEmpty() || now - problemMillis > PROBLEM_MILLIS) {
-            problemMillis = now;
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "event=datacenter_unreachable datacenter={0} problem=\"{1}\"",
-                    name,
-                    problem);
-            String text = problem.substring(0, Math.min(problem.length(), PROBLEM_LENGTH_MAX));
-            writer.write(known, before.withProblem(text), List.of());
+        long now = context.nowMillis();
+        if (!before.problem().isEmpty() && now - problemMillis <= PROBLEM_MILLIS) {
+            return Controller.next(RETRY_MILLIS);
         }
-        return RETRY_MILLIS;
+        problemMillis = now;
+        // The stages in between wrap each failure.
+        String problem = String.valueOf(
+                Objects.requireNonNullElse(failure.getCause(), failure).getMessage());
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "event=datacenter_unreachable datacenter={0} problem=\"{1}\"",
+                name,
+                problem);
+        String text = problem.substring(0, Math.min(problem.length(), PROBLEM_LENGTH_MAX));
+        return writer.write(known, before.withProblem(text), List.of()).thenApply(_ -> RETRY_MILLIS);
     }
 
-    private long addPage(
+    private CompletionStage<Long> addPage(
             Registered<Datacenter> known,
             Datacenter reached,
             List<RegistryOperation> entries,
-            ReadRegistryResponse response)
-            throws InterruptedException {
-        PartialList begun = list;
-        if (begun != null && begun.cluster() != response.getCluster()) {
+            ReadRegistryResponse response) {
+        var begun = Objects.requireNonNullElseGet(
+                list,
+                () -> new PartialList(
+                        reached.cluster(),
+                        reached.revision(),
+                        response.getPermissions(),
+                        reached.currentMillis(),
+                        InstanceId.getDefaultInstance(),
+                        new CopyComparison()));
+        // The list begins anew unless this page is written.
+        list = null;
+        if (begun.cluster() != response.getCluster()) {
             // Another cluster is there now: this page is from the middle of its list.
-            list = null;
-            return 0;
+            return Controller.next(0);
         }
-        if (begun == null) {
-            begun = new PartialList(
-                    reached.cluster(),
-                    reached.revision(),
-                    response.getPermissions(),
-                    reached.currentMillis(),
-                    InstanceId.getDefaultInstance(),
-                    new CopyComparison());
-        }
-        var copy = RegistryLocation.copyOf(name).view(member.store());
-        List<RegistryOperation> changes = new ArrayList<>(begun.comparison().changes(copy, entries));
         boolean isLast = !response.hasNext();
-        if (isLast) {
-            changes.addAll(begun.comparison().deletions(copy));
-        }
         Datacenter after = isLast
                 ? new Datacenter(
                         name, begun.cluster(), begun.revision(), begun.beginMillis(), reached.roundTripMicros(), "")
                 : known.value();
-        if (!isLast && changes.isEmpty() || writer.write(known, after, changes)) {
-            list = isLast
-                    ? null
-                    : new PartialList(
-                            begun.cluster(),
-                            begun.revision(),
-                            begun.permissions(),
-                            begun.beginMillis(),
-                            response.getNext(),
-                            begun.comparison());
-            if (isLast) {
-                permissions = begun.permissions();
-                LOG.log(
-                        System.Logger.Level.INFO,
-                        "event=datacenter_copied datacenter={0} revision={1}",
-                        name,
-                        Long.toString(begun.revision()));
-            }
-            return 0;
-        }
-        list = null;
-        return RETRY_MILLIS;
+        return writer.compare(name, copy -> {
+                    List<RegistryOperation> changes =
+                            new ArrayList<>(begun.comparison().changes(copy, entries));
+                    if (isLast) {
+                        changes.addAll(begun.comparison().deletions(copy));
+                    }
+                    return changes;
+                })
+                .thenCompose(changes -> writeIf(isLast || !changes.isEmpty(), known, after, changes))
+                .thenApply(isWritten -> isWritten ? continueAfter(begun, response) : RETRY_MILLIS);
     }
 
-    private long apply(Registered<Datacenter> known, Datacenter reached, List<RegistryOperation> entries)
-            throws InterruptedException {
+    private long continueAfter(PartialList begun, ReadRegistryResponse page) {
+        if (page.hasNext()) {
+            list = new PartialList(
+                    begun.cluster(),
+                    begun.revision(),
+                    begun.permissions(),
+                    begun.beginMillis(),
+                    page.getNext(),
+                    begun.comparison());
+        } else {
+            permissions = begun.permissions();
+            LOG.log(
+                    System.Logger.Level.INFO,
+                    "event=datacenter_copied datacenter={0} revision={1}",
+                    name,
+                    Long.toString(begun.revision()));
+        }
+        return 0;
+    }
+
+    private CompletionStage<Long> apply(
+            Registered<Datacenter> known, Datacenter reached, List<RegistryOperation> entries) {
         Datacenter before = known.value();
-        var copy = RegistryLocation.copyOf(name).view(member.store());
-        List<RegistryOperation> changes = new CopyComparison().changes(copy, entries);
-        boolean isNews = !changes.isEmpty()
-                || !before.problem().isEmpty()
+        boolean isConfirmationDue = !before.problem().isEmpty()
                 // Either way: the clock of the last leader may have been ahead.
                 || Math.abs(reached.currentMillis() - before.currentMillis()) >= CONFIRMATION_MILLIS;
-        if (isNews && !writer.write(known, reached, changes)) {
-            return RETRY_MILLIS;
-        }
         // The source may have changed only what is not copied. It responds with that at once until the copy is
         // confirmed at a later revision.
-        return entries.isEmpty() && reached.revision() == before.revision() ? 0 : CHANGES_PAUSE_MILLIS;
+        long pauseMillis = entries.isEmpty() && reached.revision() == before.revision() ? 0 : CHANGES_PAUSE_MILLIS;
+        return writer.compare(name, copy -> new CopyComparison().changes(copy, entries))
+                .thenCompose(changes -> writeIf(isConfirmationDue || !changes.isEmpty(), known, reached, changes))
+                .thenApply(isWritten -> isWritten ? pauseMillis : RETRY_MILLIS);
+    }
+
+    private CompletionStage<Boolean> writeIf(
+            boolean isNews, Registered<Datacenter> known, Datacenter after, List<RegistryOperation> changes) {
+        return isNews ? writer.write(known, after, changes) : CompletableFuture.completedFuture(true);
     }
 }

@@ -1,57 +1,77 @@
 package io.althing.feature.registry.service.datacenter;
 
 import io.althing.feature.registry.state.Registered;
-import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.datacenter.CopyComparison;
 import io.althing.feature.registry.state.datacenter.Datacenter;
+import io.althing.feature.registry.state.datacenter.DatacentersModule;
 import io.althing.feature.registry.state.datacenter.DatacentersView;
-import io.althing.feature.registry.state.datacenter.RegistryLocation;
-import io.althing.node.Member;
+import io.althing.platform.controller.Controller;
+import io.althing.platform.controller.ControllerContext;
+import io.althing.platform.controller.ControllerSpec;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
-/// Removes the copies of data centres that are not followed any more. Used by one thread.
-final class DatacenterRemoval {
+/// Removes the copies of data centres that are not followed any more.
+public final class DatacenterRemoval implements Controller {
     /// While an operator restarts one member after the other, they have different settings.
-    static final Duration KEPT = Duration.ofHours(1);
+    private static final Duration KEPT = Duration.ofHours(1);
+
+    public static final ControllerSpec SPEC = ControllerSpec.atLeader(
+            "datacenter-removal",
+            context -> new DatacenterRemoval(
+                    context, context.provided(RemoteRegistries.class).names(), KEPT));
 
     private static final System.Logger LOG = System.getLogger(DatacenterRemoval.class.getName());
+    private static final long ROUND_MILLIS = 60_000;
 
-    private final Member member;
-    private final Set<String> followed;
+    private final ControllerContext context;
+    private final List<String> followed;
     private final Duration kept;
     private final CopyWriter writer;
 
     /// @param followed the names in the settings of this member
     /// @param kept how long a copy stays after its last confirmation
-    DatacenterRemoval(Member member, Set<String> followed, Duration kept) {
-        this.member = member;
+    DatacenterRemoval(ControllerContext context, List<String> followed, Duration kept) {
+        this.context = context;
         this.followed = followed;
         this.kept = kept;
-        this.writer = new CopyWriter(member);
+        this.writer = new CopyWriter(context);
     }
 
-    /// To be called now and then while this member leads.
-    void run() throws InterruptedException {
-        for (Registered<Datacenter> each : new DatacentersView(member.store()).all()) {
-            Datacenter datacenter = each.value();
-            boolean isOld = datacenter.ageMillis(System.currentTimeMillis()) > kept.toMillis();
-            if (isOld && !followed.contains(datacenter.name()) && remove(each)) {
-                LOG.log(
-                        System.Logger.Level.INFO,
-                        "event=datacenter_removed datacenter={0} reason=\"not in --follow-datacenters\"",
-                        datacenter.name());
-            }
-        }
+    @Override
+    public long waitMillis(long nowMillis) {
+        return abandoned(nowMillis).isEmpty() ? ROUND_MILLIS : 0;
     }
 
-    private boolean remove(Registered<Datacenter> known) throws InterruptedException {
-        Datacenter datacenter = known.value();
-        List<RegistryOperation> deletions =
-                RegistryLocation.copyOf(datacenter.name()).view(member.store()).nodes().stream()
-                        .<RegistryOperation>map(node ->
-                                new RegistryOperation.DeleteNode(node.value().name(), RegistryOperation.ANY))
-                        .toList();
-        return writer.write(known, datacenter, deletions) && writer.forget(datacenter.name());
+    @Override
+    public CompletionStage<Long> reconcile(long nowMillis) {
+        List<Registered<Datacenter>> abandoned = abandoned(nowMillis);
+        return abandoned.isEmpty() ? Controller.next(ROUND_MILLIS) : remove(abandoned.getFirst());
+    }
+
+    private List<Registered<Datacenter>> abandoned(long nowMillis) {
+        return context.read(DatacentersModule.MACHINE, keys -> new DatacentersView(keys).all()).stream()
+                .filter(each -> each.value().ageMillis(nowMillis) > kept.toMillis())
+                .filter(each -> !followed.contains(each.value().name()))
+                .toList();
+    }
+
+    private CompletionStage<Long> remove(Registered<Datacenter> known) {
+        String name = known.value().name();
+        return writer.compare(name, new CopyComparison()::deletions)
+                .thenCompose(deletions -> writer.write(known, known.value(), deletions))
+                .thenCompose(isEmpty -> isEmpty ? writer.forget(name) : CompletableFuture.completedFuture(false))
+                .thenApply(isRemoved -> {
+                    if (!isRemoved) {
+                        return ROUND_MILLIS;
+                    }
+                    LOG.log(
+                            System.Logger.Level.INFO,
+                            "event=datacenter_removed datacenter={0} reason=\"not in --follow-datacenters\"",
+                            name);
+                    return 0L;
+                });
     }
 }

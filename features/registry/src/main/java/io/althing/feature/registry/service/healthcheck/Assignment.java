@@ -15,11 +15,10 @@ import org.jspecify.annotations.Nullable;
 /// What one member does for the checks. A check of loopback is right only on one machine: on a
 /// member's node, that member runs it. All others are divided by [Distribution].
 ///
-/// @param members the cluster that it was made for
 /// @param toRun the checks that this member runs
 /// @param stranded the checks that no member can run, and that this one reports as critical
-record Assignment(List<MemberView> members, List<Check> toRun, List<Stranded> stranded) {
-    static final Assignment NONE = new Assignment(List.of(), List.of(), List.of());
+record Assignment(List<Check> toRun, List<Stranded> stranded) {
+    static final Assignment NONE = new Assignment(List.of(), List.of());
 
     /// The start of the output of a stranded check.
     static final String NOT_RUN = "The check is not run: ";
@@ -39,7 +38,7 @@ record Assignment(List<MemberView> members, List<Check> toRun, List<Stranded> st
     /// @param runners the ids of the members that run checks now
     static Assignment of(long self, List<Check> checks, List<Long> runners, List<MemberView> members) {
         if (!runners.contains(self)) {
-            return new Assignment(members, List.of(), List.of());
+            return NONE;
         }
         boolean isOneMachine = isOneMachine(members);
         List<Check> toRun = new ArrayList<>();
@@ -59,7 +58,7 @@ record Assignment(List<MemberView> members, List<Check> toRun, List<Stranded> st
                 }
             }
         }
-        return new Assignment(members, toRun, stranded);
+        return new Assignment(toRun, stranded);
     }
 
     private static @Nullable MemberView named(String name, List<MemberView> members) {

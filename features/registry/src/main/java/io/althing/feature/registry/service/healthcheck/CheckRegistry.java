@@ -6,7 +6,7 @@ import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.Health;
 import org.jspecify.annotations.Nullable;
 
-/// Where results go to: the registry, or what an agent knows of it. Any thread.
+/// Where results go to: the registry, or what an agent knows of it.
 public interface CheckRegistry {
     /// The check as it is registered now; null if it was removed.
     @Nullable

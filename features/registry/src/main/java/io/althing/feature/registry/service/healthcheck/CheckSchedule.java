@@ -1,7 +1,6 @@
 package io.althing.feature.registry.service.healthcheck;
 
 import io.althing.feature.registry.service.healthcheck.probe.CheckResult;
-import io.althing.feature.registry.service.healthcheck.probe.CheckRunner;
 import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.CheckDefinition;
 import io.althing.feature.registry.state.model.CheckId;
@@ -12,10 +11,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
 
 /// Runs checks again and again, and reports what has changed. Any thread.
 public final class CheckSchedule implements AutoCloseable {
@@ -29,17 +25,26 @@ public final class CheckSchedule implements AutoCloseable {
     private static final long OUTPUT_INTERVAL_NANOS = Duration.ofMinutes(5).toNanos();
 
     private final CheckRegistry registry;
-    private final CheckRunner runner;
-    private final ScheduledExecutorService timers;
+    private final CheckProbes probes;
+    private final Timers timers;
+    private final RandomGenerator random;
 
     /// Guarded by this.
     private final Map<CheckId, Repetition> repetitions = new HashMap<>();
 
-    /// @param timers runs short tasks
-    public CheckSchedule(CheckRegistry registry, CheckRunner runner, ScheduledExecutorService timers) {
+    /// The time of a schedule: that of a controller, or that of an agent.
+    public interface Timers {
+        long nanoTime();
+
+        /// Runs a short task later, unless the process stops.
+        void schedule(long delayNanos, Runnable task);
+    }
+
+    public CheckSchedule(CheckRegistry registry, CheckProbes probes, Timers timers, RandomGenerator random) {
         this.registry = registry;
-        this.runner = runner;
+        this.probes = probes;
         this.timers = timers;
+        this.random = random;
     }
 
     /// Runs these checks from now on, and no others. Those that had the same definition before keep
@@ -61,11 +66,6 @@ public final class CheckSchedule implements AutoCloseable {
         before.values().forEach(each -> each.isEnded = true);
     }
 
-    /// How many checks there are.
-    public synchronized int size() {
-        return repetitions.size();
-    }
-
     @Override
     public void close() {
         setChecks(List.of());
@@ -78,7 +78,7 @@ public final class CheckSchedule implements AutoCloseable {
         private final long intervalNanos;
         private final HealthCounts counts = new HealthCounts();
         private long dueNanos;
-        private long outputNanos = System.nanoTime();
+        private long outputNanos = timers.nanoTime();
         private volatile boolean isEnded;
 
         private Repetition(Check check) {
@@ -89,17 +89,23 @@ public final class CheckSchedule implements AutoCloseable {
         }
 
         private void begin(long spreadNanos) {
-            long delay = ThreadLocalRandom.current().nextLong(Math.min(spreadNanos, intervalNanos));
-            dueNanos = System.nanoTime() + delay;
+            long delay = random.nextLong(Math.min(spreadNanos, intervalNanos));
+            dueNanos = timers.nanoTime() + delay;
             schedule();
         }
 
         private void schedule() {
+            timers.schedule(dueNanos - timers.nanoTime(), () -> attempt(this::run));
+        }
+
+        /// A step fails while a member installs a snapshot. That must not end the check.
+        private void attempt(Runnable step) {
             try {
-                timers.schedule(this::run, dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-            } catch (RejectedExecutionException _) {
-                // The process stops.
-                isEnded = true;
+                step.run();
+            } catch (RuntimeException e) {
+                dueNanos = timers.nanoTime() + intervalNanos;
+                schedule();
+                throw e;
             }
         }
 
@@ -110,7 +116,7 @@ public final class CheckSchedule implements AutoCloseable {
             } else if (definition.kind() == CheckKind.ALIAS) {
                 end(registry.alias(check));
             } else {
-                runner.run(definition, this::end);
+                probes.run(definition, result -> attempt(() -> end(result)));
             }
         }
 
@@ -121,7 +127,7 @@ public final class CheckSchedule implements AutoCloseable {
                 return;
             }
             Health health = counts.count(result.health(), check.health(), definition);
-            long now = System.nanoTime();
+            long now = timers.nanoTime();
             boolean isOutputDue = check.output().isEmpty()
                     || check.output().startsWith(Assignment.NOT_RUN)
                     || now - outputNanos >= OUTPUT_INTERVAL_NANOS;

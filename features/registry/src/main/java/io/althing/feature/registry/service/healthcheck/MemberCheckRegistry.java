@@ -11,42 +11,48 @@ import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.ServiceInstance;
-import io.althing.node.Member;
-import io.althing.store.auth.Caller;
-import io.althing.store.auth.User;
+import io.althing.platform.controller.ControllerContext;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The replicated registry, through one member.
-record MemberCheckRegistry(Member member) implements CheckRegistry {
-    RegistryView view() {
-        return new RegistryView(member.store().keys(RegistryModule.NUMBER));
+record MemberCheckRegistry(ControllerContext context) implements CheckRegistry {
+    <T> T read(Function<RegistryView, T> read) {
+        return context.read(RegistryModule.MACHINE, keys -> read.apply(new RegistryView(keys)));
     }
 
     @Override
     public @Nullable Check check(CheckId id) {
-        Registered<Check> check = view().check(id);
-        return check == null ? null : check.value();
+        return read(view -> Optional.ofNullable(view.check(id)))
+                .map(Registered::value)
+                .orElse(null);
     }
 
     @Override
     public CheckResult alias(Check check) {
+        return read(view -> alias(view, check));
+    }
+
+    private static CheckResult alias(RegistryView view, Check check) {
         String target = check.definition().target();
         int slash = target.indexOf('/');
         String node = slash <= 0 ? check.id().node() : target.substring(0, slash);
         String instance = target.substring(slash + 1);
-        Health health = instance.isEmpty() ? nodeHealth(node) : instanceHealth(new InstanceId(node, instance));
+        Health health =
+                instance.isEmpty() ? nodeHealth(view, node) : instanceHealth(view, new InstanceId(node, instance));
         return new CheckResult(
                 health == null ? Health.CRITICAL : health,
                 "The health of " + node + "/" + instance + (health == null ? ", which does not exist" : ""));
     }
 
-    private @Nullable Health instanceHealth(InstanceId id) {
-        Registered<ServiceInstance> instance = view().instance(id);
+    private static @Nullable Health instanceHealth(RegistryView view, InstanceId id) {
+        Registered<ServiceInstance> instance = view.instance(id);
         return instance == null ? null : instance.value().health();
     }
 
-    private @Nullable Health nodeHealth(String node) {
-        RegistryView view = view();
+    private static @Nullable Health nodeHealth(RegistryView view, String node) {
         if (view.node(node) == null) {
             return null;
         }
@@ -62,8 +68,7 @@ record MemberCheckRegistry(Member member) implements CheckRegistry {
         write(new RegistryOperation.ReportHealth(id, health, output));
     }
 
-    /// Writes with all permissions, as no client asked for it.
-    void write(RegistryOperation operation) {
-        member.write(RegistryRequest.of(operation).command().onBehalfOf(Caller.of(User.ROOT)), _ -> {});
+    CompletableFuture<?> write(RegistryOperation operation) {
+        return context.write(RegistryModule.MACHINE, RegistryRequest.of(operation));
     }
 }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.TreeSet;
 
 /// Finds out what has to change in a copy so that it equals its source, as [RegistryExport] describes
-/// that. Nothing is written for what is equal already. Used by one thread.
+/// that. Nothing is written for what is equal already. Used by one thread at a time.
 public final class CopyComparison {
     static final Comparator<InstanceId> BY_NAME =
             Comparator.comparing(InstanceId::node).thenComparing(InstanceId::name);

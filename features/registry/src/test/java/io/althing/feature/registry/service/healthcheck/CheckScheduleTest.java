@@ -1,42 +1,38 @@
 package io.althing.feature.registry.service.healthcheck;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.althing.feature.registry.service.healthcheck.probe.CheckResult;
-import io.althing.feature.registry.service.healthcheck.probe.CheckRunner;
 import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.CheckDefinition;
 import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.CheckKind;
 import io.althing.feature.registry.state.model.Health;
-import io.althing.platform.TargetNetworks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class CheckScheduleTest {
     /// Runs tasks when the test says so.
-    private static final class ManualTimers extends ScheduledThreadPoolExecutor {
+    private static final class ManualTimers implements CheckSchedule.Timers {
         private final List<Runnable> tasks = new ArrayList<>();
         private final List<Duration> delays = new ArrayList<>();
 
-        private ManualTimers() {
-            super(0);
+        @Override
+        public long nanoTime() {
+            return 0;
         }
 
         @Override
-        public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+        public void schedule(long delayNanos, Runnable task) {
             tasks.add(task);
-            delays.add(Duration.of(delay, unit.toChronoUnit()));
-            return null;
+            delays.add(Duration.ofNanos(delayNanos));
         }
 
         private void runAll() {
@@ -53,9 +49,13 @@ class CheckScheduleTest {
         private final List<String> reports = new ArrayList<>();
         private Health health = Health.PASSING;
         private String output = "a";
+        private boolean isClosed;
 
         @Override
         public Check check(CheckId id) {
+            if (isClosed) {
+                throw new IllegalStateException("closed");
+            }
             return checks.get(id.name());
         }
 
@@ -74,15 +74,7 @@ class CheckScheduleTest {
 
     private final ManualTimers timers = new ManualTimers();
     private final Registry registry = new Registry();
-    private final CheckRunner runner = new CheckRunner(TargetNetworks.NONE, 1);
-    private final CheckSchedule schedule = new CheckSchedule(registry, runner, timers);
-
-    @AfterEach
-    void close() {
-        schedule.close();
-        runner.close();
-        timers.shutdownNow();
-    }
+    private final CheckSchedule schedule = new CheckSchedule(registry, (_, _) -> {}, timers, new SplittableRandom(1));
 
     private void add(String name) {
         var definition = new CheckDefinition(
@@ -136,6 +128,17 @@ class CheckScheduleTest {
         add("a");
         schedule.setChecks(registry.checks.values());
         assertThat(timers.tasks).hasSize(1);
+    }
+
+    @Test
+    void aReadThatFailsDoesNotEndTheCheck() {
+        add("a");
+        schedule.setChecks(registry.checks.values());
+        registry.isClosed = true;
+        assertThatIllegalStateException().isThrownBy(timers::runAll);
+        registry.isClosed = false;
+        timers.runAll();
+        assertThat(registry.reports).containsExactly("a PASSING a");
     }
 
     @Test

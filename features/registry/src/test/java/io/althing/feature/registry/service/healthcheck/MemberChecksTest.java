@@ -3,6 +3,7 @@ package io.althing.feature.registry.service.healthcheck;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.althing.feature.registry.service.healthcheck.probe.CheckRunner;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
@@ -44,7 +45,7 @@ class MemberChecksTest {
 
     private final SoloMember member = new SoloMember();
     private final ProtocolContext context = new ProtocolContext(member, TestOptions.DEFAULT);
-    private final MemberChecks memberChecks = new MemberChecks(context, TargetNetworks.parse("127.0.0.1"));
+    private final CheckMetrics checkMetrics = new CheckMetrics();
     private final AtomicInteger requests = new AtomicInteger();
     private volatile int status = 200;
     private HttpServer server;
@@ -58,11 +59,15 @@ class MemberChecksTest {
             exchange.close();
         });
         server.start();
+        var runner =
+                new CheckRunner(TargetNetworks.parse("127.0.0.1"), MemberChecks.RUNS_MAX, context.outboundThreads());
+        context.provide(CheckProbes.class, runner::run);
+        context.provide(CheckMetrics.class, checkMetrics);
+        context.controllers().start("registry", List.of(CheckRunnerLease.SPEC, MemberChecks.SPEC));
     }
 
     @AfterEach
     void stop() throws IOException {
-        memberChecks.close();
         server.stop(0);
         context.close();
         member.close();
@@ -123,7 +128,7 @@ class MemberChecksTest {
 
     private boolean runs(int checks) {
         var metrics = new PrometheusText();
-        memberChecks.writeMetrics(metrics);
+        checkMetrics.writeMetrics(metrics);
         return metrics.toString().contains("\nalthing_health_checks " + checks + "\n");
     }
 

@@ -3,6 +3,7 @@ package io.althing.feature.registry.service.healthcheck.probe;
 import io.althing.feature.registry.state.model.CheckDefinition;
 import io.althing.feature.registry.state.model.CheckKind;
 import io.althing.feature.registry.state.model.Loopback;
+import io.althing.platform.OutboundThreads;
 import io.althing.platform.TargetNetworks;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.codec.http.HttpClientCodec;
@@ -19,18 +20,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Runs health checks, each on a virtual thread. Any thread.
-public final class CheckRunner implements AutoCloseable {
+public final class CheckRunner {
     /// In each request of an HTTP check, whatever its definition says.
     public static final String HEADER = "X-Althing-Health-Check";
 
@@ -45,33 +43,23 @@ public final class CheckRunner implements AutoCloseable {
     /// For the first line and for the headers of a response.
     private static final int HEAD_BYTES_MAX = 64 << 10;
 
-    private static final int LOOKUPS_MAX = 64;
-    private static final long CLOSE_SECONDS = 5;
-
     private final TargetNetworks networks;
     private final Function<String, List<String>> commands;
     private final Semaphore permits;
-    private final Connections connections = new Connections();
+    private final OutboundThreads threads;
     private final TlsClients tlsClients = new TlsClients();
-    private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
-            Thread.ofVirtual().name("health-check-", 0).factory());
-
-    /// A look-up of a name keeps the carrier of a virtual thread busy, maybe for seconds.
-    private final ExecutorService lookups = Executors.newFixedThreadPool(
-            LOOKUPS_MAX,
-            Thread.ofPlatform().daemon().name("health-check-dns-", 0).factory());
-
-    private final LongAdder runs = new LongAdder();
 
     /// A runner that runs no scripts.
-    public CheckRunner(TargetNetworks networks, int runsMax) {
-        this(networks, _ -> List.of(), runsMax);
+    public CheckRunner(TargetNetworks networks, int runsMax, OutboundThreads threads) {
+        this(networks, _ -> List.of(), runsMax, threads);
     }
 
     /// @param commands gives the program and the arguments for the target of a script; empty for none.
     ///     They must not come from the registry, whose clients could then run any program here
     /// @param runsMax most checks that run at the same time; others wait
-    public CheckRunner(TargetNetworks networks, Function<String, List<String>> commands, int runsMax) {
+    public CheckRunner(
+            TargetNetworks networks, Function<String, List<String>> commands, int runsMax, OutboundThreads threads) {
+        this.threads = threads;
         this.networks = networks;
         this.commands = commands;
         this.permits = new Semaphore(runsMax, true);
@@ -79,21 +67,20 @@ public final class CheckRunner implements AutoCloseable {
 
     /// Runs a check once, of a kind that connects to a target or runs a script.
     ///
-    /// @param reply called once, on a virtual thread; never after [#close]
+    /// @param reply called once, on a virtual thread; not for a run that the closing of the threads ends
     public void run(CheckDefinition definition, Consumer<CheckResult> reply) {
-        threads.execute(() -> {
+        threads.tasks().execute(() -> {
             try {
                 permits.acquire();
                 CheckResult result;
-                runs.increment();
                 try {
                     result = result(definition).shortened(definition.outputBytesMax());
                 } finally {
                     permits.release();
                 }
                 reply.accept(result);
-            } catch (InterruptedException _) {
-                // Closed.
+            } catch (InterruptedException | RejectedExecutionException _) {
+                // The threads are closed.
                 Thread.currentThread().interrupt();
             }
         });
@@ -136,7 +123,7 @@ public final class CheckRunner implements AutoCloseable {
                     throw new IOException(
                             "only an agent with --enable-script-checks runs a script, if it was registered there");
                 }
-                yield ScriptProbe.run(command, timeout);
+                yield ScriptProbe.run(command, timeout, threads.tasks());
             }
             case UDP -> {
                 Target target = Target.parse(definition.target());
@@ -197,10 +184,9 @@ public final class CheckRunner implements AutoCloseable {
     private List<InetAddress> resolve(Target target, long deadlineNanos)
             throws IOException, InterruptedException, TimeoutException {
         try {
-            return lookups.submit(() -> networks.resolveAll(target.host()))
+            return threads.lookups()
+                    .submit(() -> networks.resolveAll(target.host()))
                     .get(remaining(deadlineNanos).toNanos(), TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException _) {
-            throw new InterruptedException("closed");
         } catch (ExecutionException e) {
             throw new IOException(
                     e.getCause() == null ? e.getMessage() : e.getCause().getMessage(), e);
@@ -229,7 +215,7 @@ public final class CheckRunner implements AutoCloseable {
             List<ChannelHandler> handlers = codecs(definition, target);
             handlers.add(probe.apply(result));
             try {
-                return connections.exchange(address, remaining(deadlineNanos), result, handlers);
+                return Connections.exchange(threads.eventLoop(), address, remaining(deadlineNanos), result, handlers);
             } catch (ConnectException e) {
                 if (!addresses.hasNext()) {
                     throw e;
@@ -250,24 +236,5 @@ public final class CheckRunner implements AutoCloseable {
             handlers.add(new HttpClientCodec(HEAD_BYTES_MAX, HEAD_BYTES_MAX, CheckResult.OUTPUT_BYTES_MAX));
         }
         return handlers;
-    }
-
-    /// How many runs have begun.
-    public long runCount() {
-        return runs.sum();
-    }
-
-    /// Ends all runs without a reply, and waits up to five seconds for that: the process of a script shares the
-    /// sockets of this one while it starts, so a port that is closed meanwhile would not be free.
-    @Override
-    public void close() {
-        threads.shutdownNow();
-        lookups.shutdownNow();
-        connections.close();
-        try {
-            threads.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

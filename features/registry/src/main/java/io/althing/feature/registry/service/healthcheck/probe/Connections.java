@@ -9,11 +9,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.DecoderException;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -25,15 +22,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /// TCP connections of checks, one for each run.
-final class Connections implements AutoCloseable {
-    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("health-checks", true), NioIoHandler.newFactory());
+final class Connections {
+    private Connections() {}
 
     /// Connects, and waits until a handler has completed the result.
     ///
     /// @param handlers for the connection, in the order in which they receive data
     /// @throws ConnectException if no connection was made
-    CheckResult exchange(
+    static CheckResult exchange(
+            EventLoopGroup loops,
             InetSocketAddress address,
             Duration timeout,
             CompletableFuture<CheckResult> result,
@@ -88,10 +85,5 @@ final class Connections implements AutoCloseable {
         public void channelInactive(ChannelHandlerContext context) {
             result.completeExceptionally(new IOException("the connection was closed without a response"));
         }
-    }
-
-    @Override
-    public void close() {
-        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 }

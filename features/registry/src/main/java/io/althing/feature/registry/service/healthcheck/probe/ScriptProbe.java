@@ -7,6 +7,8 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -16,18 +18,22 @@ final class ScriptProbe {
 
     private ScriptProbe() {}
 
-    static CheckResult run(List<String> command, Duration timeout)
+    static CheckResult run(List<String> command, Duration timeout, ExecutorService threads)
             throws IOException, InterruptedException, TimeoutException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();
         var output = new ByteArrayOutputStream();
-        Thread reader = Thread.startVirtualThread(() -> read(process.getInputStream(), output));
         try {
+            var isRead = new CountDownLatch(1);
+            threads.execute(() -> {
+                read(process.getInputStream(), output);
+                isRead.countDown();
+            });
             if (!process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 throw new TimeoutException();
             }
             // A process that the script left behind may keep its output open.
-            reader.join(OUTPUT_WAIT_MAX);
+            isRead.await(OUTPUT_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
         } finally {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();

@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.althing.feature.registry.state.model.CheckDefinition;
 import io.althing.feature.registry.state.model.CheckKind;
 import io.althing.feature.registry.state.model.Health;
+import io.althing.platform.OutboundThreads;
 import io.althing.platform.TargetNetworks;
 import io.grpc.Server;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -38,12 +39,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CheckRunnerTest {
+    private final OutboundThreads threads = new OutboundThreads();
     private final CheckRunner runner =
-            new CheckRunner(TargetNetworks.parse("127.0.0.0/8"), line -> List.of("sh", "-c", line), 10);
+            new CheckRunner(TargetNetworks.parse("127.0.0.0/8"), line -> List.of("sh", "-c", line), 10, threads);
 
     @AfterEach
     void close() {
-        runner.close();
+        threads.close();
     }
 
     private static CheckDefinition definition(CheckKind kind, String target, Map<String, String> options) {
@@ -228,11 +230,10 @@ class CheckRunnerTest {
         CheckResult loud = run(CheckKind.SCRIPT, "head -c 1000000 /dev/zero | tr '\\0' a; exit 2");
         assertThat(loud.health()).isEqualTo(Health.CRITICAL);
         assertThat(loud.output()).hasSize(4096);
-        try (var member = new CheckRunner(TargetNetworks.NONE, 1)) {
-            var result = new CompletableFuture<CheckResult>();
-            member.run(definition(CheckKind.SCRIPT, "true", Map.of()), result::complete);
-            assertThat(result.get(10, TimeUnit.SECONDS).output()).startsWith("only an agent");
-        }
+        var member = new CheckRunner(TargetNetworks.NONE, 1, threads);
+        var result = new CompletableFuture<CheckResult>();
+        member.run(definition(CheckKind.SCRIPT, "true", Map.of()), result::complete);
+        assertThat(result.get(10, TimeUnit.SECONDS).output()).startsWith("only an agent");
     }
 
     @Test
@@ -313,11 +314,12 @@ class CheckRunnerTest {
                     }
                     return List.of("true");
                 },
-                1);
+                1,
+                threads);
         scripts.run(definition(CheckKind.SCRIPT, "any", Map.of()), _ -> {});
         Thread run = starting.get(60, TimeUnit.SECONDS);
 
-        scripts.close();
+        threads.close();
 
         assertThat(run.getStackTrace()).noneMatch(frame -> frame.getMethodName().equals("result"));
     }

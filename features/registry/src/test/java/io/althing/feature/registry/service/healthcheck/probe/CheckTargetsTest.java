@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.althing.feature.registry.state.model.CheckDefinition;
 import io.althing.feature.registry.state.model.CheckKind;
 import io.althing.feature.registry.state.model.Health;
+import io.althing.platform.OutboundThreads;
 import io.althing.platform.TargetNetworks;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,7 +24,8 @@ import org.junit.jupiter.api.Test;
 
 /// Targets and responses with which a check passes on Consul.
 class CheckTargetsTest {
-    private static final CheckRunner RUNNER = new CheckRunner(TargetNetworks.parse("127.0.0.1"), 10);
+    private static final OutboundThreads THREADS = new OutboundThreads();
+    private static final CheckRunner RUNNER = new CheckRunner(TargetNetworks.parse("127.0.0.1"), 10, THREADS);
 
     /// `ann:s3cret/@` in base64.
     private static final String BASIC = "Basic YW5uOnMzY3JldC9A";
@@ -65,7 +67,7 @@ class CheckTargetsTest {
 
     @AfterAll
     static void stop() {
-        RUNNER.close();
+        THREADS.close();
         server.stop(0);
     }
 
@@ -95,7 +97,8 @@ class CheckTargetsTest {
     /// No machine resolves such a name without configuration, so the test ends at the look-up.
     @Test
     void aHostMayHaveAnUnderscore() throws Exception {
-        try (var nowhere = new CheckRunner(TargetNetworks.NONE, 1)) {
+        try (var threads = new OutboundThreads()) {
+            var nowhere = new CheckRunner(TargetNetworks.NONE, 1, threads);
             var result = new CompletableFuture<CheckResult>();
             Duration time = Duration.ofSeconds(30);
             nowhere.run(

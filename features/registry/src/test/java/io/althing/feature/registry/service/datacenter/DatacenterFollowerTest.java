@@ -3,6 +3,7 @@ package io.althing.feature.registry.service.datacenter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.althing.api.v1.ReadRegistryRequest;
 import io.althing.api.v1.ReadRegistryResponse;
 import io.althing.client.error.UnavailableException;
 import io.althing.feature.registry.state.RegistryOperation;
@@ -11,30 +12,69 @@ import io.althing.feature.registry.state.datacenter.Datacenter;
 import io.althing.feature.registry.state.datacenter.DatacentersView;
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.feature.registry.state.model.Node;
-import io.althing.node.Member;
-import io.althing.testkit.AlthingTest;
-import io.althing.testkit.TestCluster;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.SoloMember;
+import io.althing.platform.TestOptions;
+import io.althing.platform.controller.Controller;
+import io.althing.platform.controller.ControllerContext;
+import io.althing.platform.controller.ControllerSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Follows a source that the test makes up.
-@AlthingTest
 class DatacenterFollowerTest {
-    private Member member;
+    private final SoloMember member = new SoloMember();
+    private final ProtocolContext protocols = new ProtocolContext(member, TestOptions.DEFAULT);
+    private final CompletableFuture<ControllerContext> context = new CompletableFuture<>();
 
     @BeforeEach
-    void connect(TestCluster cluster) {
-        member = cluster.member(0);
+    void start() {
+        protocols.controllers().start("test", List.of(ControllerSpec.atEveryMember("test", created -> {
+            context.complete(created);
+            return _ -> Controller.next(Controller.IDLE);
+        })));
     }
 
-    private DatacenterFollower follower(String name, DatacenterFollower.Source source) {
-        return new DatacenterFollower(name, member, source);
+    @AfterEach
+    void stop() {
+        protocols.close();
+        member.close();
+    }
+
+    /// Steps that the test waits for.
+    private interface Steps {
+        long step();
+    }
+
+    private long onScheduler(Supplier<CompletionStage<Long>> work) {
+        return CompletableFuture.supplyAsync(work, context.join())
+                .thenCompose(Function.identity())
+                .orTimeout(30, TimeUnit.SECONDS)
+                .join();
+    }
+
+    private Steps follower(String name, Function<ReadRegistryRequest, ReadRegistryResponse> source) {
+        var follower = new DatacenterFollower(
+                name,
+                context.join(),
+                request -> CompletableFuture.supplyAsync(() -> source.apply(request), protocols.blockingExecutor()));
+        return () -> onScheduler(follower::step);
+    }
+
+    private void remove(List<String> followed, Duration kept) {
+        onScheduler(() -> new DatacenterRemoval(context.join(), followed, kept)
+                .reconcile(context.join().nowMillis()));
     }
 
     private Datacenter find(String name) {
@@ -62,7 +102,7 @@ class DatacenterFollowerTest {
     }
 
     @Test
-    void aListInPagesReplacesTheCopy() throws InterruptedException {
+    void aListInPagesReplacesTheCopy() {
         follower("paged", _ -> response("paged", "old", "kept").setIsList(true).build())
                 .step();
         assertThat(nodes("paged")).containsExactly("kept", "old");
@@ -83,7 +123,7 @@ class DatacenterFollowerTest {
 
     /// So that the source can send a new list when they change.
     @Test
-    void theSourceLearnsWithWhichPermissionsTheListWasRead() throws InterruptedException {
+    void theSourceLearnsWithWhichPermissionsTheListWasRead() {
         var known = new ArrayList<Long>();
         var follower = follower("allowed", request -> {
             known.add(request.getKnownPermissions());
@@ -96,16 +136,12 @@ class DatacenterFollowerTest {
 
     /// Otherwise entries that the source has deleted since would stay in the copy for ever.
     @Test
-    void aFormerLeaderDoesNotTakeBackWhatTheNextOneHasWritten() throws InterruptedException {
+    void aFormerLeaderDoesNotTakeBackWhatTheNextOneHasWritten() {
         follower("moved", _ -> response("moved", "n1").build()).step();
         var next =
                 follower("moved", _ -> response("moved", "n2").setRevision(11).build());
         var former = follower("moved", _ -> {
-            try {
-                next.step();
-            } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-            }
+            next.step();
             return response("moved", "n1", "outdated").setRevision(10).build();
         });
         former.step();
@@ -115,7 +151,7 @@ class DatacenterFollowerTest {
 
     /// Its nodes on the first pages would be deleted otherwise.
     @Test
-    void aListBeginsAnewIfAnotherClusterIsThere() throws InterruptedException {
+    void aListBeginsAnewIfAnotherClusterIsThere() {
         var follower = follower("swapped", request -> {
             var page =
                     response("swapped", request.hasAfter() ? "last" : "first").setIsList(true);
@@ -132,14 +168,14 @@ class DatacenterFollowerTest {
 
     /// For example links of Consul's sessions.
     @Test
-    void changesOfWhatIsNotCopiedDoNotKeepItBusy() throws InterruptedException {
+    void changesOfWhatIsNotCopiedDoNotKeepItBusy() {
         follower("busy", _ -> response("busy", "n1").build()).step();
         var follower = follower("busy", _ -> response("busy").setRevision(10).build());
         assertThat(follower.step()).isPositive();
     }
 
     @Test
-    void nothingIsWrittenWhileNothingChanges() throws InterruptedException {
+    void nothingIsWrittenWhileNothingChanges() {
         var follower = follower("quiet", _ -> response("quiet", "n1").build());
         follower.step();
         long revision = new DatacentersView(member.store()).find("quiet").changeRevision();
@@ -149,13 +185,13 @@ class DatacenterFollowerTest {
     }
 
     @Test
-    void anEntryThatIsRefusedHereDoesNotStopTheOthers() throws InterruptedException {
+    void anEntryThatIsRefusedHereDoesNotStopTheOthers() {
         follower("mixed", _ -> response("mixed", "a", "b\nb", "c").build()).step();
         assertThat(nodes("mixed")).containsExactly("a", "c");
     }
 
     @Test
-    void aProblemIsNotedAndTheCopyStays() throws InterruptedException {
+    void aProblemIsNotedAndTheCopyStays() {
         follower("far", _ -> response("far", "n1").build()).step();
         follower("far", _ -> {
                     throw new UnavailableException("no member responds", null);
@@ -168,7 +204,7 @@ class DatacenterFollowerTest {
     }
 
     @Test
-    void aWrongClusterIsRefused() throws InterruptedException {
+    void aWrongClusterIsRefused() {
         follower("dc7", _ -> response("dc8", "n1").build()).step();
         assertThat(find("dc7").problem()).contains("the cluster there is the data centre dc8");
         long own = member.status().clusterId();
@@ -178,13 +214,13 @@ class DatacenterFollowerTest {
     }
 
     @Test
-    void aDatacenterThatIsNotFollowedAnyMoreIsRemoved() throws InterruptedException {
+    void aDatacenterThatIsNotFollowedAnyMoreIsRemoved() {
         follower("past", _ -> response("past", "n1").build()).step();
-        new DatacenterRemoval(member, Set.of(), Duration.ofHours(1)).run();
+        remove(List.of(), Duration.ofHours(1));
         assertThat(nodes("past")).containsExactly("n1");
-        new DatacenterRemoval(member, Set.of("past"), Duration.ofMillis(-1)).run();
+        remove(List.of("past"), Duration.ofMillis(-1));
         assertThat(nodes("past")).containsExactly("n1");
-        new DatacenterRemoval(member, Set.of(), Duration.ofMillis(-1)).run();
+        remove(List.of(), Duration.ofMillis(-1));
         assertThat(new DatacentersView(member.store()).find("past")).isNull();
         assertThat(nodes("past")).isEmpty();
     }
