@@ -1,12 +1,14 @@
 package io.althing.platform.grpc;
 
 import io.althing.node.Outcome;
+import io.althing.node.metrics.LogThrottle;
 import io.althing.platform.state.Refusal;
 import io.althing.platform.state.RefusalException;
 import io.althing.store.command.CommandResult.Failure;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,11 @@ public final class GrpcErrors {
 
     private static final Metadata.Key<String> REASON =
             Metadata.Key.of("althing-reason", Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final System.Logger LOG = System.getLogger(GrpcErrors.class.getName());
+
+    /// Guarded by itself.
+    private static final LogThrottle DEFECTS = new LogThrottle();
 
     private GrpcErrors() {}
 
@@ -57,8 +64,22 @@ public final class GrpcErrors {
             case StatusRuntimeException known -> known;
             case RefusalException refused -> of(refused.refusal());
             case IllegalArgumentException invalid -> error(Status.INVALID_ARGUMENT, "althing: " + invalid.getMessage());
-            default -> Status.INTERNAL.withCause(failure).asRuntimeException();
+            case CancellationException _ -> of(Failure.CANCELLED);
+            default -> defect(failure);
         };
+    }
+
+    /// The client learns nothing of the cause, so the log has it.
+    private static StatusRuntimeException defect(Throwable failure) {
+        synchronized (DEFECTS) {
+            if (DEFECTS.admit(failure.getClass().getName(), System.nanoTime()) >= 0) {
+                LOG.log(System.Logger.Level.ERROR, "event=request_defect", failure);
+            }
+        }
+        return Status.INTERNAL
+                .withDescription("althing: the member has failed to serve this request: see request_defect in its log")
+                .withCause(failure)
+                .asRuntimeException();
     }
 
     public static StatusRuntimeException of(Refusal refusal) {

@@ -37,8 +37,9 @@ public final class ModuleRequests {
         member.write(command, outcome -> {
             try {
                 future.complete(result.apply(resultOf(outcome)));
-            } catch (StatusRuntimeException e) {
-                future.completeExceptionally(e);
+            } catch (RuntimeException e) {
+                // This is the thread that applies the log, where an exception would stop the member.
+                future.completeExceptionally(GrpcErrors.of(e));
             }
         });
         return future;

@@ -112,7 +112,7 @@ class ArchitectureRulesTest {
                 Map.entry("spring", "client"),
                 Map.entry("kafka", "client"),
                 Map.entry("examples", "client"),
-                Map.entry("example.todo", "platform store node"),
+                Map.entry("example.todo", "platform api store"),
                 Map.entry("example.transfer", "client testkit chaos"),
                 Map.entry("testkit", "client server platform node raft store feature.coordination"),
                 Map.entry("bench", "api client feature.messaging store testkit"),

@@ -17,11 +17,6 @@ public interface Workspace extends KeyspaceView {
     /// clock is behind. It is 0 only in a test that applies commands without a time.
     long timeMillis();
 
-    /// As [#timeMillis()], but `sentMillis` instead of 0.
-    default long timeMillis(long sentMillis) {
-        return timeMillis() == 0 ? sentMillis : timeMillis();
-    }
-
     default void put(Bytes key, Bytes value) {
         put(key, value, 0);
     }
