@@ -2,7 +2,6 @@ package io.althing.platform.controller;
 
 import io.althing.node.environment.Cancellable;
 import io.althing.platform.controller.ControllerSpec.Placement;
-import io.althing.store.StoreView;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -112,7 +111,7 @@ final class ControlLoop {
         if (!isNeeded) {
             return CompletableFuture.completedFuture(true);
         }
-        return context.<StoreView>ask(environment.member()::awaitLinearizable).thenApply(_ -> isInTerm.getAsBoolean());
+        return context.catchUp().thenApply(_ -> isInTerm.getAsBoolean());
     }
 
     private void end(long nextMillis) {

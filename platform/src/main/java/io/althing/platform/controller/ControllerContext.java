@@ -9,6 +9,7 @@ import io.althing.platform.grpc.ModuleRequests;
 import io.althing.platform.read.ChangeFeed;
 import io.althing.platform.read.OwnState;
 import io.althing.platform.state.TypedStateMachine;
+import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import io.althing.store.command.ModuleResponse;
@@ -102,6 +103,12 @@ public final class ControllerContext implements Executor {
                 health.leaderId() == 0
                         ? new Outcome.Unavailable<>(Outcome.Reason.NO_LEADER, true)
                         : new Outcome.Answered<>(health))));
+    }
+
+    /// Completes once this member has applied all that was committed before this call, which a majority
+    /// must confirm. The next [#read] is then linearizable.
+    public CompletableFuture<?> catchUp() {
+        return this.<StoreView>ask(member()::awaitLinearizable);
     }
 
     /// Wakes the controller after each change of a range, until it is closed.

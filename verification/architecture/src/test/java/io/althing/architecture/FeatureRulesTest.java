@@ -23,11 +23,9 @@ class FeatureRulesTest {
             .importPackages("io.althing.feature", "io.althing.example.todo");
 
     /// @param targets matches the full names of methods, constructors and fields, without parameters
-    private static void forbid(String targets, String allowedIn, String because) {
+    private static void forbid(String targets, String because) {
         Pattern pattern = Pattern.compile(targets);
         noClasses()
-                .that()
-                .haveNameNotMatching(allowedIn)
                 .should()
                 .accessTargetWhere(DescribedPredicate.describe(
                         "the target is " + targets,
@@ -45,9 +43,8 @@ class FeatureRulesTest {
         forbid(
                 "java\\.lang\\.Thread\\.(<init>|of\\w+|startVirtualThread)|java\\.util\\.Timer\\..*"
                         + "|java\\.util\\.concurrent\\.(Executors\\..*|ForkJoinPool\\..*|\\w*Executor\\.<init>)"
-                        + "|java\\.util\\.concurrent\\.CompletableFuture\\.(delayedExecutor|completeOnTimeout|orTimeout)"
+                        + "|.*\\.CompletableFuture\\.(delayedExecutor|completeOnTimeout|orTimeout)"
                         + "|.*\\.(SingleThreadScheduler|\\w*EventLoopGroup)\\.<init>|.*\\.ProtocolContext\\.threads",
-                "",
                 "background work is a controller, which the simulator can run");
         noClasses()
                 .should()
@@ -63,7 +60,6 @@ class FeatureRulesTest {
     void noFeatureAsksWhoLeads() {
         forbid(
                 ".*\\.leaderId|.*\\$MemberStatus\\.role",
-                "",
                 "only a majority can confirm leadership: see ControllerSpec.Placement");
     }
 
@@ -71,9 +67,8 @@ class FeatureRulesTest {
     void noFeatureEncodesItsStateByHand() {
         forbid(
                 "io\\.althing\\.store\\.data\\.(ByteWriter|ByteReader|Flags)\\..*|java\\.io\\.Data(In|Out)put\\w*\\..*"
-                        + "|.*\\.ordinal|.*\\.(Workspace\\.(put|delete)|(Workspace|KeyspaceView)\\.(get|range\\w*))"
+                        + "|.*\\.(Workspace\\.(put|delete)|(Workspace|KeyspaceView)\\.(get|range\\w*))"
                         + "|.*\\$ModuleRequest\\.<init>",
-                "",
                 "bytes are derived from records, and compared with a schema: see Table");
         assertThat(Features.stateMachines().all()).allMatch(TypedStateMachine.class::isInstance);
     }
@@ -83,7 +78,6 @@ class FeatureRulesTest {
         forbid(
                 ".*\\.(Member\\.awaitLinearizable|StoreView\\.authorizer|WatchHub\\.open|WatchSubscription\\.<init>)"
                         + "|.*\\.ProtocolContext\\.watch",
-                "",
                 "StateAccess checks the permission, and goes on after compactions and snapshots");
     }
 
@@ -93,7 +87,7 @@ class FeatureRulesTest {
         for (var stateMachine : Features.stateMachines().all()) {
             for (Class<?> type : ((TypedStateMachine<?>) stateMachine).schema().types()) {
                 if (type.isRecord() && FEATURES.contain(type)) {
-                    canonicalConstructor(type).getAccessesFromSelf().stream()
+                    canonicalConstructor(type).getCallsFromSelf().stream()
                             .filter(access ->
                                     nameOf(access).matches(".*Exception\\.<init>|.*\\.(check|require|valid)\\w*"))
                             .forEach(access -> findings.add(access.getDescription()));

@@ -50,8 +50,8 @@ class StoredFormatTest {
                             .toList());
         } else {
             assertThat(current.equals(committed) && level == FeatureLevel.NEWEST)
-                    .as(
-                            "the change is compatible; record it with ./althing test --only StoredFormatTest -Dschema.rewrite=true")
+                    .as("the change is compatible; record it with"
+                            + " ./althing test --only StoredFormatTest -Dschema.rewrite=true")
                     .isTrue();
         }
     }

@@ -9,7 +9,6 @@ import io.althing.feature.messaging.state.model.DueChecks;
 import io.althing.feature.messaging.state.model.PreparedMessage;
 import io.althing.platform.controller.Controller;
 import io.althing.platform.controller.ControllerContext;
-import io.althing.store.StoreView;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +50,7 @@ public final class SenderChecks implements Controller {
 
     @Override
     public CompletionStage<Long> reconcile(long nowMillis) {
-        return context.<StoreView>ask(context.member()::awaitLinearizable).handle((_, failure) -> {
+        return context.catchUp().handle((_, failure) -> {
             if (failure == null) {
                 askDue(context.nowMillis());
             }
