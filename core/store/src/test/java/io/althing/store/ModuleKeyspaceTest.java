@@ -89,13 +89,12 @@ class ModuleKeyspaceTest {
         assertThat(pairs(module)).containsExactly("a=1", "b=2", "c=3", "d=4");
     }
 
-    /// Whatever the clock of the member shows that has sent the request.
     @Test
     void modulesSeeTheTimeOfTheLogWhichNeverGoesBack() {
-        apply(ON_DISK.request("time t 7"));
-        assertThat(pairs(ON_DISK)).as("the log has no time yet").containsExactly("t=7");
+        apply(ON_DISK.request("time t"));
+        assertThat(pairs(ON_DISK)).as("the log has no time yet").containsExactly("t=0");
         for (long timeMillis : List.of(1_000, 900, 0)) {
-            store.apply(1, ++index, timeMillis, List.of(ON_DISK.request("time t " + 3 * timeMillis)));
+            store.apply(1, ++index, timeMillis, List.of(ON_DISK.request("time t")));
             store.publish();
             assertThat(pairs(ON_DISK)).containsExactly("t=1000");
             restart();

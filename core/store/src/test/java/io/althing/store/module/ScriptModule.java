@@ -32,8 +32,7 @@ public record ScriptModule(int number, String name, KeyspaceOptions keyspaceOpti
                     keys.put(
                             Bytes.utf8(words[1]),
                             Bytes.utf8("" + keys.grantLease(Duration.ofMillis(Long.parseLong(words[2])))));
-                case "time" ->
-                    keys.put(Bytes.utf8(words[1]), Bytes.utf8("" + keys.timeMillis(Long.parseLong(words[2]))));
+                case "time" -> keys.put(Bytes.utf8(words[1]), Bytes.utf8("" + keys.timeMillis()));
                 case "end" -> keys.endLease(Long.parseLong(words[1]));
                 case "save" -> savepoint = keys.savepoint();
                 case "undo" -> savepoint.run();
