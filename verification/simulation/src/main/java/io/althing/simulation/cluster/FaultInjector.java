@@ -293,7 +293,7 @@ public final class FaultInjector {
         }
         List.of(one, other).forEach(each -> each.crash(CrashPolicy.ALL));
         say("swaps the disks of m" + one.id.value() + " and m" + other.id.value() + ", and back");
-        one.startOnSwappedDisks(other, new SimMember.StartConditions(1, MILLI));
+        one.startOnSwappedDisks(other, new SimMember.StartConditions(1, MILLI, false));
         return true;
     }
 

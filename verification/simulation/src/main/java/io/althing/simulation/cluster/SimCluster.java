@@ -142,7 +142,7 @@ public final class SimCluster {
         double drift = (random.nextDouble() * 2 - 1) * simConditions.clockDrift();
         // Some disks are slower than others.
         long diskNanos = simConditions.diskNanos() * (1 + random.nextInt(8)) / 4 + 1;
-        member.start(new SimMember.StartConditions(1 + drift, diskNanos));
+        member.start(new SimMember.StartConditions(1 + drift, diskNanos, simConditions.controllers()));
     }
 
     /// All running or startable members of the leader's configuration; empty without a leader.

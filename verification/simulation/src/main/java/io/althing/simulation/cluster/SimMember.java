@@ -37,7 +37,8 @@ public final class SimMember {
     ///
     /// @param clockRate how fast its clock runs
     /// @param diskNanos the longest duration of a disk operation
-    public record StartConditions(double clockRate, long diskNanos) {}
+    /// @param controllers whether it runs the controllers of features
+    public record StartConditions(double clockRate, long diskNanos, boolean controllers) {}
 
     /// Supplies simulated I/O to the production code of a member.
     public interface Provider {
@@ -160,7 +161,7 @@ public final class SimMember {
                 new NodeMetrics(Long.MAX_VALUE),
                 Features.stateMachines());
         next.attempt(() -> begin(environment));
-        if (isUp()) {
+        if (isUp() && startConditions.controllers) {
             startControllers(next);
         }
     }

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Scripts as text: lines `name value` for conditions, and lines `at <nanoseconds> <fault> <member>
 /// <amount>` for faults. Lines that begin with `#` are comments.
@@ -134,6 +135,9 @@ public final class ScriptText {
             return conditions(component.getName() + "-", LinkConditions.class, values);
         }
         String name = prefix + component.getName();
+        if (type.equals(boolean.class)) {
+            return isOn(name, values.remove(name));
+        }
         String value = LATEST.contains(name) ? values.getOrDefault(name, "0") : take(values, name);
         values.remove(name);
         try {
@@ -144,5 +148,13 @@ public final class ScriptText {
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException("the condition " + name + " is not a number: " + value, e);
         }
+    }
+
+    /// A switch is on unless the script turns it off.
+    private static boolean isOn(String name, @Nullable String value) {
+        if (value != null && !value.equals("true") && !value.equals("false")) {
+            throw new IllegalArgumentException("the condition " + name + " is neither true nor false: " + value);
+        }
+        return !"false".equals(value);
     }
 }

@@ -14,6 +14,8 @@ import java.util.random.RandomGenerator;
 /// @param clockDrift the largest deviation of a clock's rate, as a share
 /// @param replyLoss the share of responses to writes that are lost on their way to the client
 /// @param chanceShare the share of rare branches that the run takes, and how often
+/// @param controllers whether members run the controllers of features, as with every seed.
+///     A script for a bug of the core turns them off, so that a new controller does not shift its events
 /// @param claimants how many clients use coordination requests
 /// @param zooKeeperClients how many clients have ZooKeeper sessions
 /// @param registryClients how many clients own service instances
@@ -40,6 +42,7 @@ public record SimConditions(
         int segmentBytes,
         double replyLoss,
         double chanceShare,
+        boolean controllers,
         int claimants,
         int zooKeeperClients,
         int registryClients,
@@ -75,6 +78,7 @@ public record SimConditions(
                 random.nextInt(2_000, 40_000),
                 some(random, 0.2),
                 new double[] {0, 0, 0.25, 0.5}[random.nextInt(4)],
+                true,
                 new int[] {0, 0, 3, 6}[random.nextInt(4)],
                 new int[] {0, 0, 2, 4}[random.nextInt(4)],
                 new int[] {0, 0, 2, 5}[random.nextInt(4)],

@@ -34,6 +34,18 @@ class ScriptTextTest {
         assertThatThrownBy(() -> ScriptText.parse(good.replaceFirst("keys .*", "keys some")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("keys is not a number: some");
+        assertThatThrownBy(() -> ScriptText.parse(good + "controllers 0"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("controllers is neither true nor false: 0");
+    }
+
+    @Test
+    void controllersRunUnlessAScriptTurnsThemOff() {
+        String drawn = ScriptText.format(SimulationScript.draw(1));
+        assertThat(drawn).contains("controllers true\n");
+        String silent = drawn.replace("controllers true\n", "");
+        assertThat(ScriptText.parse(silent).simConditions().controllers()).isTrue();
+        assertThat(ScriptText.parse(silent + "controllers false").simConditions().controllers()).isFalse();
     }
 
     @Test

@@ -67,6 +67,7 @@ public final class ReplicatedDecision {
                 40_000,
                 0,
                 0,
+                true,
                 0,
                 1,
                 0,
