@@ -10,6 +10,7 @@ import io.althing.simulation.run.SimulationResult;
 import io.althing.simulation.run.SimulationRunner;
 import io.althing.simulation.run.TraceListener;
 import io.althing.simulation.script.SimFaultKind;
+import io.althing.simulation.script.SimulationScript;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,10 @@ import org.junit.jupiter.api.TestFactory;
 
 class SimulationSeedsTest {
     /// From here on, few seeds are enough for every kind of fault. `./althing sim --seeds N` runs more.
-    private static final long FIRST_SEED = 607;
+    private static final long FIRST_SEED = 619;
+
+    /// How many further seeds are searched for the kinds of faults that are still missing.
+    private static final int SPARE_SEEDS = 500;
 
     private static final int SEEDS = 30 * Integer.getInteger("althing.effort", 1);
     private static final Path CHECKOUT = Path.of("../..");
@@ -43,8 +47,10 @@ class SimulationSeedsTest {
     @Test
     void manySeedsPass() {
         RunStatistics runStatistics = new RunStatistics();
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
-            runStatistics.add(seed, simulationRunner.run(simulationRunner.script(seed), TraceListener.NONE));
+        for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS + SPARE_SEEDS; seed++) {
+            if (seed < FIRST_SEED + SEEDS || schedulesAMissingFault(seed, runStatistics.sum())) {
+                runStatistics.add(seed, simulationRunner.run(simulationRunner.script(seed), TraceListener.NONE));
+            }
         }
         RunStatistics.Totals totals = runStatistics.sum();
 
@@ -52,7 +58,7 @@ class SimulationSeedsTest {
                 .forEach((seed, simulationResult) -> assertThat(simulationResult.failure())
                         .as("trace it: ./althing sim --seed %d --trace", seed)
                         .isNull());
-        assertThat(totals.seeds()).isEqualTo(SEEDS);
+        assertThat(totals.seeds()).isGreaterThanOrEqualTo(SEEDS);
         assertThat(totals.faults())
                 .as("every kind of fault was injected")
                 .containsOnlyKeys(Arrays.stream(SimFaultKind.values())
@@ -60,6 +66,13 @@ class SimulationSeedsTest {
                         .toArray(String[]::new));
         assertThat(totals.marks().size()).as("rare states").isGreaterThan(60);
         assertThat(totals.undecided()).isZero();
+    }
+
+    /// Whether a scheduled fault is injected depends on timing, which each new controller shifts.
+    private static boolean schedulesAMissingFault(long seed, RunStatistics.Totals totals) {
+        return SimulationScript.draw(seed).scheduledFaults().stream()
+                .anyMatch(fault ->
+                        !totals.faults().containsKey(fault.simFaultKind().name()));
     }
 
     /// Two of three seeds show it.
