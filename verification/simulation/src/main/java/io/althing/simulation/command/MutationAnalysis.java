@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Measures whether the simulator finds bugs: compiles one deliberate bug at a time into production
 /// code and counts the seeds until a run fails. A bug that a [RegressionScript] names runs with that
-/// script first.
+/// script first. A bug that names a test is left to that test, because seeds may need minutes for it.
 final class MutationAnalysis {
-    /// @param seeds how many were run; the last one failed unless `failure` is null
+    /// @param seeds how many were run, 0 if it was left to its test; the
+    ///     last one failed unless `failure` is null
     /// @param script the name of the script that they ran with; null if each seed generated its own
     /// @param failure how the last run failed; null if all passed
     record MutantResult(
@@ -25,6 +26,10 @@ final class MutationAnalysis {
             long seeds,
             @Nullable String script,
             @Nullable String failure) {
+        boolean isLeftToItsTest() {
+            return seeds == 0;
+        }
+
         /// Names the run that failed.
         String foundBy() {
             return script == null ? "seed " + seeds : script;
@@ -43,7 +48,8 @@ final class MutationAnalysis {
         this.seedsMax = seedsMax;
     }
 
-    /// Analyzes all mutants whose name contains `part`, in the order of their list.
+    /// Analyzes all mutants whose name contains `part`, in the order of their list. One whose whole name
+    /// is `part` runs even if it names a test.
     List<MutantResult> run(String part, Consumer<MutantResult> news) {
         List<Patch> mutants = PatchFile.of(Patch.Kind.MUTANT).stream()
                 .filter(mutant -> mutant.name().contains(part))
@@ -54,7 +60,10 @@ final class MutationAnalysis {
         for (int i = 0; i < threads; i++) {
             workers.add(Thread.ofPlatform().name("hunter-" + i).start(() -> {
                 for (Patch mutant = left.poll(); mutant != null; mutant = left.poll()) {
-                    MutantResult mutantResult = analyze(mutant);
+                    MutantResult mutantResult =
+                            mutant.test().isEmpty() || mutant.name().equals(part)
+                                    ? analyze(mutant)
+                                    : new MutantResult(mutant, 0, null, null);
                     mutantResults.add(mutantResult);
                     news.accept(mutantResult);
                 }

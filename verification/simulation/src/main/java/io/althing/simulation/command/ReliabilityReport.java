@@ -116,21 +116,27 @@ final class ReliabilityReport {
         long killed = mutantResults.stream()
                 .filter(mutantResult -> mutantResult.failure() != null)
                 .count();
+        long left = mutantResults.stream()
+                .filter(MutationAnalysis.MutantResult::isLeftToItsTest)
+                .count();
         say(
                 "## Deliberate bugs",
                 "",
                 "Each bug is compiled into production code by itself. A script that names it runs first, then seeds",
-                "from 1 on until one fails: " + killed + " of " + mutantResults.size()
-                        + " were found. Letters and numbers are those of",
-                "[invariants.md](invariants.md).",
+                "from 1 on until one fails: " + killed + " of " + (mutantResults.size() - left) + " were found. " + left
+                        + " more were not run, because a test covers them.",
+                "Letters and numbers are those of [invariants.md](invariants.md).",
                 "",
                 "| bug | what it breaks | found by | failure |",
                 "|---|---|---|---|");
         for (MutationAnalysis.MutantResult mutantResult : mutantResults) {
             String by = mutantResult.failure();
+            String without = mutantResult.isLeftToItsTest()
+                    ? "left to " + mutantResult.mutant().test()
+                    : "**not found**";
             say("| " + mutantResult.mutant().name() + " | "
                     + mutantResult.mutant().description() + " | "
-                    + (by == null ? "**not found** | " : mutantResult.foundBy() + " | " + brief(by)) + " |");
+                    + (by == null ? without + " | " : mutantResult.foundBy() + " | " + brief(by)) + " |");
         }
     }
 

@@ -146,7 +146,7 @@ public final class SimulationCommand {
                             simulationOptions.threads,
                             MUTANT_SEEDS_MAX)
                     .run(simulationOptions.mutants, this::print);
-            isWell &= mutantResults.stream().allMatch(mutantResult -> mutantResult.failure() != null);
+            isWell &= mutantResults.stream().allMatch(each -> each.failure() != null || each.isLeftToItsTest());
             if (simulationOptions.report != null) {
                 int repeated = repeat(patchCompiler.runner(), simulationOptions);
                 write(
@@ -202,13 +202,13 @@ public final class SimulationCommand {
 
     private void print(MutationAnalysis.MutantResult mutantResult) {
         String by = mutantResult.failure();
-        out.printf(
-                Locale.ROOT,
-                "%-40s %s%n",
-                mutantResult.mutant().name(),
-                by == null
-                        ? "NOT FOUND in " + mutantResult.seeds() + " seeds"
-                        : mutantResult.foundBy() + ": " + by.substring(0, Math.min(100, by.length())));
+        String outcome = "NOT FOUND in " + mutantResult.seeds() + " seeds";
+        if (by != null) {
+            outcome = mutantResult.foundBy() + ": " + by.substring(0, Math.min(100, by.length()));
+        } else if (mutantResult.isLeftToItsTest()) {
+            outcome = "not run: left to " + mutantResult.mutant().test();
+        }
+        out.printf(Locale.ROOT, "%-40s %s%n", mutantResult.mutant().name(), outcome);
     }
 
     /// Runs some seeds again in another JVM; returns how many.

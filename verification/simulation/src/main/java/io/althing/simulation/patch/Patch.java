@@ -6,7 +6,8 @@ import java.util.List;
 /// A change of production source code that only some simulated runs contain.
 ///
 /// @param description what it breaks, does or means, in one line
-public record Patch(Kind kind, String name, String description, List<Hunk> hunks) {
+/// @param test the test that proves that a mutant is noticed; empty if scripts and seeds have to
+public record Patch(Kind kind, String name, String description, String test, List<Hunk> hunks) {
     public Patch {
         hunks = List.copyOf(hunks);
     }

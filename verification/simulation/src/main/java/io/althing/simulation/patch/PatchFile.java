@@ -14,6 +14,7 @@ import java.util.Locale;
 /// ```
 /// mutant vote-twice                 or: chance …, mark …
 /// breaks b1: a member votes twice in a term       or: does …, means …
+/// test ModuleMutantsTest            (optional: the test that notices this mutant)
 /// in core/raft/src/main/java/…/Elections.java
 /// after a line before it            (optional)
 /// - the old lines
@@ -31,6 +32,7 @@ public final class PatchFile {
     private String kind = "";
     private String name = "";
     private String says = "";
+    private String test = "";
     private String file = "";
     private String after = "";
 
@@ -80,6 +82,7 @@ public final class PatchFile {
                 name = rest;
             }
             case "breaks", "does", "means" -> says = rest;
+            case "test" -> test = rest;
             case "in" -> {
                 endHunk();
                 file = rest;
@@ -119,9 +122,10 @@ public final class PatchFile {
     private void endPatch() {
         endHunk();
         if (!hunks.isEmpty()) {
-            patches.add(new Patch(Patch.Kind.valueOf(kind.toUpperCase(Locale.ROOT)), name, says, hunks));
+            patches.add(new Patch(Patch.Kind.valueOf(kind.toUpperCase(Locale.ROOT)), name, says, test, hunks));
         }
         hunks.clear();
         says = "";
+        test = "";
     }
 }

@@ -12,8 +12,10 @@ import org.junit.jupiter.api.Test;
 
 /// Deliberate bugs of features that one store or one small cluster is enough to notice.
 class ModuleMutantsTest {
-    /// Only members that apply the same entries at different times differ.
-    private static final String NEEDS_A_CLUSTER = "configuration-time-of-the-member";
+    /// Those that name this test. `./althing sim --mutants` leaves them out.
+    private static final List<Patch> MUTANTS = PatchFile.of(Patch.Kind.MUTANT).stream()
+            .filter(mutant -> mutant.test().equals("ModuleMutantsTest"))
+            .toList();
 
     private static final List<Long> SEEDS = List.of(1L, 2L, 3L, 4L, 5L, 6L);
 
@@ -41,11 +43,18 @@ class ModuleMutantsTest {
                 .isEmpty();
     }
 
+    @Test
+    void eachBugThatIsLeftToATestIsRunHere() {
+        assertThat(PatchFile.of(Patch.Kind.MUTANT))
+                .filteredOn(mutant -> !mutant.test().isEmpty())
+                .isEqualTo(MUTANTS)
+                .allMatch(mutant -> mutant.name().matches("(configuration|transaction|messaging|consul)-.*"));
+    }
+
     private static List<String> unnoticed(String prefix, int mutantsMin, Class<?> test, String method)
             throws ReflectiveOperationException {
-        var mutants = PatchFile.of(Patch.Kind.MUTANT).stream()
+        var mutants = MUTANTS.stream()
                 .filter(mutant -> mutant.name().startsWith(prefix))
-                .filter(mutant -> !mutant.name().equals(NEEDS_A_CLUSTER))
                 .toList();
         assertThat(mutants).hasSizeGreaterThanOrEqualTo(mutantsMin);
         var unnoticed = new ArrayList<String>();

@@ -80,6 +80,15 @@ class SimulationCommandTest {
     }
 
     @Test
+    void aMutantThatNamesATestRunsOnlyByItsWholeName() {
+        Outcome left = run("--mutants", "consul-two", "--sources", "../..");
+        assertThat(left.code).isZero();
+        assertThat(left.text).startsWith("consul-two-holders").contains("not run: left to ModuleMutantsTest");
+        assertThat(run("--mutants", "consul-two-holders", "--sources", "../..").text)
+                .contains("seed ");
+    }
+
+    @Test
     void wrongArgumentsAreNamed(@TempDir Path directory) throws IOException {
         assertThat(run("--sedes", "3").text).contains("unknown flag: --sedes").contains("usage: ./althing sim");
         assertThat(run("--seeds", "many")).isEqualTo(run("--seeds", "many"));

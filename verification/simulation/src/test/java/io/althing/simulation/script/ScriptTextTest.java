@@ -45,7 +45,10 @@ class ScriptTextTest {
         assertThat(drawn).contains("controllers true\n");
         String silent = drawn.replace("controllers true\n", "");
         assertThat(ScriptText.parse(silent).simConditions().controllers()).isTrue();
-        assertThat(ScriptText.parse(silent + "controllers false").simConditions().controllers()).isFalse();
+        assertThat(ScriptText.parse(silent + "controllers false")
+                        .simConditions()
+                        .controllers())
+                .isFalse();
     }
 
     @Test
