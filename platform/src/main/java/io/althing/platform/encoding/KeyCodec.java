@@ -61,7 +61,9 @@ public final class KeyCodec<K> {
             Object part = parts[i];
             Shape next = expected.poll();
             while (next instanceof RecordShape record && !record.type.isInstance(part)) {
-                record.components.reversed().forEach(each -> expected.push(each.shape()));
+                for (int last = record.components.size() - 1; last >= 0; last--) {
+                    expected.push(record.components.get(last).shape());
+                }
                 next = expected.poll();
             }
             if (next == null || !fits(next, part)) {
@@ -81,11 +83,11 @@ public final class KeyCodec<K> {
     }
 
     private static boolean fits(Shape shape, Object part) {
-        return switch (shape) {
-            case ScalarShape.INT, ScalarShape.LONG -> part instanceof Long || part instanceof Integer;
-            case ScalarShape scalar -> scalar.defaultValue().getClass().isInstance(part);
-            default -> true;
-        };
+        if (shape == ScalarShape.INT || shape == ScalarShape.LONG) {
+            return part instanceof Long || part instanceof Integer;
+        }
+        return !(shape instanceof ScalarShape scalar)
+                || scalar.defaultValue().getClass().isInstance(part);
     }
 
     private Encoder begin() {
@@ -102,45 +104,50 @@ public final class KeyCodec<K> {
         return string instanceof Bytes bytes ? bytes.array() : ((String) string).getBytes(StandardCharsets.UTF_8);
     }
 
+    // A switch over both types and constants would take longer than the rest of a key's encoding.
     private static void write(Shape shape, Object part, Encoder out) {
-        switch (shape) {
-            case ScalarShape.TEXT, ScalarShape.BYTES -> OrderedBytes.writeString(bytesOf(part), out.bytes);
-            case ScalarShape.INT, ScalarShape.LONG -> OrderedBytes.writeNumber(((Number) part).longValue(), out.bytes);
-            case ScalarShape.BOOLEAN, ScalarShape.UUID -> shape.write(part, out);
-            case RecordShape record -> {
-                for (RecordShape.Component each : record.components) {
-                    write(each.shape(), Objects.requireNonNull(each.of(part)), out);
-                }
+        if (shape instanceof ScalarShape scalar) {
+            switch (scalar) {
+                case TEXT, BYTES -> OrderedBytes.writeString(bytesOf(part), out.bytes);
+                case INT, LONG -> OrderedBytes.writeNumber(((Number) part).longValue(), out.bytes);
+                case BOOLEAN, UUID -> scalar.write(part, out);
+                case DOUBLE, DURATION -> throw unfit(shape);
             }
-            case ChoiceShape choice -> {
-                if (choice.writeTag(part, out).record() instanceof RecordShape record) {
-                    write(record, part, out);
-                }
+        } else if (shape instanceof RecordShape record) {
+            @Nullable Object[] parts = record.access().componentsOf(part);
+            for (int i = 0; i < parts.length; i++) {
+                write(record.components.get(i).shape(), Objects.requireNonNull(parts[i]), out);
             }
-            default -> throw unfit(shape);
+        } else if (!(shape instanceof ChoiceShape choice)) {
+            throw unfit(shape);
+        } else if (choice.writeTag(part, out).record() instanceof RecordShape record) {
+            write(record, part, out);
         }
     }
 
     private static Object read(Shape shape, ByteReader in) {
-        return switch (shape) {
-            case ScalarShape.TEXT -> new String(OrderedBytes.readString(in), StandardCharsets.UTF_8);
-            case ScalarShape.BYTES -> Bytes.wrap(OrderedBytes.readString(in));
-            case ScalarShape.INT -> (int) OrderedBytes.readNumber(in);
-            case ScalarShape.LONG -> OrderedBytes.readNumber(in);
-            case ScalarShape.BOOLEAN, ScalarShape.UUID -> shape.read(in);
-            case RecordShape record -> {
-                var parts = new @Nullable Object[record.components.size()];
-                for (int i = 0; i < parts.length; i++) {
-                    parts[i] = read(record.components.get(i).shape(), in);
-                }
-                yield record.create(parts);
+        if (shape instanceof ScalarShape scalar) {
+            return switch (scalar) {
+                case TEXT -> new String(OrderedBytes.readString(in), StandardCharsets.UTF_8);
+                case BYTES -> Bytes.wrap(OrderedBytes.readString(in));
+                case INT -> (int) OrderedBytes.readNumber(in);
+                case LONG -> OrderedBytes.readNumber(in);
+                case BOOLEAN, UUID -> scalar.read(in);
+                case DOUBLE, DURATION -> throw unfit(shape);
+            };
+        }
+        if (shape instanceof RecordShape record) {
+            var parts = new @Nullable Object[record.components.size()];
+            for (int i = 0; i < parts.length; i++) {
+                parts[i] = read(record.components.get(i).shape(), in);
             }
-            case ChoiceShape choice -> {
-                var alternative = choice.readTag(in);
-                yield alternative.record() instanceof RecordShape record ? read(record, in) : alternative.identity();
-            }
-            default -> throw unfit(shape);
-        };
+            return record.access().create(parts);
+        }
+        if (!(shape instanceof ChoiceShape choice)) {
+            throw unfit(shape);
+        }
+        var alternative = choice.readTag(in);
+        return alternative.record() instanceof RecordShape record ? read(record, in) : alternative.identity();
     }
 
     static IllegalArgumentException unfit(Object part) {

@@ -38,6 +38,14 @@ final class OrderedBytes {
 
     /// Writes what all strings begin with that begin with these bytes.
     static void writeBeginning(byte[] bytes, ByteWriter out) {
+        int plain = 0;
+        while (plain < bytes.length && bytes[plain] != END && bytes[plain] != ESCAPE) {
+            plain++;
+        }
+        if (plain == bytes.length) {
+            out.writeRaw(bytes);
+            return;
+        }
         for (byte each : bytes) {
             if (each == END || each == ESCAPE) {
                 out.writeByte(ESCAPE).writeByte(each + 1);

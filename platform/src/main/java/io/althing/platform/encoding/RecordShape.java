@@ -1,8 +1,6 @@
 package io.althing.platform.encoding;
 
 import io.althing.store.data.ByteReader;
-import java.lang.reflect.Constructor;
-import java.lang.reflect.Field;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,29 +13,30 @@ final class RecordShape implements Shape {
     /// @param absent the value if the field is left out; null for a nullable field, and for one that is
     ///     always written
     record Component(
-            Field field,
+            String name,
             Shape shape,
             int since,
             boolean isNullable,
-            @Nullable Object absent) {
-        @Nullable
-        Object of(Object record) {
-            try {
-                return field.get(record);
-            } catch (IllegalAccessException e) {
-                throw new IllegalStateException(e);
-            }
-        }
-    }
+            @Nullable Object absent) {}
 
     final Class<?> type;
     final List<Component> components;
-    private final Constructor<?> constructor;
 
-    RecordShape(Class<?> type, List<Component> components, Constructor<?> constructor) {
+    /// Generated at the first use. Two threads may both do that, and an accessor has no fields.
+    private @Nullable RecordAccess access;
+
+    RecordShape(Class<?> type, List<Component> components) {
         this.type = type;
         this.components = List.copyOf(components);
-        this.constructor = constructor;
+    }
+
+    RecordAccess access() {
+        RecordAccess known = access;
+        if (known == null) {
+            known = RecordAccessors.of(type);
+            access = known;
+        }
+        return known;
     }
 
     @Override
@@ -48,11 +47,12 @@ final class RecordShape implements Shape {
 
     /// Writes a record that nothing follows.
     void writeFields(Object record, Encoder out) {
-        for (int i = 0; i < components.size(); i++) {
+        @Nullable Object[] values = access().componentsOf(record);
+        for (int i = 0; i < values.length; i++) {
             Component component = components.get(i);
-            Object value = component.of(record);
+            Object value = values[i];
             if (value == null && !component.isNullable) {
-                throw new IllegalArgumentException(this + "." + component.field.getName() + " is missing");
+                throw new IllegalArgumentException(this + "." + component.name + " is missing");
             }
             if (value != null && !value.equals(component.absent)) {
                 out.uses(component.since);
@@ -82,26 +82,18 @@ final class RecordShape implements Shape {
             } else if (component.absent != null || component.isNullable) {
                 values[i] = component.absent;
             } else {
-                throw new IllegalArgumentException("a stored " + this + " has no " + component.field.getName());
+                throw new IllegalArgumentException("a stored " + this + " has no " + component.name);
             }
         }
         if (tag != 0) {
             throw new IllegalArgumentException(
                     "a stored " + this + " has the field " + tag + ", which this build does not know");
         }
-        return create(values);
+        return access().create(values);
     }
 
     private static long nextTag(ByteReader in, boolean isLast) {
         return isLast && in.remaining() == 0 ? 0 : in.readVarint();
-    }
-
-    Object create(@Nullable Object[] values) {
-        try {
-            return constructor.newInstance(values);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalArgumentException("the constructor of " + this + " refuses stored data", e);
-        }
     }
 
     @Override

@@ -110,7 +110,7 @@ public final class Schema {
                 for (int i = 0; i < record.components.size(); i++) {
                     var each = record.components.get(i);
                     String type = describe(each.shape()) + (each.isNullable() ? "?" : "");
-                    add(record.toString(), (i + 1) + " " + each.field().getName() + " " + type, each.since());
+                    add(record.toString(), (i + 1) + " " + each.name() + " " + type, each.since());
                 }
             }
             case ChoiceShape choice -> {
@@ -148,8 +148,8 @@ public final class Schema {
 
     private String describePart(RecordShape.Component part) {
         if (part.isNullable()) {
-            throw KeyCodec.unfit("the nullable " + part.field());
+            throw KeyCodec.unfit("the nullable " + part.name());
         }
-        return part.field().getName() + " " + describeKey(part.shape());
+        return part.name() + " " + describeKey(part.shape());
     }
 }

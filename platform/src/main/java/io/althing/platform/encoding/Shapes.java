@@ -4,7 +4,6 @@ import io.althing.platform.encoding.ChoiceShape.Alternative;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import java.lang.reflect.AnnotatedElement;
-import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -136,7 +135,7 @@ final class Shapes {
         return Arrays.stream(type.getPermittedSubclasses()).flatMap(Shapes::recordsOf);
     }
 
-    private static RecordShape deriveRecord(Class<?> type) throws ReflectiveOperationException {
+    private static RecordShape deriveRecord(Class<?> type) {
         var components = new ArrayList<RecordShape.Component>();
         for (RecordComponent each : type.getRecordComponents()) {
             Shape shape = of(each.getGenericType());
@@ -151,14 +150,9 @@ final class Shapes {
             if (absent == null && !isNullable && since(each) > FeatureLevel.FIRST) {
                 throw unfit(type, "earlier data has no " + each.getName() + ", so that field must be @Nullable");
             }
-            Field field = type.getDeclaredField(each.getName());
-            field.setAccessible(true);
-            components.add(new RecordShape.Component(field, shape, since(each), isNullable, absent));
+            components.add(new RecordShape.Component(each.getName(), shape, since(each), isNullable, absent));
         }
-        Constructor<?> constructor = type.getDeclaredConstructor(
-                components.stream().map(each -> each.field().getType()).toArray(Class<?>[]::new));
-        constructor.setAccessible(true);
-        return new RecordShape(type, components, constructor);
+        return new RecordShape(type, components);
     }
 
     private static int since(AnnotatedElement element) {

@@ -7,12 +7,14 @@ import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -90,18 +92,16 @@ public record Slice<K, V>(Table<K, V> table, KeyRange range) {
 
     /// Returns the first rows, with their values.
     public List<Row<K, V>> rows(KeyspaceView keys, int limit) {
-        return range.isEmpty()
-                ? List.of()
-                : keys.range(range, limit).stream().map(table::rowOf).toList();
+        return range.isEmpty() ? List.of() : map(keys.range(range, limit), table::rowOf);
     }
 
     public List<V> values(KeyspaceView keys, int limit) {
-        return rows(keys, limit).stream().map(Row::value).toList();
+        return map(rows(keys, limit), Row::value);
     }
 
     /// Returns the first keys. Reads nothing from the disk.
     public List<K> keys(KeyspaceView keys, int limit) {
-        return pairs(keys, limit).stream().map(pair -> table.keyOf(pair.key())).toList();
+        return map(pairs(keys, limit), pair -> table.keyOf(pair.key()));
     }
 
     /// Returns the first row, whose value is loaded when it is needed; null if there is none.
@@ -151,6 +151,15 @@ public record Slice<K, V>(Table<K, V> table, KeyRange range) {
             last = row;
         }
         return new Page<>(rows, null);
+    }
+
+    /// Most lists here have one element or none, for which a stream costs more than the read.
+    private static <T, R> List<R> map(List<T> elements, Function<T, R> function) {
+        var results = new ArrayList<R>(elements.size());
+        for (T each : elements) {
+            results.add(function.apply(each));
+        }
+        return Collections.unmodifiableList(results);
     }
 
     private List<KeyValue> pairs(KeyspaceView keys, int limit) {
