@@ -18,7 +18,7 @@ public record Datacenters(String local, SortedMap<String, Other> others) {
         others = Collections.unmodifiableSortedMap(new TreeMap<>(others));
     }
 
-    /// Returns those of a member.
+    /// Returns the data centres that a member knows.
     public static Datacenters of(ProtocolContext context) {
         return context.shared(Datacenters.class, _ -> DEFAULT);
     }

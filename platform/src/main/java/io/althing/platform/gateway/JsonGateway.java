@@ -113,7 +113,7 @@ public final class JsonGateway implements AutoCloseable {
         webGateway = new WebGateway(services, channel, budget);
     }
 
-    /// The same services in the format of gRPC-Web.
+    /// Returns the same services in the format of gRPC-Web.
     public WebGateway web() {
         return webGateway;
     }

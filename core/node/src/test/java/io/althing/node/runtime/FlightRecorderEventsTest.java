@@ -7,6 +7,7 @@ import io.althing.raft.membership.MemberId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.LongStream;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
@@ -32,11 +33,16 @@ class FlightRecorderEventsTest {
                 cluster.put(leader, "k" + i, "v" + i);
             }
             cluster.start(behind);
-            SnapshotTransferMetrics ofLeader = cluster.member(leader).metrics().snapshotTransfers;
+            // The leader may leave the snapshot to the other follower.
             boolean hasArrived = cluster.virtualEnvironment.run(
                     20 * VirtualCluster.SECOND,
-                    () -> ofLeader.sent().containsKey(behind)
-                            && ofLeader.sent().get(behind).completed.sum() > 0);
+                    () -> LongStream.rangeClosed(1, 3)
+                            .mapToObj(id -> cluster.member(new MemberId(id))
+                                    .metrics()
+                                    .snapshotTransfers
+                                    .sent()
+                                    .get(behind))
+                            .anyMatch(sent -> sent != null && sent.completed.sum() > 0));
             assertThat(hasArrived).isTrue();
             SnapshotTransferMetrics snapshotTransferMetrics =
                     cluster.member(behind).metrics().snapshotTransfers;

@@ -39,7 +39,7 @@ final class OperationPreparer {
         };
     }
 
-    /// The same operation with another file.
+    /// Returns the operation with another file.
     static ConfigOperation withFile(ConfigOperation operation, NamespaceFile other) {
         return switch (operation) {
             case ConfigOperation.Publish(var id, var _, var ifRelease, var checked) ->

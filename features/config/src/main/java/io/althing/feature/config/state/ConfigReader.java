@@ -66,7 +66,7 @@ public final class ConfigReader {
         return read(lookup(namespace, client.zone()), client);
     }
 
-    /// The same with a lookup for the zone of the client, made at this [#storeRevision].
+    /// Uses a lookup for the zone of the client that was made at this [#storeRevision].
     public @Nullable EffectiveConfig read(ConfigLookup lookup, ConfigClient client) {
         var sources = new ArrayList<Release>();
         var version = new StringJoiner("+");

@@ -38,7 +38,7 @@ public record EffectiveConfig(List<Release> sources, String version, long revisi
         return file.withText(PropertiesText.withItems(file.text(), items));
     }
 
-    /// The same with changed sources, such as with secrets in the clear.
+    /// Returns this configuration with changed sources, such as with secrets in the clear.
     public EffectiveConfig map(UnaryOperator<Release> change) {
         return new EffectiveConfig(sources.stream().map(change).toList(), version, revision);
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// The state machine of locks, semaphores, elections, barriers, counters, worker numbers and rate
 /// limits.
 public final class CoordinationModule extends TypedStateMachine<CoordinationRequest> {
-    /// Of the module and its keyspace, in the log and on disk.
+    /// Identifies the module and its keyspace in the log and on disk.
     public static final int NUMBER = 1;
 
     public static final CoordinationModule MACHINE = new CoordinationModule();

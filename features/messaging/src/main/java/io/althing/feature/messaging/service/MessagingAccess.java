@@ -40,10 +40,10 @@ import org.jspecify.annotations.Nullable;
 /// A future that fails has a [StatusRuntimeException]. Protocols without gRPC translate it;
 /// [GrpcErrors#reason] returns the reason for programs.
 public final class MessagingAccess implements AutoCloseable {
-    /// Of the quota of the cluster: the rest is for all other data.
+    /// The share of the cluster's quota that messages may fill: the rest is for all other data.
     private static final int QUOTA_PERCENT = 80;
 
-    /// Of the id of a delivery, after the time: consumers are served in the order of their requests.
+    /// The id of a delivery has these bits after its time, so consumers are served in order.
     private static final int RANDOM_BITS = 21;
 
     /// Longer than a request can be under way.

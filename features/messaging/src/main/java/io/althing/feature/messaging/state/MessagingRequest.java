@@ -10,7 +10,7 @@ public record MessagingRequest(List<MessagingOperation> operations) implements V
     /// All members stand still while they apply a request.
     public static final int OPERATIONS_MAX = 100;
 
-    /// Of all operations together: sent, requested, acknowledged and so on.
+    /// The most messages in all operations together: sent, requested, acknowledged and so on.
     public static final int MESSAGES_MAX = 3_000;
 
     public MessagingRequest {

@@ -17,7 +17,7 @@ public record MessagingResponse(long revision, List<Result> results) implements 
 
     public sealed interface Result {}
 
-    /// Of an operation that has no result of its own.
+    /// The result of an operation that has no result of its own.
     public record Completed() implements Result {}
 
     /// @param isCreated whether the topic or the group did not exist before

@@ -35,7 +35,7 @@ final class TransactionTables {
     /// The next call of each branch, and the question to the sender of a message.
     static final Table<Call, Empty> CALLS = Table.ofKeys(4, "calls", Call.class);
 
-    /// Those of [#CALLS] that keep failing.
+    /// The entries of [#CALLS] that keep failing.
     static final Table<CallKey, Empty> STUCK_CALLS = Table.ofKeys(5, "stuck calls", CallKey.class);
 
     /// Transactions that have such calls.

@@ -139,7 +139,7 @@ public final class Secrets {
         return wrapped(number, key);
     }
 
-    /// The same key, encrypted with the current master key.
+    /// Returns the key, encrypted with the current master key.
     public DataKey rewrap(DataKey key) throws IOException {
         return wrapped(key.number(), key(key).getEncoded());
     }

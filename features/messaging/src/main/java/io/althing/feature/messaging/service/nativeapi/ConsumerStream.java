@@ -33,7 +33,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
     /// The body of a message that is larger than the credit has been granted, too.
     private static final int BYTES_MAX = 4 << 20;
 
-    /// Of a response while the budget has no space for larger ones.
+    /// The size of a response while the budget has no space for larger ones.
     private static final int SMALL_BYTES = 64 << 10;
 
     private final MessagingAccess access;
