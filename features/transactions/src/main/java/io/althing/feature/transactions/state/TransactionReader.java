@@ -17,7 +17,6 @@ import io.althing.feature.transactions.state.TransactionTables.BranchId;
 import io.althing.feature.transactions.state.TransactionTables.ByState;
 import io.althing.feature.transactions.state.TransactionTables.Call;
 import io.althing.feature.transactions.state.model.Branch;
-import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.BranchState;
 import io.althing.feature.transactions.state.model.CallKey;

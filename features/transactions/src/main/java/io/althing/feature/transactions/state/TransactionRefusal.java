@@ -1,6 +1,5 @@
 package io.althing.feature.transactions.state;
 
-import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.platform.state.Refusal;
 import io.althing.platform.state.Refusal.Kind;
 import io.althing.platform.state.RefusalException;

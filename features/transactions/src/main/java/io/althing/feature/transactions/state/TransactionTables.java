@@ -1,6 +1,5 @@
 package io.althing.feature.transactions.state;
 
-import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.CallKey;
 import io.althing.feature.transactions.state.model.TransactionState;

@@ -12,7 +12,6 @@ import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.store.auth.Caller;
-import io.grpc.StatusRuntimeException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;

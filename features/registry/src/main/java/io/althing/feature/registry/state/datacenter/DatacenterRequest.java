@@ -1,7 +1,6 @@
 package io.althing.feature.registry.state.datacenter;
 
 import io.althing.feature.registry.state.RegistryOperation;
-import io.althing.feature.registry.state.RegistryRequest;
 import java.util.List;
 
 /// A request to [DatacentersModule], which only members send. The result is a
