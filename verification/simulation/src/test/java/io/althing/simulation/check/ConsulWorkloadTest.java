@@ -18,6 +18,7 @@ class ConsulWorkloadTest {
     void keysAndSessionsDoWhatTheModelSays(long seed) throws IOException {
         String script = Files.readString(Path.of("src/test/scripts/a-leader-falls.script"))
                 .replace("\nseed 1\n", "\nseed " + seed + "\nconsulClients 4\n")
+                .replace("controllers false", "controllers true")
                 .replace("clients 3\nlockers 1\nwatchers 1", "clients 1\nlockers 0\nwatchers 0");
         assertThat(script).contains("consulClients");
         assertThat(Simulation.run(ScriptText.parse(script), TraceListener.NONE).failure())
