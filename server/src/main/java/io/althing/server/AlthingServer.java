@@ -15,10 +15,12 @@ import io.althing.node.maintenance.MemberVolumes;
 import io.althing.node.runtime.MemberStartup;
 import io.althing.node.runtime.RunningMember;
 import io.althing.platform.ProtocolOptions;
+import io.althing.platform.feature.Features;
 import io.althing.server.bootstrap.AutoRepair;
 import io.althing.server.bootstrap.ClusterBootstrap;
 import io.althing.server.bootstrap.ForcedNewCluster;
 import io.althing.server.bootstrap.MemberRuntime;
+import io.althing.server.bootstrap.PluginSchemas;
 import io.althing.server.config.BackupOptions;
 import io.althing.server.config.PlaintextListener;
 import io.althing.server.config.ServerConfig;
@@ -99,6 +101,7 @@ public final class AlthingServer implements AutoCloseable {
             UnaryOperator<Environment> change)
             throws MemberStartException {
         MemberOptions options = clusterBootstrap.options(config);
+        PluginSchemas schemas = PluginSchemas.check(Features.stateMachines(), options.directory());
         MemberRuntime runtime = MemberRuntime.start(config, options, fatalErrorHandler, change);
         RunningMember member;
         try {
@@ -109,6 +112,7 @@ public final class AlthingServer implements AutoCloseable {
         }
         RunningProtocols protocols;
         try {
+            schemas.store();
             protocols = RunningProtocols.start(member, protocolOptions(config), config.protocols());
         } catch (MemberStartException e) {
             member.close();

@@ -52,7 +52,7 @@ final class RecordShape implements Shape {
             Component component = components.get(i);
             Object value = values[i];
             if (value == null && !component.isNullable) {
-                throw new IllegalArgumentException(this + "." + component.name + " is missing");
+                throw new IllegalArgumentException(this + "." + component.name + " is null, and not @Nullable");
             }
             if (value != null && !value.equals(component.absent)) {
                 out.uses(component.since);

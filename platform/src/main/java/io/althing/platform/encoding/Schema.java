@@ -18,6 +18,12 @@ import java.util.stream.Collectors;
 public final class Schema {
     private static final Pattern SINCE = Pattern.compile(" since (\\d+)$");
 
+    /// Marks a field that has no default value.
+    private static final String REQUIRED = " required";
+
+    /// Gives a record a line, so that its first field counts as a change of a known type.
+    private static final String NO_FIELDS = "begins without fields";
+
     private final String stateMachine;
     private final List<String> roots = new ArrayList<>();
     private final Map<String, SequencedSet<String>> linesByType = new TreeMap<>();
@@ -29,10 +35,12 @@ public final class Schema {
         roots.add(line(stateMachine, name + " applies " + describe(operations.shape()), FeatureLevel.FIRST));
     }
 
+    /// @param indexes the numbers of its indexes. An index that was added later would lack the earlier rows
     /// @throws IllegalArgumentException if the keys or values cannot be stored
-    public void addTable(int number, String name, int since, KeyCodec<?> keys, ValueCodec<?> values) {
+    public void addTable(
+            int number, String name, int since, KeyCodec<?> keys, ValueCodec<?> values, List<Integer> indexes) {
         String table = number + " " + name + " " + describeKey(keys.shape()) + " -> " + describe(values.shape());
-        roots.add(line(stateMachine, table, since));
+        roots.add(line(stateMachine, indexes.isEmpty() ? table : table + " indexed by " + indexes, since));
     }
 
     public List<String> lines() {
@@ -55,14 +63,18 @@ public final class Schema {
             List<String> committed, int committedLevel, List<String> current, int newestLevel) {
         var violations = new ArrayList<String>();
         committed.stream()
-                .filter(line -> !current.contains(line))
+                .filter(line -> !current.contains(line) && !line.contains(NO_FIELDS))
                 .forEach(line -> violations.add("stored data needs what was removed or changed: " + line));
         // A type that is new as a whole is reached only through a new element of an old one.
         Set<String> owners = committed.stream().map(Schema::owner).collect(Collectors.toCollection(TreeSet::new));
         for (String line : current) {
             if (level(line) > newestLevel) {
-                violations.add("add this level to FeatureLevel: " + line);
-            } else if (!committed.contains(line) && owners.contains(owner(line)) && level(line) <= committedLevel) {
+                violations.add("the server has no such feature level: " + line);
+            } else if (committed.contains(line) || !owners.contains(owner(line))) {
+                continue;
+            } else if (line.contains(REQUIRED + " since ")) {
+                violations.add("earlier data lack this field, so it must be @Nullable: " + line);
+            } else if (level(line) <= committedLevel) {
                 violations.add("what is new needs @Since(" + (committedLevel + 1) + "): " + line);
             }
         }
@@ -105,11 +117,12 @@ public final class Schema {
             case RecordShape record -> {
                 addType(record.type);
                 if (record.components.stream().noneMatch(each -> each.since() == FeatureLevel.FIRST)) {
-                    add(record.toString(), "begins without fields", FeatureLevel.FIRST);
+                    add(record.toString(), NO_FIELDS, FeatureLevel.FIRST);
                 }
                 for (int i = 0; i < record.components.size(); i++) {
                     var each = record.components.get(i);
-                    String type = describe(each.shape()) + (each.isNullable() ? "?" : "");
+                    String type =
+                            describe(each.shape()) + (each.isNullable() ? "?" : each.absent() == null ? REQUIRED : "");
                     add(record.toString(), (i + 1) + " " + each.name() + " " + type, each.since());
                 }
             }

@@ -70,6 +70,7 @@ final class StrictJson {
         reader.beginObject();
         while (reader.hasNext()) {
             String name = reader.nextName();
+            requireUnicode(name);
             if (!names.add(name)) {
                 throw new JsonParseException("duplicate name \"" + name + "\"");
             }

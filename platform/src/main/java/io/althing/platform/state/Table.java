@@ -183,7 +183,12 @@ public final class Table<K, V> {
     }
 
     V valueOf(Bytes value) {
-        return valueCodec.decode(value);
+        try {
+            return valueCodec.decode(value);
+        } catch (IllegalArgumentException e) {
+            // No client has caused this.
+            throw new IllegalStateException("a row of " + name + " cannot be read: " + e.getMessage(), e);
+        }
     }
 
     Bytes prefix(Object[] parts) {
@@ -199,7 +204,13 @@ public final class Table<K, V> {
     }
 
     void describe(Schema schema) {
-        schema.addTable(number, name, since, keyCodec, valueCodec);
+        schema.addTable(
+                number,
+                name,
+                since,
+                keyCodec,
+                valueCodec,
+                indexes.stream().map(index -> index.table.number).toList());
     }
 
     /// @throws IllegalStateException if a row is not stored as this build would store it, or an index differs

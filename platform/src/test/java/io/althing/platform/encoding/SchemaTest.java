@@ -23,7 +23,7 @@ class SchemaTest {
 
     private static List<String> lines(Class<?> key, Class<?> value) {
         var schema = new Schema(200, "test", new ValueCodec<>(String.class));
-        schema.addTable(1, "items", 1, new KeyCodec<>(1, key), new ValueCodec<>(value));
+        schema.addTable(1, "items", 1, new KeyCodec<>(1, key), new ValueCodec<>(value), List.of());
         return schema.lines().stream()
                 .map(line -> line.replace("SchemaTest." + value.getSimpleName(), "Item"))
                 .toList();
@@ -50,7 +50,7 @@ class SchemaTest {
         assertThat(violations(Key.class, Declared.class, 1))
                 .singleElement()
                 .asString()
-                .startsWith("add this level");
+                .startsWith("the server has no such feature level");
         assertThat(violations(Key.class, Declared.class, 2)).isEmpty();
     }
 

@@ -27,9 +27,7 @@ class CommandBatchFuzzTest {
         List<byte[]> commands =
                 batch.commands().stream().map(CommandBatchFuzzTest::bytes).toList();
         byte[] written = CommandBatch.encode(batch.origin(), batch.incarnation(), batch.batchId(), commands);
-        boolean hasTime = written[0] != input[0];
-        assertThat(hasTime ? CommandBatch.withTime(written, batch.timeMillis()) : written)
-                .isEqualTo(input);
+        assertThat(CommandBatch.withTime(written, batch.timeMillis())).isEqualTo(input);
     }
 
     private static byte[] bytes(ByteBuffer buffer) {

@@ -1,6 +1,7 @@
 package io.althing.feature.config.service;
 
 import io.althing.feature.config.state.ConfigModule;
+import io.althing.feature.config.state.ConfigRefusal;
 import io.althing.feature.config.state.ConfigRequest;
 import io.althing.platform.controller.Controller;
 import io.althing.platform.controller.ControllerContext;
@@ -45,7 +46,18 @@ public final class SentReleaseReporter implements Controller {
             context.wake();
         });
         return context.write(ConfigModule.MACHINE, ConfigRequest.ofMember(sent.take(lease)))
+                .whenComplete((_, failure) -> {
+                    if (failure != null && GrpcErrors.hasReason(failure, ConfigRefusal.NO_SUCH_LEASE)) {
+                        forgetLease();
+                    }
+                })
                 .thenApply(_ -> IDLE);
+    }
+
+    /// The reports end with their lease, so the next read of each client is reported again.
+    private void forgetLease() {
+        lease = 0;
+        sent.forget();
     }
 
     private CompletionStage<Long> grantLease() {
@@ -58,10 +70,7 @@ public final class SentReleaseReporter implements Controller {
                         throw GrpcErrors.of(failed.failure());
                     }
                     lease = id;
-                    context.schedule(periods.reportLeaseUsed().toMillis(), () -> {
-                        lease = 0;
-                        sent.forget();
-                    });
+                    context.schedule(periods.reportLeaseUsed().toMillis(), this::forgetLease);
                     return 0L;
                 });
     }

@@ -21,8 +21,8 @@ public sealed interface ZooKeeperRequest {
     record CreateSession(Duration timeout, Bytes password, String client) implements ZooKeeperRequest, Validated {
         @Override
         public void validate() {
-            if (timeout.toMillis() < 1) {
-                throw new IllegalArgumentException("the timeout of a session must be at least 1 ms, not " + timeout);
+            if (timeout.toMillis() < 1 || timeout.toMillis() > Integer.MAX_VALUE) {
+                throw new IllegalArgumentException("the timeout of a session must be 1 to 2^31 - 1 ms, not " + timeout);
             }
         }
     }
