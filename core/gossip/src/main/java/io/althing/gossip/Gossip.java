@@ -9,11 +9,11 @@ import java.util.random.RandomGenerator;
 /// The gossip protocol of one agent. Used by one thread only.
 ///
 /// This class dispatches each input, passes updates on, and begins exchanges of tables. [Probing]
-/// finds agents that do not answer, [Membership] decides what is true, [FailureVotes] has failures
+/// finds agents that do not answer, [AgentMembership] decides what is true, [FailureVotes] has failures
 /// recorded.
 public final class Gossip {
     private final GossipState state;
-    private final Membership membership;
+    private final AgentMembership membership;
     private final Probing probing;
     private final ProbeRelays relays;
     private final FailureVotes votes;
@@ -37,7 +37,7 @@ public final class Gossip {
         Agent self = new Agent(name, address, earlier == null ? 0 : earlier.incarnation(), AgentStatus.ALIVE);
         this.state = new GossipState(self, options, random, known, nowNanos);
         this.votes = new FailureVotes(state);
-        this.membership = new Membership(state, votes::onFailed);
+        this.membership = new AgentMembership(state, votes::onFailed);
         this.probing = new Probing(state, membership::suspect);
         this.relays = new ProbeRelays(state);
         this.nextGossipNanos = nowNanos;

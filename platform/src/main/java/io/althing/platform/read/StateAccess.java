@@ -178,7 +178,7 @@ public final class StateAccess<O> {
             Function<KeyspaceView, Observed<T>> read,
             Observer<T> observer) {
         var subscription = new Subscription(readers, caller, permission, observer::ended);
-        var observation = new Observation<>(readers, stateMachine.number(), subscription, read, observer);
+        var observation = new RepeatedRead<>(readers, stateMachine.number(), subscription, read, observer);
         subscription.onResume(observation::wake);
         // A member that has not caught up could judge by permissions that are out of date.
         await(

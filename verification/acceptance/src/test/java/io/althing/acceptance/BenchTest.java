@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.bench.Trials;
 import io.althing.bench.load.LoadProfile;
-import io.althing.bench.load.Workload;
+import io.althing.bench.load.RequestMix;
 import io.althing.bench.system.AlthingSystem;
 import io.althing.bench.system.BenchCluster;
 import io.althing.bench.system.SystemApi;
@@ -31,7 +31,7 @@ class BenchTest {
     private static final int REQUESTS_PER_SECOND = 300;
 
     private static final Scale SMALL =
-            new Scale(new LoadProfile(Workload.PUT, 4, 16, REQUESTS_PER_SECOND, 64, 200, 0.1, 0.3), 20, 50, 5, 5, 1);
+            new Scale(new LoadProfile(RequestMix.PUT, 4, 16, REQUESTS_PER_SECOND, 64, 200, 0.1, 0.3), 20, 50, 5, 5, 1);
 
     /// Needs a cluster without keys.
     private static final String FIRST = "catch-up";

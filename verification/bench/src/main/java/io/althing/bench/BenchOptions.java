@@ -1,7 +1,7 @@
 package io.althing.bench;
 
 import io.althing.bench.load.LoadProfile;
-import io.althing.bench.load.Workload;
+import io.althing.bench.load.RequestMix;
 import io.althing.bench.system.SystemApi;
 import io.althing.bench.trial.Scale;
 import io.althing.bench.trial.Trial;
@@ -26,7 +26,7 @@ record BenchOptions(
         List<String> endpoints,
         List<String> systems,
         SystemApi api,
-        List<Workload> workloads,
+        List<RequestMix> workloads,
         List<Trial> trials,
         List<List<LoadProfile>> turns,
         List<Integer> members,
@@ -76,7 +76,8 @@ record BenchOptions(
           --report FILE.md      write a report with plots in a folder beside it
           --cacert, --cert, --key FILE   for endpoints with TLS
         """.formatted(
-            Arrays.stream(Workload.values()).map(Workload::label).collect(Collectors.joining(", ")), Trials.labels());
+                    Arrays.stream(RequestMix.values()).map(RequestMix::label).collect(Collectors.joining(", ")),
+                    Trials.labels());
 
     private static final Map<String, String> DEFAULTS = new TreeMap<>(Map.ofEntries(
             Map.entry("endpoints", ""),
@@ -144,7 +145,7 @@ record BenchOptions(
                 values.list("endpoints"),
                 peers,
                 api,
-                words.stream().map(Workload::of).toList(),
+                words.stream().map(RequestMix::of).toList(),
                 trials,
                 turns,
                 members,
@@ -210,7 +211,7 @@ record BenchOptions(
                 for (double rate : values.numbers("rate", 0, 10_000_000)) {
                     for (double outstanding : values.numbers("outstanding", 1, OUTSTANDING_MAX)) {
                         turn.add(new LoadProfile(
-                                Workload.PUT,
+                                RequestMix.PUT,
                                 // A limit is useless without requests.
                                 (int) Math.min(connections, outstanding),
                                 (int) outstanding,
@@ -227,7 +228,7 @@ record BenchOptions(
         return turns;
     }
 
-    List<List<LoadProfile>> turns(Workload workload) {
+    List<List<LoadProfile>> turns(RequestMix workload) {
         return turns.stream()
                 .map(turn -> turn.stream()
                         .map(loadProfile -> loadProfile.of(workload))

@@ -4,7 +4,7 @@ import io.althing.bench.load.BenchConnection;
 import io.althing.bench.load.LoadGenerator;
 import io.althing.bench.load.LoadProfile;
 import io.althing.bench.load.LoadResult;
-import io.althing.bench.load.Workload;
+import io.althing.bench.load.RequestMix;
 import io.althing.bench.report.LoadRun;
 import io.althing.bench.report.TrialRun;
 import io.althing.bench.system.BenchCluster;
@@ -51,7 +51,7 @@ final class Comparison {
 
     void run() throws IOException {
         for (int members : benchOptions.members()) {
-            for (Workload workload : benchOptions.workloads()) {
+            for (RequestMix workload : benchOptions.workloads()) {
                 for (List<LoadProfile> turn : benchOptions.turns(workload)) {
                     inTurns(
                             comparedSystem -> workload.isWithin(comparedSystem.supportedOperations()),

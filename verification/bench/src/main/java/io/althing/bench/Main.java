@@ -5,7 +5,7 @@ import io.althing.bench.load.BenchOperation;
 import io.althing.bench.load.LoadGenerator;
 import io.althing.bench.load.LoadProfile;
 import io.althing.bench.load.LoadResult;
-import io.althing.bench.load.Workload;
+import io.althing.bench.load.RequestMix;
 import io.althing.bench.message.MessageCost;
 import io.althing.bench.report.BenchReport;
 import io.althing.bench.report.LoadTable;
@@ -148,7 +148,7 @@ public final class Main {
         for (String endpoint : benchOptions.endpoints()) {
             awaitResponse(endpoint, tls);
         }
-        for (Workload workload : benchOptions.workloads()) {
+        for (RequestMix workload : benchOptions.workloads()) {
             for (LoadProfile loadProfile :
                     benchOptions.turns(workload).stream().flatMap(List::stream).toList()) {
                 List<BenchConnection> benchConnections = new ArrayList<>();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.althing.bench.load.LoadProfile;
-import io.althing.bench.load.Workload;
+import io.althing.bench.load.RequestMix;
 import io.althing.bench.system.SystemApi;
 import io.althing.bench.trial.Scale;
 import io.althing.bench.trial.Trial;
@@ -22,7 +22,7 @@ class BenchOptionsTest {
         BenchOptions benchOptions = parse("");
         assertThat(benchOptions.endpoints()).isEmpty();
         assertThat(benchOptions.systems()).containsExactly("etcd", "etcd36", "zookeeper", "limit");
-        assertThat(benchOptions.workloads()).containsExactly(Workload.PUT, Workload.GET);
+        assertThat(benchOptions.workloads()).containsExactly(RequestMix.PUT, RequestMix.GET);
         assertThat(benchOptions.members()).containsExactly(3);
     }
 
@@ -31,7 +31,8 @@ class BenchOptionsTest {
         BenchOptions benchOptions = parse("--api zookeeper");
         assertThat(benchOptions.api()).isEqualTo(SystemApi.ZOOKEEPER);
         assertThat(benchOptions.systems()).containsExactly("zookeeper");
-        assertThat(benchOptions.workloads()).containsExactly(Workload.CREATE, Workload.UPDATE, Workload.STALE_GET);
+        assertThat(benchOptions.workloads())
+                .containsExactly(RequestMix.CREATE, RequestMix.UPDATE, RequestMix.STALE_GET);
     }
 
     @Test
@@ -39,12 +40,12 @@ class BenchOptionsTest {
         BenchOptions benchOptions =
                 parse("--peers none --workload mixed-90,count --outstanding 1,16,256 --connections 30");
         assertThat(benchOptions.systems()).isEmpty();
-        assertThat(benchOptions.workloads()).containsExactly(Workload.MIXED_90, Workload.COUNT);
-        assertThat(benchOptions.turns(Workload.COUNT)).hasSize(1);
-        assertThat(benchOptions.turns(Workload.COUNT).getFirst())
+        assertThat(benchOptions.workloads()).containsExactly(RequestMix.MIXED_90, RequestMix.COUNT);
+        assertThat(benchOptions.turns(RequestMix.COUNT)).hasSize(1);
+        assertThat(benchOptions.turns(RequestMix.COUNT).getFirst())
                 .extracting(LoadProfile::outstanding)
                 .containsExactly(1, 16, 256);
-        assertThat(benchOptions.turns(Workload.COUNT).getFirst())
+        assertThat(benchOptions.turns(RequestMix.COUNT).getFirst())
                 .as("none without a request")
                 .extracting(LoadProfile::connections)
                 .containsExactly(1, 16, 30);
@@ -54,8 +55,8 @@ class BenchOptionsTest {
     void loadsWithOtherDataUseANewCluster() {
         BenchOptions benchOptions = parse("--value-bytes 16,4096 --rate 1000,2000 --members 1,3");
         assertThat(benchOptions.members()).containsExactly(1, 3);
-        assertThat(benchOptions.turns(Workload.PUT)).hasSize(2);
-        assertThat(benchOptions.turns(Workload.PUT).getLast())
+        assertThat(benchOptions.turns(RequestMix.PUT)).hasSize(2);
+        assertThat(benchOptions.turns(RequestMix.PUT).getLast())
                 .extracting(LoadProfile::valueBytes, LoadProfile::rate)
                 .containsExactly(tuple(4096, 1000.0), tuple(4096, 2000.0));
     }
@@ -66,7 +67,7 @@ class BenchOptionsTest {
         assertThat(parse("--trial growth,start").trials())
                 .extracting(Trial::label)
                 .containsExactly("growth", "start");
-        assertThat(parse("--trial growth --workload get").workloads()).containsExactly(Workload.GET);
+        assertThat(parse("--trial growth --workload get").workloads()).containsExactly(RequestMix.GET);
     }
 
     @Test

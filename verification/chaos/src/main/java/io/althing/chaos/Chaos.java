@@ -13,7 +13,7 @@ import io.althing.chaos.load.ClientHistory;
 import io.althing.chaos.load.ClientLoad;
 import io.althing.chaos.load.KeyValueLoad;
 import io.althing.chaos.lock.LockLoad;
-import io.althing.chaos.message.MessageLoad;
+import io.althing.chaos.message.TopicLoad;
 import io.althing.chaos.report.AvailabilityGaps;
 import io.althing.chaos.report.ChaosReport;
 import io.althing.chaos.report.ChaosResult;
@@ -94,7 +94,7 @@ public final class Chaos implements AutoCloseable {
             case KEYS -> new KeyValueLoad(availabilityProbe, seed);
             case LOCKS -> new LockLoad(chaosCluster, availabilityProbe, root, seed, true);
             case UNFENCED_LOCKS -> new LockLoad(chaosCluster, availabilityProbe, root, seed, false);
-            case MESSAGES -> new MessageLoad(chaosCluster, availabilityProbe, seed);
+            case MESSAGES -> new TopicLoad(chaosCluster, availabilityProbe, seed);
         };
         this.faultRunner = new FaultRunner(
                 chaosCluster, availabilityProbe, runTimeline, Duration.ofMillis(chaosOptions.electionMillis()), out);

@@ -24,16 +24,16 @@ public final class BoltWriter implements AutoCloseable {
     private final FileChannel channel;
     private final int pageBytes;
     private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
-    private final TreeWriter root;
+    private final PageTreeWriter root;
     private long pages = META_PAGES;
-    private @Nullable TreeWriter bucket;
+    private @Nullable PageTreeWriter bucket;
     private byte[] bucketName = {};
     private byte[] lastKey = {};
 
     private BoltWriter(FileChannel channel, int pageBytes) {
         this.channel = channel;
         this.pageBytes = pageBytes;
-        this.root = new TreeWriter(new AppendedPages(), pageBytes);
+        this.root = new PageTreeWriter(new AppendedPages(), pageBytes);
     }
 
     /// Creates the file, readable by its owner only.
@@ -58,7 +58,7 @@ public final class BoltWriter implements AutoCloseable {
         requireOrder("bucket", bucketName, name);
         bucketName = name;
         lastKey = new byte[0];
-        bucket = new TreeWriter(new AppendedPages(), pageBytes);
+        bucket = new PageTreeWriter(new AppendedPages(), pageBytes);
     }
 
     /// Adds a key, which must be greater than the last one of this bucket.
@@ -111,7 +111,7 @@ public final class BoltWriter implements AutoCloseable {
         return page.putLong(pages).putShort((short) PageLayout.FREELIST).clear();
     }
 
-    private final class AppendedPages implements TreeWriter.Pages {
+    private final class AppendedPages implements PageTreeWriter.Pages {
         @Override
         public long append(ByteBuffer content) throws IOException {
             long number = pages;

@@ -13,9 +13,9 @@ import io.althing.protocol.apollo.client.AccessKeys;
 import io.althing.protocol.apollo.client.ConfigRoutes;
 import io.althing.protocol.apollo.client.NotificationRoutes;
 import io.althing.protocol.apollo.client.ServiceRoutes;
-import io.althing.protocol.apollo.http.ApiMetrics;
-import io.althing.protocol.apollo.http.ApiRoute;
 import io.althing.protocol.apollo.http.ApolloApi;
+import io.althing.protocol.apollo.http.ApolloMetrics;
+import io.althing.protocol.apollo.http.ApolloRoute;
 import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.protocol.apollo.openapi.OpenApi;
 import java.time.InstantSource;
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 /// Serves Apollo's clients.
 final class ApolloProtocol implements Protocol {
     private final int requestBytesMax;
-    private final ApiMetrics metrics = new ApiMetrics();
+    private final ApolloMetrics metrics = new ApolloMetrics();
     private final ApolloApi api;
 
     ApolloProtocol(ProtocolContext context, ProtocolSettings settings) {
@@ -40,7 +40,7 @@ final class ApolloProtocol implements Protocol {
                 context, access, accessKeys, namespaces, settings.get(ApolloProtocolModule.NOTIFICATION_TIMEOUT));
         var sentReleases = SentReleases.of(context);
         var callers = new TokenCallers(context.member(), context.authentication());
-        List<ApiRoute> routes = Stream.of(
+        List<ApolloRoute> routes = Stream.of(
                         new ServiceRoutes(
                                         context.member(),
                                         isEncrypted ? "https" : "http",

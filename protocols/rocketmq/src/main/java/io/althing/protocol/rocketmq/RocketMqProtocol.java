@@ -10,8 +10,8 @@ import io.althing.platform.grpc.GrpcMethodPolicy;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.protocol.rocketmq.client.AccessKeyPage;
 import io.althing.protocol.rocketmq.client.ClientSessions;
-import io.althing.protocol.rocketmq.client.ClientSettings;
 import io.althing.protocol.rocketmq.client.RocketMqAuthenticator;
+import io.althing.protocol.rocketmq.client.ServerSettings;
 import io.althing.protocol.rocketmq.message.DeliveryRequests;
 import io.althing.protocol.rocketmq.message.OffsetRequests;
 import io.althing.protocol.rocketmq.message.PullRequests;
@@ -39,7 +39,7 @@ final class RocketMqProtocol implements Protocol {
     RocketMqProtocol(ProtocolContext context, boolean createsTopics) {
         InstantSource clock = context.member().clusterClock();
         var access = MessagingAccess.of(context);
-        var settings = new ClientSettings(access);
+        var settings = new ServerSettings(access);
         this.sessions = new ClientSessions(access, settings);
         this.service = new RocketMqService(
                 new RocketMqAuthenticator(context.member(), InstantSource.system()),

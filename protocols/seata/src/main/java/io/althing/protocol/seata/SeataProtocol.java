@@ -11,8 +11,8 @@ import io.althing.protocol.seata.connection.ClientConnectionHandler;
 import io.althing.protocol.seata.connection.SeataEnvironment;
 import io.althing.protocol.seata.connection.UndoLogDeletion;
 import io.althing.protocol.seata.transaction.BranchTarget;
-import io.althing.protocol.seata.wire.FrameDecoder;
 import io.althing.protocol.seata.wire.PartialFrames;
+import io.althing.protocol.seata.wire.SeataFrameDecoder;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
@@ -54,7 +54,7 @@ final class SeataProtocol implements Protocol {
     private List<ChannelHandler> handlers(ClientConnection client) {
         return List.of(
                 new IdleStateHandler(IDLE_SECONDS_MAX, 0, 0),
-                new FrameDecoder(partialFrames),
+                new SeataFrameDecoder(partialFrames),
                 new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {

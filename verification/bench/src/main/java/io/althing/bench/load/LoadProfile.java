@@ -9,7 +9,7 @@ package io.althing.bench.load;
 /// @param warmUpSeconds the time before the measurement
 /// @param seconds the time of the measurement
 public record LoadProfile(
-        Workload workload,
+        RequestMix workload,
         int connections,
         int outstanding,
         double rate,
@@ -17,7 +17,7 @@ public record LoadProfile(
         long keys,
         double warmUpSeconds,
         double seconds) {
-    public LoadProfile of(Workload other) {
+    public LoadProfile of(RequestMix other) {
         return new LoadProfile(other, connections, outstanding, rate, valueBytes, keys, warmUpSeconds, seconds);
     }
 

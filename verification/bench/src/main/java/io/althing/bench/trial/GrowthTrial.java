@@ -5,7 +5,7 @@ import io.althing.bench.client.Timing;
 import io.althing.bench.load.BenchConnection;
 import io.althing.bench.load.LoadGenerator;
 import io.althing.bench.load.LoadProfile;
-import io.althing.bench.load.Workload;
+import io.althing.bench.load.RequestMix;
 import io.althing.bench.system.BenchCluster;
 import io.etcd.jetcd.api.RangeRequest;
 import java.io.IOException;
@@ -39,7 +39,7 @@ public final class GrowthTrial implements Trial {
 
     @Override
     public List<Measurement> run(BenchCluster benchCluster, Scale scale) throws IOException {
-        LoadProfile many = scale.loadProfile().of(Workload.PUT);
+        LoadProfile many = scale.loadProfile().of(RequestMix.PUT);
         LoadProfile few = many.withKeys(FEW_KEYS);
         List<BenchConnection> benchConnections = benchCluster.connect(many.connections(), many.valueBytes());
         double before;

@@ -10,7 +10,7 @@ import io.althing.bench.load.BenchConnection;
 import io.althing.bench.load.LoadGenerator;
 import io.althing.bench.load.LoadProfile;
 import io.althing.bench.load.LoadResult;
-import io.althing.bench.load.Workload;
+import io.althing.bench.load.RequestMix;
 import io.althing.bench.system.BenchCluster;
 import io.althing.bench.trial.Measurement;
 import io.althing.bench.trial.Scale;
@@ -55,7 +55,7 @@ public final class KubernetesTrial implements Trial {
     @Override
     public List<Measurement> run(BenchCluster benchCluster, Scale scale) throws IOException {
         int objects = objects(scale);
-        LoadProfile loadProfile = scale.loadProfile().of(Workload.GUARDED_PUT).withKeys(objects);
+        LoadProfile loadProfile = scale.loadProfile().of(RequestMix.GUARDED_PUT).withKeys(objects);
         List<ByteString> keys = IntStream.range(0, objects)
                 .mapToObj(i -> EtcdClient.bytes("/registry/pods/ns/" + i))
                 .toList();

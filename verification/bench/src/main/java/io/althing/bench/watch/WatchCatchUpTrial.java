@@ -6,7 +6,7 @@ import io.althing.bench.client.EtcdClients;
 import io.althing.bench.client.MultiWatchStream;
 import io.althing.bench.client.PartialWatchResponse;
 import io.althing.bench.client.Timing;
-import io.althing.bench.load.Workload;
+import io.althing.bench.load.RequestMix;
 import io.althing.bench.system.BenchCluster;
 import io.althing.bench.trial.Measurement;
 import io.althing.bench.trial.Scale;
@@ -41,7 +41,7 @@ public final class WatchCatchUpTrial implements Trial {
     @Override
     public List<Measurement> run(BenchCluster benchCluster, Scale scale) throws IOException {
         long puts = scale.loadProfile().keys();
-        benchCluster.fill(scale.loadProfile().of(Workload.PUT));
+        benchCluster.fill(scale.loadProfile().of(RequestMix.PUT));
         WatchCreateRequest watch = WatchCreateRequest.newBuilder()
                 .setKey(EtcdClient.ALL)
                 .setRangeEnd(EtcdClient.ALL)

@@ -8,7 +8,7 @@ import io.althing.bench.client.LatencyRecorder;
 import io.althing.bench.load.BenchConnection;
 import io.althing.bench.load.LoadGenerator;
 import io.althing.bench.load.LoadProfile;
-import io.althing.bench.load.Workload;
+import io.althing.bench.load.RequestMix;
 import io.althing.bench.system.BenchCluster;
 import io.althing.bench.trial.Measurement;
 import io.althing.bench.trial.Scale;
@@ -40,7 +40,7 @@ public final class WatchPerKeyTrial implements Trial {
 
     @Override
     public List<Measurement> run(BenchCluster benchCluster, Scale scale) throws IOException {
-        LoadProfile loadProfile = scale.loadProfile().of(Workload.PUT).withKeys(scale.watchers());
+        LoadProfile loadProfile = scale.loadProfile().of(RequestMix.PUT).withKeys(scale.watchers());
         List<ByteString> keys = IntStream.range(0, scale.watchers())
                 .mapToObj(i -> EtcdClient.bytes("watched-" + i))
                 .toList();

@@ -79,7 +79,7 @@ class LoadGeneratorTest {
     }
 
     private static LoadProfile load(int outstanding, double rate, double seconds) {
-        return new LoadProfile(Workload.PUT, 1, outstanding, rate, 16, 100, 0, seconds);
+        return new LoadProfile(RequestMix.PUT, 1, outstanding, rate, 16, 100, 0, seconds);
     }
 
     @Test

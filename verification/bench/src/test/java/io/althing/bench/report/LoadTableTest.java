@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.bench.load.LoadProfile;
 import io.althing.bench.load.LoadResult;
-import io.althing.bench.load.Workload;
+import io.althing.bench.load.RequestMix;
 import io.althing.bench.system.ProcessUsage;
 import io.althing.bench.trial.Measurement;
 import io.althing.bench.trial.Scale;
@@ -28,7 +28,7 @@ class LoadTableTest {
         return new LoadRun(
                 system,
                 3,
-                new LoadProfile(Workload.PUT, 30, outstanding, 0, 256, 1_000, 1, 2),
+                new LoadProfile(RequestMix.PUT, 30, outstanding, 0, 256, 1_000, 1, 2),
                 new LoadResult(2, answers, micros, 0),
                 new ProcessUsage(answers * 20_000, 512L << 20, answers * 300),
                 0.07);
@@ -58,7 +58,7 @@ class LoadTableTest {
     }
 
     private static Scale scale(long keys) {
-        return new Scale(new LoadProfile(Workload.PUT, 30, 256, 0, 256, keys, 1, 2), 1, 1, 1, 2, 1);
+        return new Scale(new LoadProfile(RequestMix.PUT, 30, 256, 0, 256, keys, 1, 2), 1, 1, 1, 2, 1);
     }
 
     private static TrialRun trial(String system, double seconds, double perSecond) {

@@ -6,7 +6,7 @@ import io.althing.bench.load.BenchConnection;
 import io.althing.bench.load.LoadGenerator;
 import io.althing.bench.load.LoadProfile;
 import io.althing.bench.load.LoadResult;
-import io.althing.bench.load.Workload;
+import io.althing.bench.load.RequestMix;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ class NullSystemTest {
 
     @Test
     void responsesAndResourcesAreCounted() throws IOException {
-        LoadProfile loadProfile = new LoadProfile(Workload.MIXED_50, 2, 8, 0, 16, 1_000, 0.1, 1);
+        LoadProfile loadProfile = new LoadProfile(RequestMix.MIXED_50, 2, 8, 0, 16, 1_000, 0.1, 1);
         List<ProcessUsage> usage = new ArrayList<>();
         try (BenchCluster benchCluster = new NullSystem().start(folder, 1)) {
             List<BenchConnection> benchConnections =

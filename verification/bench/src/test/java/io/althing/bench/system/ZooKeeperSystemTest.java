@@ -7,7 +7,7 @@ import io.althing.bench.load.BenchConnection;
 import io.althing.bench.load.LoadGenerator;
 import io.althing.bench.load.LoadProfile;
 import io.althing.bench.load.LoadResult;
-import io.althing.bench.load.Workload;
+import io.althing.bench.load.RequestMix;
 import io.althing.bench.trial.Measurement;
 import io.althing.bench.trial.Scale;
 import io.althing.bench.trial.Trial;
@@ -25,11 +25,11 @@ class ZooKeeperSystemTest {
     /// One server is started for all, as that takes most of the time.
     @Test
     void loadsAndTrialsRunOnZooKeeper() throws IOException {
-        LoadProfile loadProfile = new LoadProfile(Workload.CREATE, 2, 8, 0, 16, 20, 0.1, 0.2);
+        LoadProfile loadProfile = new LoadProfile(RequestMix.CREATE, 2, 8, 0, 16, 20, 0.1, 0.2);
         Scale scale = new Scale(loadProfile, 20, 1, 20, 2, 1);
         try (BenchCluster benchCluster = new ZooKeeperSystem().start(folder, 1)) {
             benchCluster.fill(loadProfile);
-            for (Workload workload : List.of(Workload.CREATE, Workload.UPDATE, Workload.STALE_GET)) {
+            for (RequestMix workload : List.of(RequestMix.CREATE, RequestMix.UPDATE, RequestMix.STALE_GET)) {
                 List<BenchConnection> benchConnections = benchCluster.connect(2, 16);
                 LoadResult loadResult = LoadGenerator.run(loadProfile.of(workload), benchConnections);
                 assertThat(loadResult.answers()).as(workload.label()).isPositive();

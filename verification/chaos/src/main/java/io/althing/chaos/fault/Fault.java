@@ -12,7 +12,7 @@ public sealed interface Fault
                 SyncFailure,
                 PowerLoss,
                 ClockJump,
-                RollingRestart,
+                OrderlyRestart,
                 LeadershipTransferFault,
                 MemberReplacement {
     /// Describes the fault and its target.

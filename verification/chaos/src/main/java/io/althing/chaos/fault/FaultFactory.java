@@ -67,7 +67,7 @@ public final class FaultFactory {
                     case CLOCK ->
                         new ClockJump(
                                 mostlyLeader, chaosCluster.clocks(), random.nextLong(-HOUR_SECONDS, HOUR_SECONDS));
-                    case ROLLING_RESTART -> new RollingRestart(chaosCluster);
+                    case ROLLING_RESTART -> new OrderlyRestart(chaosCluster);
                     case HANDOVER -> new LeadershipTransferFault(leader, follower);
                     case REPLACE -> new MemberReplacement(chaosCluster, any);
                 });

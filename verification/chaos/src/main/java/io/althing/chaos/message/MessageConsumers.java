@@ -27,7 +27,7 @@ final class MessageConsumers implements AutoCloseable {
 
     private final Topic topic;
     private volatile boolean isOver;
-    private List<Receipt> receipts = new ArrayList<>();
+    private List<ProcessedMessage> receipts = new ArrayList<>();
 
     MessageConsumers(Topic topic) {
         this.topic = topic;
@@ -66,7 +66,7 @@ final class MessageConsumers implements AutoCloseable {
     private boolean process(String group, ReceivedMessage message) {
         long number = Long.parseLong(message.text());
         boolean isRejected = group.equals(POLLING) && message.attempt() == 1 && number % REJECTED == 0;
-        Receipt receipt = new Receipt(
+        ProcessedMessage receipt = new ProcessedMessage(
                 group,
                 number,
                 message.queue(),
@@ -80,7 +80,7 @@ final class MessageConsumers implements AutoCloseable {
         return !isRejected;
     }
 
-    synchronized List<Receipt> all() {
+    synchronized List<ProcessedMessage> all() {
         return List.copyOf(receipts);
     }
 

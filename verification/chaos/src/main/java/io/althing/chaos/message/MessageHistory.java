@@ -14,7 +14,11 @@ import java.util.stream.Stream;
 /// @param orderedGroup the group that must get messages in the order of their keys
 /// @param keys those that exist of messages with keys
 record MessageHistory(
-        Map<Long, SentMessage> sent, List<Receipt> receipts, Set<String> groups, String orderedGroup, Set<String> keys)
+        Map<Long, PublishedMessage> sent,
+        List<ProcessedMessage> receipts,
+        Set<String> groups,
+        String orderedGroup,
+        Set<String> keys)
         implements ClientHistory {
     private record Position(int queue, long offset) {}
 
@@ -26,9 +30,9 @@ record MessageHistory(
         });
     }
 
-    private Map<Long, Receipt> processed(String group) {
-        Map<Long, Receipt> processed = new HashMap<>();
-        for (Receipt receipt : receipts) {
+    private Map<Long, ProcessedMessage> processed(String group) {
+        Map<Long, ProcessedMessage> processed = new HashMap<>();
+        for (ProcessedMessage receipt : receipts) {
             if (receipt.group().equals(group) && !receipt.isRejected()) {
                 processed.putIfAbsent(receipt.number(), receipt);
             }
@@ -45,9 +49,9 @@ record MessageHistory(
     }
 
     private void checkNothingIsLost(String group) {
-        Map<Long, Receipt> processed = processed(group);
-        for (SentMessage message : sent.values()) {
-            Receipt receipt = processed.get(message.number());
+        Map<Long, ProcessedMessage> processed = processed(group);
+        for (PublishedMessage message : sent.values()) {
+            ProcessedMessage receipt = processed.get(message.number());
             require(
                     receipt != null || !message.isAcknowledged(),
                     "the group " + group + " has not received an acknowledged message: " + message);
@@ -63,7 +67,7 @@ record MessageHistory(
     /// A producer that repeats a request must not send its message twice.
     private void checkStoredOnce() {
         Map<Long, Position> positions = new HashMap<>();
-        for (Receipt receipt : receipts) {
+        for (ProcessedMessage receipt : receipts) {
             require(sent.containsKey(receipt.number()), "received, but not sent: " + receipt);
             Position position = new Position(receipt.queue(), receipt.offset());
             Position before = positions.putIfAbsent(receipt.number(), position);
@@ -74,17 +78,17 @@ record MessageHistory(
     /// The next message of a key follows when the last one is acknowledged, so none is processed for the
     /// first time before an earlier one was.
     private void checkOrder() {
-        Map<String, Receipt> last = new HashMap<>();
-        Map<Long, Receipt> first = new HashMap<>();
-        for (Receipt receipt : receipts) {
-            SentMessage message = sent.get(receipt.number());
+        Map<String, ProcessedMessage> last = new HashMap<>();
+        Map<Long, ProcessedMessage> first = new HashMap<>();
+        for (ProcessedMessage receipt : receipts) {
+            PublishedMessage message = sent.get(receipt.number());
             if (message == null
                     || message.orderKey().isEmpty()
                     || !receipt.group().equals(orderedGroup)
                     || first.putIfAbsent(receipt.number(), receipt) != null) {
                 continue;
             }
-            Receipt before = last.put(message.orderKey(), receipt);
+            ProcessedMessage before = last.put(message.orderKey(), receipt);
             require(
                     before == null || before.offset() < receipt.offset(),
                     "not in the order of its key: " + receipt + " after " + before);
@@ -100,7 +104,7 @@ record MessageHistory(
     @Override
     public Stream<String> lines() {
         return Stream.concat(
-                sent.values().stream().map(SentMessage::toString),
-                receipts.stream().map(Receipt::toString));
+                sent.values().stream().map(PublishedMessage::toString),
+                receipts.stream().map(ProcessedMessage::toString));
     }
 }

@@ -24,7 +24,7 @@ final class MessageProducers {
     private final SplittableRandom random;
     private final AtomicLong numbers = new AtomicLong();
     private final List<Thread> threads = new ArrayList<>();
-    private SequencedMap<Long, SentMessage> sent = new TreeMap<>();
+    private SequencedMap<Long, PublishedMessage> sent = new TreeMap<>();
     private volatile boolean isOver;
 
     MessageProducers(Althing althing, Topic topic, SplittableRandom random) {
@@ -54,7 +54,8 @@ final class MessageProducers {
         long dueMillis = isDelayed ? System.currentTimeMillis() + its.nextInt(DELAY_MILLIS_MAX) : 0;
         NewMessage message = NewMessage.of(Long.toString(number)).orderKey(orderKey);
         // Consumers may have it before the response is here.
-        SentMessage unknown = new SentMessage(number, orderKey, dueMillis, hasKey, SentMessage.Outcome.UNKNOWN);
+        PublishedMessage unknown =
+                new PublishedMessage(number, orderKey, dueMillis, hasKey, PublishedMessage.Outcome.UNKNOWN);
         put(unknown);
         try {
             if (isDelayed) {
@@ -68,13 +69,13 @@ final class MessageProducers {
             } else {
                 topic.publish(message).await();
             }
-            put(new SentMessage(number, orderKey, dueMillis, hasKey, SentMessage.Outcome.ACKNOWLEDGED));
+            put(new PublishedMessage(number, orderKey, dueMillis, hasKey, PublishedMessage.Outcome.ACKNOWLEDGED));
         } catch (AlthingException _) {
             // Its outcome stays unknown.
         }
     }
 
-    private synchronized void put(SentMessage message) {
+    private synchronized void put(PublishedMessage message) {
         sent.put(message.number(), message);
     }
 
@@ -91,7 +92,7 @@ final class MessageProducers {
         threads.clear();
     }
 
-    synchronized SequencedMap<Long, SentMessage> all() {
+    synchronized SequencedMap<Long, PublishedMessage> all() {
         return new TreeMap<>(sent);
     }
 

@@ -3,29 +3,29 @@ package io.althing.chaos.message;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.althing.chaos.message.SentMessage.Outcome;
+import io.althing.chaos.message.PublishedMessage.Outcome;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class MessageHistoryTest {
-    private static final SentMessage FIRST = new SentMessage(1, "key", 0, false, Outcome.ACKNOWLEDGED);
-    private static final SentMessage SECOND = new SentMessage(2, "key", 0, false, Outcome.ACKNOWLEDGED);
-    private static final SentMessage UNKNOWN = new SentMessage(3, "", 0, true, Outcome.UNKNOWN);
-    private static final SentMessage DELAYED = new SentMessage(4, "", 1_000, false, Outcome.ACKNOWLEDGED);
+    private static final PublishedMessage FIRST = new PublishedMessage(1, "key", 0, false, Outcome.ACKNOWLEDGED);
+    private static final PublishedMessage SECOND = new PublishedMessage(2, "key", 0, false, Outcome.ACKNOWLEDGED);
+    private static final PublishedMessage UNKNOWN = new PublishedMessage(3, "", 0, true, Outcome.UNKNOWN);
+    private static final PublishedMessage DELAYED = new PublishedMessage(4, "", 1_000, false, Outcome.ACKNOWLEDGED);
 
-    private static MessageHistory history(Set<String> keys, List<SentMessage> sent, Receipt... receipts) {
+    private static MessageHistory history(Set<String> keys, List<PublishedMessage> sent, ProcessedMessage... receipts) {
         return new MessageHistory(
-                sent.stream().collect(Collectors.toMap(SentMessage::number, each -> each)),
+                sent.stream().collect(Collectors.toMap(PublishedMessage::number, each -> each)),
                 List.of(receipts),
                 Set.of("stock"),
                 "stock",
                 keys);
     }
 
-    private static Receipt receipt(long number, long offset) {
-        return new Receipt("stock", number, 0, offset, 1, 500, false);
+    private static ProcessedMessage receipt(long number, long offset) {
+        return new ProcessedMessage("stock", number, 0, offset, 1, 500, false);
     }
 
     private static void assertViolation(String text, MessageHistory history) {
@@ -49,7 +49,7 @@ class MessageHistoryTest {
 
     @Test
     void aRejectedMessageMustComeAgain() {
-        Receipt rejected = new Receipt("stock", 1, 0, 0, 1, 500, true);
+        ProcessedMessage rejected = new ProcessedMessage("stock", 1, 0, 0, 1, 500, true);
         assertViolation("has not received", history(Set.of(), List.of(FIRST), rejected));
         assertThat(history(Set.of(), List.of(FIRST), rejected, receipt(1, 0)).isComplete())
                 .isTrue();

@@ -39,7 +39,7 @@ public final class SimNetwork {
     private final RandomGenerator random;
     private final SortedMap<MemberId, Socket> sockets = new TreeMap<>();
     private final List<Observer> observers;
-    final LinkFaults faults;
+    final SimLinkFaults faults;
     private LinkConditions conditions;
     private long delivered;
     private long lost;
@@ -48,7 +48,7 @@ public final class SimNetwork {
         this.scheduler = simScheduler;
         this.observers = List.copyOf(observers);
         this.random = simScheduler.randomness().of("network", 0);
-        this.faults = new LinkFaults(simScheduler);
+        this.faults = new SimLinkFaults(simScheduler);
         this.conditions = conditions;
     }
 

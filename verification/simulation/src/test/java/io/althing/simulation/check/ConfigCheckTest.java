@@ -3,7 +3,7 @@ package io.althing.simulation.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.feature.config.simulation.ConfigCheck;
-import io.althing.feature.config.simulation.ConfigRequests;
+import io.althing.feature.config.simulation.ConfigUsers;
 import io.althing.feature.config.state.ConfigModule;
 import io.althing.feature.config.state.ConfigOperation;
 import io.althing.feature.config.state.ConfigRequest;
@@ -46,7 +46,7 @@ class ConfigCheckTest {
     @ValueSource(longs = {1, 2, 3})
     void randomRequestsDoWhatTheModelSays(long seed) {
         var random = new Random(seed);
-        var requests = new ConfigRequests(() -> nowNanos / 1_000_000);
+        var requests = new ConfigUsers(() -> nowNanos / 1_000_000);
         var calls = new ArrayList<RecordedCall>();
         var sent = new ArrayList<Command>();
         var watcher = store.watches(ConfigModule.NUMBER).open(EVERYTHING, 1, true, true, false, () -> {});

@@ -37,7 +37,7 @@ public final class ServiceProcess {
             JdbcSchema.create(dataSource);
             try (Connection connection = dataSource.getConnection();
                     Statement statement = connection.createStatement()) {
-                statement.execute(Journal.TABLE);
+                statement.execute(EffectLog.TABLE);
                 for (String each : service.schema()) {
                     statement.execute(each);
                 }
@@ -74,7 +74,7 @@ public final class ServiceProcess {
     }
 
     private static Reply execute(Service service, Connection connection, Call call) throws SQLException {
-        Journal.add(connection, call);
+        EffectLog.add(connection, call);
         return service.execute(connection, call);
     }
 

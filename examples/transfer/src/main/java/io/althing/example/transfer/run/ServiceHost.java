@@ -1,9 +1,9 @@
 package io.althing.example.transfer.run;
 
 import io.althing.example.transfer.business.Service;
-import io.althing.example.transfer.process.Journal;
-import io.althing.example.transfer.process.Journal.Effects;
-import io.althing.example.transfer.process.Journal.Part;
+import io.althing.example.transfer.process.EffectLog;
+import io.althing.example.transfer.process.EffectLog.Effects;
+import io.althing.example.transfer.process.EffectLog.Part;
 import io.althing.example.transfer.process.ServiceProcess;
 import io.althing.testkit.FreePorts;
 import io.althing.testkit.database.DatabaseKind;
@@ -72,7 +72,7 @@ final class ServiceHost implements AutoCloseable {
 
     void readJournal(Map<Part, Effects> all) throws SQLException {
         try (Connection connection = connect()) {
-            Journal.read(connection, all);
+            EffectLog.read(connection, all);
         }
     }
 

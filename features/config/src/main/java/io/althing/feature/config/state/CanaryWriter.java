@@ -107,7 +107,7 @@ final class CanaryWriter {
         if (!RELEASES.contains(keys, ReleaseKey.of(id, report.release()))) {
             throw ConfigRefusal.noSuchRelease(id);
         }
-        new ReportWriter(keys).put(report);
+        new ClientReportWriter(keys).put(report);
         if (!report.status().isFailure()) {
             return;
         }

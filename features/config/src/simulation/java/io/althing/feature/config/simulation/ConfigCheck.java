@@ -38,10 +38,10 @@ public final class ConfigCheck {
     /// The invariants concern all keys, so their check takes long.
     private static final int REVISIONS_PER_CHECK = 16;
 
-    private static final List<ConfigClient> CLIENTS = List.of(ConfigClient.NONE, ConfigRequests.TESTER);
+    private static final List<ConfigClient> CLIENTS = List.of(ConfigClient.NONE, ConfigUsers.TESTER);
 
     private final SortedMap<Long, List<KeyEvent>> history;
-    private final ConfigRequests requests;
+    private final ConfigUsers requests;
     private final KeyspaceReplay keys = new KeyspaceReplay();
     private final ConfigReader reader = new ConfigReader(keys);
 
@@ -51,7 +51,7 @@ public final class ConfigCheck {
     private final TreeSet<String> released = new TreeSet<>();
     private long checked;
 
-    public ConfigCheck(SortedMap<Long, List<KeyEvent>> history, ConfigRequests requests) {
+    public ConfigCheck(SortedMap<Long, List<KeyEvent>> history, ConfigUsers requests) {
         this.history = history;
         this.requests = requests;
     }
@@ -136,7 +136,7 @@ public final class ConfigCheck {
     }
 
     private List<Seen> see() {
-        return ConfigRequests.NAMESPACES.stream().map(this::see).toList();
+        return ConfigUsers.NAMESPACES.stream().map(this::see).toList();
     }
 
     private void check(long revision, Seen before, Seen after, List<KeyEvent> events) {
@@ -203,7 +203,7 @@ public final class ConfigCheck {
         long current = before.current.release();
         return switch (sender(release.file())) {
             case ConfigOperation.Publish publish ->
-                !sentId(release.file()).startsWith(ConfigRequests.REFUSED)
+                !sentId(release.file()).startsWith(ConfigUsers.REFUSED)
                         && before.settings.approvals() == 0
                         && (publish.ifRelease() == ConfigOperation.ANY || publish.ifRelease() == current);
             case ConfigOperation.SaveDraft save -> {
@@ -259,7 +259,7 @@ public final class ConfigCheck {
         for (NamespaceId each : List.of(id, id.inCluster(NamespaceId.DEFAULT))) {
             var current = reader.current(each);
             for (Canary canary : current.canaries()) {
-                if (client.equals(ConfigRequests.TESTER) && !canary.isHalted()) {
+                if (client.equals(ConfigUsers.TESTER) && !canary.isHalted()) {
                     return ofCanary(each, canary, current.release());
                 }
             }

@@ -28,7 +28,7 @@ final class ConfigWorkload implements Workload {
     private static final int USES_PER_FAILURE = 10;
 
     private final WorkloadContext context;
-    private final ConfigRequests requests;
+    private final ConfigUsers requests;
 
     /// The collection of each member's current process, by the id of the member.
     private final Map<Long, SentReleases> sent = new TreeMap<>();
@@ -38,7 +38,7 @@ final class ConfigWorkload implements Workload {
 
     ConfigWorkload(WorkloadContext context) {
         this.context = context;
-        this.requests = new ConfigRequests(context.cluster()::timeMillis);
+        this.requests = new ConfigUsers(context.cluster()::timeMillis);
     }
 
     @Override
@@ -66,11 +66,11 @@ final class ConfigWorkload implements Workload {
     /// Before each request, a program reads a file over a protocol without reports.
     private Command next(StoreView store, RandomGenerator random) {
         context.recorder().anyMember(random).ifPresent(member -> {
-            var id = ConfigRequests.NAMESPACES.get(random.nextInt(ConfigRequests.NAMESPACES.size()));
-            var config = reader(member).read(id, ConfigRequests.TESTER);
+            var id = ConfigUsers.NAMESPACES.get(random.nextInt(ConfigUsers.NAMESPACES.size()));
+            var config = reader(member).read(id, ConfigUsers.TESTER);
             var collection = sent.get(member.id.value());
             if (config != null && collection != null) {
-                collection.add(ConfigRequests.TESTER, config);
+                collection.add(ConfigUsers.TESTER, config);
             }
         });
         return requests.next(store, random);
@@ -99,7 +99,7 @@ final class ConfigWorkload implements Workload {
                 .leader()
                 .map(ConfigWorkload::reader)
                 .filter(reader -> reader.nextDueMillis() > calmMillis
-                        && ConfigRequests.NAMESPACES.stream()
+                        && ConfigUsers.NAMESPACES.stream()
                                 .flatMap(id -> reader.dataKeys(id).stream())
                                 .allMatch(key -> key.masterKey().equals(masterKey)))
                 .isPresent();

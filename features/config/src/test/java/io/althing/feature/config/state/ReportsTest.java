@@ -50,9 +50,10 @@ class ReportsTest {
     void newReportsReplaceTheOldestOnesFromTheSameAddress() {
         config.done(report("other", "10.0.0.2"));
         config.done(report("first", "10.0.0.1"));
-        report("client-", ReportWriter.CLIENTS_AT_ADDRESS_MAX, _ -> "10.0.0.1");
+        report("client-", ClientReportWriter.CLIENTS_AT_ADDRESS_MAX, _ -> "10.0.0.1");
         assertThat(clients())
-                .hasSizeBetween(ReportWriter.CLIENTS_AT_ADDRESS_MAX - 10, ReportWriter.CLIENTS_AT_ADDRESS_MAX + 1)
+                .hasSizeBetween(
+                        ClientReportWriter.CLIENTS_AT_ADDRESS_MAX - 10, ClientReportWriter.CLIENTS_AT_ADDRESS_MAX + 1)
                 .contains("other", "client-999")
                 .doesNotContain("first");
     }
@@ -60,9 +61,9 @@ class ReportsTest {
     @Test
     void newReportsReplaceTheOldestOnesOfTheNamespace() {
         config.done(report("first", "10.0.0.1"));
-        report("client-", ReportWriter.CLIENTS_MAX, i -> "10.1.0." + i % 100);
+        report("client-", ClientReportWriter.CLIENTS_MAX, i -> "10.1.0." + i % 100);
         assertThat(clients())
-                .hasSizeBetween(ReportWriter.CLIENTS_MAX - 100, ReportWriter.CLIENTS_MAX)
+                .hasSizeBetween(ClientReportWriter.CLIENTS_MAX - 100, ClientReportWriter.CLIENTS_MAX)
                 .contains("client-9999")
                 .doesNotContain("first");
     }

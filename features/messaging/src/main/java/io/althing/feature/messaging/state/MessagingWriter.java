@@ -89,7 +89,7 @@ final class MessagingWriter {
                 }
                 SCHEDULED.delete(keys, key);
             }
-            case MessagingOperation.RunDue _ -> new DueWork(keys, this).run();
+            case MessagingOperation.RunDue _ -> new DueMessages(keys, this).run();
         }
         return new Completed();
     }

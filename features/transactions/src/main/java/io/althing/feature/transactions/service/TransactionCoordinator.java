@@ -48,7 +48,7 @@ public final class TransactionCoordinator implements Controller {
     private final ParticipantCaller participants;
     private final CallRates rates;
     private final CallsUnderWay underWay;
-    private final ReportWriter reports;
+    private final OutcomeWriter reports;
     private final Set<CompletableFuture<CallOutcome>> unanswered = new LinkedHashSet<>();
 
     private record Work(List<DueCall> calls, long nextMillis) {}
@@ -58,7 +58,7 @@ public final class TransactionCoordinator implements Controller {
         this.participants = context.provided(ParticipantCaller.class);
         this.rates = new CallRates(context.provided(CoordinatorSettings.class).callsPerSecond());
         this.underWay = new CallsUnderWay(rates);
-        this.reports = new ReportWriter(context, report -> {
+        this.reports = new OutcomeWriter(context, report -> {
             underWay.end(new CallKey(report.transaction(), report.branch()));
             context.wake();
         });

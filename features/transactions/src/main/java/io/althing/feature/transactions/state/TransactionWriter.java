@@ -56,7 +56,8 @@ final class TransactionWriter {
             case TransactionOperation.ReportSaga(var id, var state, var reason) ->
                 sagas.report(log.transaction(id), state, reason);
             case TransactionOperation.ReportCall report -> reports.report(report);
-            case TransactionOperation.RunDue(var keepMillis) -> new DueWork(keys, log, scheduler).run(keepMillis);
+            case TransactionOperation.RunDue(var keepMillis) ->
+                new DueTransactions(keys, log, scheduler).run(keepMillis);
             case TransactionOperation.RetryNow(var id, var branch) -> reports.retryNow(log.transaction(id), branch);
             case TransactionOperation.Resolve(var id, var branch, var reason) -> {
                 var transaction = log.transaction(id);

@@ -33,11 +33,12 @@ final class Applications {
 
     private final SimScheduler scheduler;
     private final TransactionMembers members;
-    private final Participants participants;
+    private final SimParticipants participants;
     private final long pauseNanosMax;
     private int number;
 
-    Applications(SimScheduler simScheduler, TransactionMembers members, Participants participants, long pauseNanosMax) {
+    Applications(
+            SimScheduler simScheduler, TransactionMembers members, SimParticipants participants, long pauseNanosMax) {
         this.scheduler = simScheduler;
         this.members = members;
         this.participants = participants;

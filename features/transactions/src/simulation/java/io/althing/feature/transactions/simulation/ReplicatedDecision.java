@@ -41,7 +41,7 @@ public final class ReplicatedDecision {
     private final SimScheduler scheduler;
     private final SimCluster cluster;
     private final ClusterTransactions members;
-    private final Participants participants;
+    private final SimParticipants participants;
     private final boolean isCutOff;
     private final ReplicaCheck replicas;
     private boolean isDecided;

@@ -18,14 +18,14 @@ final class SimulatedCalls {
     private static final long SECOND = 1_000_000_000L;
 
     private final SimScheduler scheduler;
-    private final Participants participants;
+    private final SimParticipants participants;
     private final RandomGenerator random;
     private final Map<String, Long> downUntilNanos = new TreeMap<>();
 
     /// The share of calls with each fault.
     double faults;
 
-    SimulatedCalls(SimScheduler scheduler, Participants participants) {
+    SimulatedCalls(SimScheduler scheduler, SimParticipants participants) {
         this.scheduler = scheduler;
         this.participants = participants;
         this.random = scheduler.randomness().of("calls", 0);

@@ -12,20 +12,20 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/// Transactions of several applications, and the calls to their participants. See [Participants] for
+/// Transactions of several applications, and the calls to their participants. See [SimParticipants] for
 /// what is checked during a run, and [#check] for the rest.
 public final class TransactionWorkload {
     private static final int FIRST_CLIENT = 401;
     private static final double REFUSALS = 0.08;
     private static final double FAULTS = 0.06;
 
-    final Participants participants;
+    final SimParticipants participants;
     private final Applications applications;
     private final SimulatedCalls calls;
 
     /// @param pauseNanosMax between two transactions of an application
     public TransactionWorkload(SimScheduler simScheduler, TransactionMembers members, long pauseNanosMax) {
-        this.participants = new Participants(simScheduler.randomness().of("participants", 0));
+        this.participants = new SimParticipants(simScheduler.randomness().of("participants", 0));
         this.applications = new Applications(simScheduler, members, participants, pauseNanosMax);
         this.calls = new SimulatedCalls(simScheduler, participants);
     }

@@ -2,7 +2,7 @@ package io.althing.protocol.apollo.client;
 
 import com.ctrip.framework.apollo.core.signature.Signature;
 import io.althing.node.Member;
-import io.althing.protocol.apollo.http.ApiRequest;
+import io.althing.protocol.apollo.http.ApolloRequest;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
@@ -55,7 +55,7 @@ public final class AccessKeys {
     ///
     /// @throws StatusRuntimeException if authentication is on, and there is neither a valid
     ///     signature nor a certificate
-    Caller caller(ApiRequest request, String application) {
+    Caller caller(ApolloRequest request, String application) {
         AuthState auth = member.store().auth();
         String certificateUser = request.client().certificateUser();
         if (!auth.isEnabled()) {
@@ -102,7 +102,7 @@ public final class AccessKeys {
         }
     }
 
-    private static boolean isSigned(ApiRequest request, String key, String signature) {
+    private static boolean isSigned(ApolloRequest request, String key, String signature) {
         String expected = Signature.signature(request.header(Signature.HTTP_HEADER_TIMESTAMP), request.target(), key);
         return MessageDigest.isEqual(
                 expected.getBytes(StandardCharsets.UTF_8), signature.getBytes(StandardCharsets.UTF_8));

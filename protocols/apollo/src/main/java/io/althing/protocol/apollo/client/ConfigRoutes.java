@@ -9,9 +9,9 @@ import io.althing.feature.config.state.EffectiveConfig;
 import io.althing.feature.config.state.PropertiesText;
 import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.NamespaceId;
-import io.althing.protocol.apollo.http.ApiRequest;
-import io.althing.protocol.apollo.http.ApiResponse;
-import io.althing.protocol.apollo.http.ApiRoute;
+import io.althing.protocol.apollo.http.ApolloRequest;
+import io.althing.protocol.apollo.http.ApolloResponse;
+import io.althing.protocol.apollo.http.ApolloRoute;
 import io.althing.protocol.apollo.http.Namespaces;
 import java.util.Collections;
 import java.util.List;
@@ -33,19 +33,21 @@ public final class ConfigRoutes {
         this.namespaces = namespaces;
     }
 
-    public List<ApiRoute> all() {
+    public List<ApolloRoute> all() {
         return List.of(
-                new ApiRoute("GET", "/configs/{}/{}/{}", request -> read(request, config -> config(request, config))),
+                new ApolloRoute(
+                        "GET", "/configs/{}/{}/{}", request -> read(request, config -> config(request, config))),
                 file("/configfiles/{}/{}/{}", ConfigRoutes::properties),
-                file("/configfiles/json/{}/{}/{}", config -> ApiResponse.json(Namespaces.items(config))),
+                file("/configfiles/json/{}/{}/{}", config -> ApolloResponse.json(Namespaces.items(config))),
                 file("/configfiles/raw/{}/{}/{}", ConfigRoutes::text));
     }
 
-    private ApiRoute file(String path, Function<EffectiveConfig, ApiResponse> response) {
-        return new ApiRoute("GET", path, request -> read(request, response));
+    private ApolloRoute file(String path, Function<EffectiveConfig, ApolloResponse> response) {
+        return new ApolloRoute("GET", path, request -> read(request, response));
     }
 
-    private CompletableFuture<ApiResponse> read(ApiRequest request, Function<EffectiveConfig, ApiResponse> response) {
+    private CompletableFuture<ApolloResponse> read(
+            ApolloRequest request, Function<EffectiveConfig, ApolloResponse> response) {
         String application = request.part(0);
         var caller = accessKeys.caller(request, application);
         NamespaceId id = namespaces.id(request.environment(), application, request.part(1), request.part(2));
@@ -64,7 +66,7 @@ public final class ConfigRoutes {
     }
 
     /// The program that sends a request, as it describes itself.
-    static ConfigClient client(ApiRequest request) {
+    static ConfigClient client(ApolloRequest request) {
         String ip = request.parameter("ip");
         String address = ip.isEmpty() ? request.client().address() : ip;
         String label = request.parameter("label");
@@ -76,9 +78,9 @@ public final class ConfigRoutes {
     }
 
     /// The revision that a notification has told the client.
-    private static long knownRevision(ApiRequest request) {
+    private static long knownRevision(ApolloRequest request) {
         ApolloNotificationMessages messages =
-                ApiRequest.parse(request.parameter("messages"), ApolloNotificationMessages.class);
+                ApolloRequest.parse(request.parameter("messages"), ApolloNotificationMessages.class);
         return messages == null || messages.getDetails() == null
                 ? 0
                 : messages.getDetails().values().stream()
@@ -87,9 +89,9 @@ public final class ConfigRoutes {
                         .orElse(0);
     }
 
-    private static ApiResponse config(ApiRequest request, EffectiveConfig config) {
+    private static ApolloResponse config(ApolloRequest request, EffectiveConfig config) {
         if (config.version().equals(request.parameter("releaseKey"))) {
-            return ApiResponse.NOT_MODIFIED;
+            return ApolloResponse.NOT_MODIFIED;
         }
         String application = request.part(0);
         NamespaceId found = config.release().namespace();
@@ -99,14 +101,14 @@ public final class ConfigRoutes {
                 request.part(2),
                 config.version());
         response.setConfigurations(Namespaces.items(config));
-        return ApiResponse.json(response);
+        return ApolloResponse.json(response);
     }
 
-    private static ApiResponse properties(EffectiveConfig config) {
-        return ApiResponse.text("text/plain", PropertiesText.text(Namespaces.items(config)));
+    private static ApolloResponse properties(EffectiveConfig config) {
+        return ApolloResponse.text("text/plain", PropertiesText.text(Namespaces.items(config)));
     }
 
-    private static ApiResponse text(EffectiveConfig config) {
+    private static ApolloResponse text(EffectiveConfig config) {
         var file = config.file();
         String type = switch (file.format()) {
             case YAML -> "application/yaml";
@@ -114,6 +116,6 @@ public final class ConfigRoutes {
             case XML -> "application/xml";
             case PROPERTIES, TOML, HTML, TEXT -> "text/plain";
         };
-        return ApiResponse.text(type, file.text());
+        return ApolloResponse.text(type, file.text());
     }
 }

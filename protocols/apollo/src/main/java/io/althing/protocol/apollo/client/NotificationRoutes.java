@@ -11,9 +11,9 @@ import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.read.Subscription;
 import io.althing.platform.waiting.WaitingCall;
-import io.althing.protocol.apollo.http.ApiRequest;
-import io.althing.protocol.apollo.http.ApiResponse;
-import io.althing.protocol.apollo.http.ApiRoute;
+import io.althing.protocol.apollo.http.ApolloRequest;
+import io.althing.protocol.apollo.http.ApolloResponse;
+import io.althing.protocol.apollo.http.ApolloRoute;
 import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.store.auth.Caller;
 import io.grpc.Status;
@@ -50,19 +50,19 @@ public final class NotificationRoutes {
         context.waitingCalls().register("apollo_notification", waitingCallMetrics);
     }
 
-    public List<ApiRoute> all() {
-        return List.of(new ApiRoute("GET", "/notifications/v2", this::await));
+    public List<ApolloRoute> all() {
+        return List.of(new ApolloRoute("GET", "/notifications/v2", this::await));
     }
 
-    private CompletableFuture<ApiResponse> await(ApiRequest request) {
+    private CompletableFuture<ApolloResponse> await(ApolloRequest request) {
         String application = request.parameter("appId");
         var caller = accessKeys.caller(request, application);
-        List<ApolloConfigNotification> known = ApiRequest.parse(request.parameter("notifications"), LIST.getType());
+        List<ApolloConfigNotification> known = ApolloRequest.parse(request.parameter("notifications"), LIST.getType());
         if (known == null || known.isEmpty() || known.size() > NAMESPACES_MAX) {
-            throw ApiRequest.invalid("notifications must have 1 to " + NAMESPACES_MAX + " namespaces");
+            throw ApolloRequest.invalid("notifications must have 1 to " + NAMESPACES_MAX + " namespaces");
         }
         if (known.stream().anyMatch(each -> each == null || each.getNamespaceName() == null)) {
-            throw ApiRequest.invalid("each of the notifications needs a namespaceName");
+            throw ApolloRequest.invalid("each of the notifications needs a namespaceName");
         }
         String cluster = request.parameter("cluster");
         var client = ConfigRoutes.client(request);
@@ -100,7 +100,7 @@ public final class NotificationRoutes {
 
     /// One request. Its response has all namespaces that have changed; none after the longest time.
     private final class Poll implements StreamObserver<List<ApolloConfigNotification>> {
-        private final CompletableFuture<ApiResponse> response = new CompletableFuture<>();
+        private final CompletableFuture<ApolloResponse> response = new CompletableFuture<>();
         private final Caller caller;
         private final List<Interest> interests;
         private final WaitingCall<List<ApolloConfigNotification>> call;
@@ -182,7 +182,7 @@ public final class NotificationRoutes {
 
         @Override
         public void onNext(List<ApolloConfigNotification> changes) {
-            response.complete(changes.isEmpty() ? ApiResponse.NOT_MODIFIED : ApiResponse.json(changes));
+            response.complete(changes.isEmpty() ? ApolloResponse.NOT_MODIFIED : ApolloResponse.json(changes));
         }
 
         @Override

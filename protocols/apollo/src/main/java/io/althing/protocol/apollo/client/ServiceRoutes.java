@@ -3,9 +3,9 @@ package io.althing.protocol.apollo.client;
 import com.ctrip.framework.apollo.core.ServiceNameConsts;
 import com.ctrip.framework.apollo.core.dto.ServiceDTO;
 import io.althing.node.Member;
-import io.althing.protocol.apollo.http.ApiRequest;
-import io.althing.protocol.apollo.http.ApiResponse;
-import io.althing.protocol.apollo.http.ApiRoute;
+import io.althing.protocol.apollo.http.ApolloRequest;
+import io.althing.protocol.apollo.http.ApolloResponse;
+import io.althing.protocol.apollo.http.ApolloRoute;
 import java.net.URI;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,11 +35,11 @@ public final class ServiceRoutes {
         this.addresses = addresses;
     }
 
-    public List<ApiRoute> all() {
-        return List.of(new ApiRoute(
+    public List<ApolloRoute> all() {
+        return List.of(new ApolloRoute(
                 "GET",
                 "/services/config",
-                request -> alive().thenApply(alive -> ApiResponse.json(services(request, alive)))));
+                request -> alive().thenApply(alive -> ApolloResponse.json(services(request, alive)))));
     }
 
     /// Returns the members that are alive, as Apollo lists only those; all if the leader is slow.
@@ -53,13 +53,13 @@ public final class ServiceRoutes {
 
     /// The address that the client used comes first. A client that reaches this member by its own
     /// name, and not through a load balancer, reaches the others in the same way.
-    private List<ServiceDTO> services(ApiRequest request, List<Member.MemberView> alive) {
+    private List<ServiceDTO> services(ApolloRequest request, List<Member.MemberView> alive) {
         String used = request.header("Host");
         URI address;
         try {
             address = URI.create(scheme + "://" + used);
         } catch (IllegalArgumentException _) {
-            throw ApiRequest.invalid("the header Host is not valid");
+            throw ApolloRequest.invalid("the header Host is not valid");
         }
         var hosts = new LinkedHashSet<String>();
         hosts.add(used);

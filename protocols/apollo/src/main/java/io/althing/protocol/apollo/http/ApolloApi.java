@@ -29,42 +29,42 @@ public final class ApolloApi {
     private record ErrorBody(int status, String message) {}
 
     private final ResponseBodies bodies;
-    private final ApiMetrics metrics;
-    private final HttpRouter<ApiRoute> router;
+    private final ApolloMetrics metrics;
+    private final HttpRouter<ApolloRoute> router;
 
     /// The first parts of the routes' paths. Any other first part is an environment.
     private final Set<String> apis;
 
-    public ApolloApi(ResponseBudget budget, ApiMetrics metrics, List<ApiRoute> routes) {
+    public ApolloApi(ResponseBudget budget, ApolloMetrics metrics, List<ApolloRoute> routes) {
         this.bodies = new ResponseBodies(budget);
         this.metrics = metrics;
         this.router = new HttpRouter<>(routes);
         this.apis = routes.stream().map(ApolloApi::api).collect(Collectors.toUnmodifiableSet());
     }
 
-    private static String api(ApiRoute route) {
+    private static String api(ApolloRoute route) {
         return route.pattern().split("/", 3)[1];
     }
 
-    public List<ApiRoute> routes() {
+    public List<ApolloRoute> routes() {
         return router.routes();
     }
 
     public void accept(HttpExchange exchange) {
         String api = "unknown";
-        CompletableFuture<ApiResponse> result;
+        CompletableFuture<ApolloResponse> result;
         try {
             FullHttpRequest http = exchange.request();
             var uri = new QueryStringDecoder(http.uri());
             String[] path = uri.rawPath().split("/", 3);
             boolean isPlain = path.length < 3 || apis.contains(path[1]);
             var found = router.find(http.method().name(), isPlain ? uri.rawPath() : "/" + path[2]);
-            if (!(found instanceof HttpRouter.Found<ApiRoute> match)) {
+            if (!(found instanceof HttpRouter.Found<ApolloRoute> match)) {
                 throw Status.NOT_FOUND
                         .withDescription("there is no call " + http.method() + " " + uri.path())
                         .asRuntimeException();
             }
-            var request = new ApiRequest(
+            var request = new ApolloRequest(
                     http.uri(),
                     isPlain ? "" : UrlEncoding.path(path[1]),
                     match.parts(),
@@ -84,8 +84,8 @@ public final class ApolloApi {
                 (value, error) -> respond(exchange, counted, error == null ? value : errorOf(exchange, error)));
     }
 
-    private void respond(HttpExchange exchange, String api, ApiResponse response) {
-        ApiResponse sent = response;
+    private void respond(HttpExchange exchange, String api, ApolloResponse response) {
+        ApolloResponse sent = response;
         FullHttpResponse http;
         try {
             http = http(response);
@@ -97,11 +97,11 @@ public final class ApolloApi {
         exchange.respond(http);
     }
 
-    private FullHttpResponse http(ApiResponse response) {
+    private FullHttpResponse http(ApolloResponse response) {
         return HttpExchange.response(response.status(), response.contentType(), bodies.of(response.body()));
     }
 
-    private static ApiResponse errorOf(HttpExchange exchange, Throwable error) {
+    private static ApolloResponse errorOf(HttpExchange exchange, Throwable error) {
         Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
         return switch (cause) {
             case StatusRuntimeException e
@@ -122,7 +122,7 @@ public final class ApolloApi {
         };
     }
 
-    private static ApiResponse error(int status, String text) {
-        return ApiResponse.json(status, new ErrorBody(status, text));
+    private static ApolloResponse error(int status, String text) {
+        return ApolloResponse.json(status, new ErrorBody(status, text));
     }
 }

@@ -5,9 +5,9 @@ import io.althing.feature.config.state.ConfigPermission;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.protocol.apollo.client.AccessKeys;
-import io.althing.protocol.apollo.http.ApiRequest;
-import io.althing.protocol.apollo.http.ApiResponse;
-import io.althing.protocol.apollo.http.ApiRoute;
+import io.althing.protocol.apollo.http.ApolloRequest;
+import io.althing.protocol.apollo.http.ApolloResponse;
+import io.althing.protocol.apollo.http.ApolloRoute;
 import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.store.auth.Caller;
 import io.grpc.Status;
@@ -45,7 +45,7 @@ final class AppRoutes {
         this.drafts = drafts;
     }
 
-    List<ApiRoute> all() {
+    List<ApolloRoute> all() {
         return List.of(
                 api.route("GET", "/apps", this::apps),
                 api.route("GET", "/apps/authorized", this::apps),
@@ -56,19 +56,19 @@ final class AppRoutes {
                 api.route("POST", "/envs/{}/apps/{}/clusters", this::createCluster));
     }
 
-    private CompletableFuture<ApiResponse> createApp(ApiRequest request, Caller caller) {
+    private CompletableFuture<ApolloResponse> createApp(ApolloRequest request, Caller caller) {
         App app = request.body(NewApp.class).app();
         if (app == null || app.appId() == null) {
-            throw ApiRequest.invalid("an application needs an app with an appId");
+            throw ApolloRequest.invalid("an application needs an app with an appId");
         }
         return create(caller, request.environment(), app.appId(), NamespaceId.DEFAULT)
-                .thenApply(_ -> ApiResponse.OK);
+                .thenApply(_ -> ApolloResponse.OK);
     }
 
-    private CompletableFuture<ApiResponse> createCluster(ApiRequest request, Caller caller) {
+    private CompletableFuture<ApolloResponse> createCluster(ApolloRequest request, Caller caller) {
         String name = request.body(Body.class).name();
         if (name == null || BranchRoutes.isBranch(name)) {
-            throw ApiRequest.invalid("a cluster needs a name that is not that of a branch");
+            throw ApolloRequest.invalid("a cluster needs a name that is not that of a branch");
         }
         return create(caller, request.part(0), request.part(1), name).thenApply(AppRoutes::json);
     }
@@ -81,11 +81,11 @@ final class AppRoutes {
                 .thenCompose(id -> drafts.create(caller, id).thenApply(_ -> id));
     }
 
-    private static ApiResponse json(NamespaceId inCluster) {
-        return ApiResponse.json(new Cluster(inCluster.application(), inCluster.cluster()));
+    private static ApolloResponse json(NamespaceId inCluster) {
+        return ApolloResponse.json(new Cluster(inCluster.application(), inCluster.cluster()));
     }
 
-    private CompletableFuture<ApiResponse> cluster(ApiRequest request, Caller caller) {
+    private CompletableFuture<ApolloResponse> cluster(ApolloRequest request, Caller caller) {
         String environment = api.namespaces().environmentOf(request.part(0));
         return namespaces(caller, request.part(1))
                 .thenApply(all -> all.stream()
@@ -115,10 +115,10 @@ final class AppRoutes {
         });
     }
 
-    private CompletableFuture<ApiResponse> apps(ApiRequest request, Caller caller) {
+    private CompletableFuture<ApolloResponse> apps(ApolloRequest request, Caller caller) {
         String wanted = request.parameter("appIds");
         return namespaces(caller, null)
-                .thenApply(all -> ApiResponse.json(all.stream()
+                .thenApply(all -> ApolloResponse.json(all.stream()
                         .map(NamespaceId::application)
                         .distinct()
                         .filter(id -> wanted.isEmpty()
@@ -127,12 +127,12 @@ final class AppRoutes {
                         .toList()));
     }
 
-    private CompletableFuture<ApiResponse> clusters(ApiRequest request, Caller caller) {
+    private CompletableFuture<ApolloResponse> clusters(ApolloRequest request, Caller caller) {
         return namespaces(caller, request.part(0)).thenApply(all -> {
             var clusters = new TreeMap<String, SortedSet<String>>();
             all.forEach(id -> clusters.computeIfAbsent(id.environment(), _ -> new TreeSet<>())
                     .add(id.cluster()));
-            return ApiResponse.json(clusters.entrySet().stream()
+            return ApolloResponse.json(clusters.entrySet().stream()
                     .map(each -> new EnvironmentClusters(each.getKey(), each.getValue()))
                     .toList());
         });
@@ -140,14 +140,14 @@ final class AppRoutes {
 
     /// Only the application's own user and root see the key. There is none while authentication is
     /// off.
-    private CompletableFuture<ApiResponse> accessKeys(ApiRequest request, Caller caller) {
+    private CompletableFuture<ApolloResponse> accessKeys(ApolloRequest request, Caller caller) {
         String application = request.part(0);
         var auth = api.member().store().auth();
         var user = AccessKeys.user(auth, application);
         if (user == null || !user.name().equals(caller.user())) {
             GrpcErrors.throwIfFailed(api.member().store().authorizer().checkRoot(caller));
         }
-        return CompletableFuture.completedFuture(ApiResponse.json(
+        return CompletableFuture.completedFuture(ApolloResponse.json(
                 !auth.isEnabled() || user == null || !user.hasPassword()
                         ? List.of()
                         : List.of(new AccessKey(1, application, AccessKeys.of(user), 0, true))));

@@ -8,9 +8,9 @@ import io.althing.feature.config.state.model.CanaryRule;
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.NamespaceSettings;
-import io.althing.protocol.apollo.http.ApiRequest;
-import io.althing.protocol.apollo.http.ApiResponse;
-import io.althing.protocol.apollo.http.ApiRoute;
+import io.althing.protocol.apollo.http.ApolloRequest;
+import io.althing.protocol.apollo.http.ApolloResponse;
+import io.althing.protocol.apollo.http.ApolloRoute;
 import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.protocol.apollo.openapi.DraftEditor.Edited;
 import io.althing.protocol.apollo.openapi.OpenApi.Call;
@@ -126,7 +126,7 @@ final class BranchRoutes {
         return branch;
     }
 
-    List<ApiRoute> all() {
+    List<ApolloRoute> all() {
         return List.of(
                 api.ofNamespace("GET", "/branches", this::find),
                 api.ofNamespace("POST", "/branches", this::create),
@@ -141,8 +141,8 @@ final class BranchRoutes {
                 ofBranch("POST", "/merge", this::merge));
     }
 
-    private ApiRoute ofBranch(
-            String method, String path, BiFunction<Call, State, CompletableFuture<ApiResponse>> then) {
+    private ApolloRoute ofBranch(
+            String method, String path, BiFunction<Call, State, CompletableFuture<ApolloResponse>> then) {
         return api.ofNamespace(
                 method,
                 "/branches/{}" + path,
@@ -163,18 +163,18 @@ final class BranchRoutes {
     }
 
     /// Responds without a body if there is no branch, as Apollo does.
-    private CompletableFuture<ApiResponse> find(Call call) {
+    private CompletableFuture<ApolloResponse> find(Call call) {
         return read(call)
                 .thenApply(state -> state.branch().exists() || state.isReleased()
                         ? json(call, state.branch().file())
-                        : ApiResponse.OK);
+                        : ApolloResponse.OK);
     }
 
-    private static ApiResponse json(Call call, NamespaceFile file) {
-        return ApiResponse.json(NamespaceJson.of(branch(call.id()), file, NamespaceSettings.DEFAULT));
+    private static ApolloResponse json(Call call, NamespaceFile file) {
+        return ApolloResponse.json(NamespaceJson.of(branch(call.id()), file, NamespaceSettings.DEFAULT));
     }
 
-    private CompletableFuture<ApiResponse> create(Call call) {
+    private CompletableFuture<ApolloResponse> create(Call call) {
         var file = new NamespaceFile(Namespaces.format(call.id().name()), "");
         return write(call, "", new ConfigOperation.SaveDraft(branch(call.id()), file, 0, 0))
                 .thenApply(_ -> json(call, file));
@@ -184,7 +184,7 @@ final class BranchRoutes {
         return api.access().write(call.caller(), reason, operations);
     }
 
-    private CompletableFuture<ApiResponse> delete(Call call, State state) {
+    private CompletableFuture<ApolloResponse> delete(Call call, State state) {
         var operations = new ArrayList<ConfigOperation>();
         if (state.isReleased()) {
             operations.add(new ConfigOperation.EndCanary(call.id(), CANARY, false));
@@ -192,17 +192,17 @@ final class BranchRoutes {
         if (state.branch().exists()) {
             operations.add(deleteDraft(call, state));
         }
-        return write(call, "", operations.toArray(ConfigOperation[]::new)).thenApply(_ -> ApiResponse.OK);
+        return write(call, "", operations.toArray(ConfigOperation[]::new)).thenApply(_ -> ApolloResponse.OK);
     }
 
     private static ConfigOperation deleteDraft(Call call, State state) {
         return new ConfigOperation.DeleteDraft(branch(call.id()), state.branch().draft());
     }
 
-    private static ApiResponse rules(Call call, State state) {
+    private static ApolloResponse rules(Call call, State state) {
         var id = call.id();
         var rule = state.rule();
-        return ApiResponse.json(new Rules(
+        return ApolloResponse.json(new Rules(
                 id.application(),
                 id.cluster(),
                 id.name(),
@@ -210,7 +210,7 @@ final class BranchRoutes {
                 List.of(new RuleItem(state.isPublic() ? null : id.application(), rule.ips(), rule.labels()))));
     }
 
-    private CompletableFuture<ApiResponse> putRules(Call call, State state) {
+    private CompletableFuture<ApolloResponse> putRules(Call call, State state) {
         var items = call.request().body(Rules.class).ruleItems();
         var ips = new TreeSet<String>();
         var labels = new TreeSet<String>();
@@ -219,14 +219,14 @@ final class BranchRoutes {
             if (application != null
                     && (state.isPublic()
                             || !application.equalsIgnoreCase(call.id().application()))) {
-                throw ApiRequest.invalid("a rule applies to all applications that read the namespace, and cannot be"
+                throw ApolloRequest.invalid("a rule applies to all applications that read the namespace, and cannot be"
                         + " limited to " + application + ": leave out clientAppId, and name addresses or labels");
             }
             ips.addAll(item.clientIpList() == null ? Set.of() : item.clientIpList());
             labels.addAll(item.clientLabelList() == null ? Set.of() : item.clientLabelList());
         }
         if (Stream.concat(ips.stream(), labels.stream()).anyMatch(each -> each.contains(","))) {
-            throw ApiRequest.invalid("an IP address or a label has no comma: list each one by itself");
+            throw ApolloRequest.invalid("an IP address or a label has no comma: list each one by itself");
         }
         if (labels.contains(ALL)) {
             ips.add(ALL);
@@ -242,10 +242,10 @@ final class BranchRoutes {
             var rule = new CanaryRule(ips, labels, Collections.emptySortedSet(), 0);
             operations.add(new ConfigOperation.ChangeCanaryRule(call.id(), CANARY, rule));
         }
-        return write(call, "", operations.toArray(ConfigOperation[]::new)).thenApply(_ -> ApiResponse.OK);
+        return write(call, "", operations.toArray(ConfigOperation[]::new)).thenApply(_ -> ApolloResponse.OK);
     }
 
-    private CompletableFuture<ApiResponse> release(Call call, State state, Set<String> withoutKeys) {
+    private CompletableFuture<ApolloResponse> release(Call call, State state, Set<String> withoutKeys) {
         var start =
                 new ConfigOperation.StartCanary(call.id(), CANARY, state.merged(withoutKeys), state.rule(), 0, 0, 0);
         return write(call, ReleaseJson.reason(call.request()), start)
@@ -254,7 +254,7 @@ final class BranchRoutes {
 
     /// Releases the items of the branch for all clients: as in Apollo, also those that no client has
     /// got yet.
-    private CompletableFuture<ApiResponse> merge(Call call, State state) {
+    private CompletableFuture<ApolloResponse> merge(Call call, State state) {
         var operations = new ArrayList<ConfigOperation>();
         var merged = state.merged(Set.of());
         // A promotion needs no further approval.

@@ -1,9 +1,9 @@
 package io.althing.protocol.apollo.openapi;
 
 import io.althing.feature.config.state.model.NamespaceFile;
-import io.althing.protocol.apollo.http.ApiRequest;
-import io.althing.protocol.apollo.http.ApiResponse;
-import io.althing.protocol.apollo.http.ApiRoute;
+import io.althing.protocol.apollo.http.ApolloRequest;
+import io.althing.protocol.apollo.http.ApolloResponse;
+import io.althing.protocol.apollo.http.ApolloRoute;
 import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.protocol.apollo.openapi.OpenApi.Call;
 import io.grpc.Status;
@@ -48,7 +48,7 @@ final class ItemRoutes {
         this.drafts = drafts;
     }
 
-    List<ApiRoute> all() {
+    List<ApolloRoute> all() {
         return List.of(
                 api.ofNamespace("GET", "/items", this::list),
                 api.ofNamespace("POST", "/items", this::create),
@@ -65,31 +65,31 @@ final class ItemRoutes {
         return new String(Base64.getDecoder().decode(key), StandardCharsets.UTF_8);
     }
 
-    private CompletableFuture<ApiResponse> list(Call call) {
+    private CompletableFuture<ApolloResponse> list(Call call) {
         int page = number(call.request(), "page", 0);
         int size = Math.max(1, number(call.request(), "size", PAGE_SIZE));
         return drafts.read(call.caller(), call.id()).thenApply(edited -> {
             var all = Item.all(edited.file());
             var content = all.stream().skip((long) page * size).limit(size).toList();
-            return ApiResponse.json(new Page(page, size, all.size(), content));
+            return ApolloResponse.json(new Page(page, size, all.size(), content));
         });
     }
 
-    private static int number(ApiRequest request, String name, int other) {
+    private static int number(ApolloRequest request, String name, int other) {
         String value = request.parameter(name);
         if (value.isEmpty()) {
             return other;
         }
         if (!value.matches("\\d{1,9}")) {
-            throw ApiRequest.invalid(name + " must be a number, not \"" + value + "\"");
+            throw ApolloRequest.invalid(name + " must be a number, not \"" + value + "\"");
         }
         return Integer.parseInt(value);
     }
 
-    private CompletableFuture<ApiResponse> get(Call call, String key) {
+    private CompletableFuture<ApolloResponse> get(Call call, String key) {
         return drafts.read(call.caller(), call.id())
                 .thenApply(edited ->
-                        ApiResponse.json(new Item(key, existing(Namespaces.items(edited.file()), key), 0)));
+                        ApolloResponse.json(new Item(key, existing(Namespaces.items(edited.file()), key), 0)));
     }
 
     private static String existing(SortedMap<String, String> items, String key) {
@@ -100,17 +100,17 @@ final class ItemRoutes {
         return value;
     }
 
-    private CompletableFuture<ApiResponse> create(Call call) {
+    private CompletableFuture<ApolloResponse> create(Call call) {
         var item = item(call, "");
         return edit(call, items -> {
                     if (items.putIfAbsent(item.key(), item.value()) != null) {
-                        throw ApiRequest.invalid("the item " + item.key() + " exists already: update it");
+                        throw ApolloRequest.invalid("the item " + item.key() + " exists already: update it");
                     }
                 })
-                .thenApply(_ -> ApiResponse.json(item));
+                .thenApply(_ -> ApolloResponse.json(item));
     }
 
-    private CompletableFuture<ApiResponse> put(Call call, String key) {
+    private CompletableFuture<ApolloResponse> put(Call call, String key) {
         var item = item(call, key);
         boolean isNewAllowed = call.request().parameter("createIfNotExists").equalsIgnoreCase("true");
         return edit(call, items -> {
@@ -128,24 +128,24 @@ final class ItemRoutes {
         String name = body.key() == null ? key : body.key();
         String value = body.value();
         if (name.isEmpty() || value == null || !key.isEmpty() && !key.equals(name)) {
-            throw ApiRequest.invalid("an item needs a value and a key, the same as in the path");
+            throw ApolloRequest.invalid("an item needs a value and a key, the same as in the path");
         }
         return new Item(name, value, 0);
     }
 
-    private CompletableFuture<ApiResponse> delete(Call call, String key) {
+    private CompletableFuture<ApolloResponse> delete(Call call, String key) {
         return edit(call, items -> {
             existing(items, key);
             items.remove(key);
         });
     }
 
-    private CompletableFuture<ApiResponse> edit(Call call, Consumer<SortedMap<String, String>> change) {
+    private CompletableFuture<ApolloResponse> edit(Call call, Consumer<SortedMap<String, String>> change) {
         return drafts.edit(call.caller(), call.id(), file -> {
                     var items = new TreeMap<>(Namespaces.items(file));
                     change.accept(items);
                     return Namespaces.withItems(file, items);
                 })
-                .thenApply(_ -> ApiResponse.OK);
+                .thenApply(_ -> ApolloResponse.OK);
     }
 }

@@ -8,9 +8,9 @@ import io.althing.feature.config.state.model.FileFormat;
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.NamespaceSettings;
-import io.althing.protocol.apollo.http.ApiRequest;
-import io.althing.protocol.apollo.http.ApiResponse;
-import io.althing.protocol.apollo.http.ApiRoute;
+import io.althing.protocol.apollo.http.ApolloRequest;
+import io.althing.protocol.apollo.http.ApolloResponse;
+import io.althing.protocol.apollo.http.ApolloRoute;
 import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.protocol.apollo.openapi.DraftEditor.Edited;
 import io.althing.protocol.apollo.openapi.OpenApi.Call;
@@ -41,7 +41,7 @@ final class NamespaceRoutes {
         this.api = api;
     }
 
-    List<ApiRoute> all() {
+    List<ApolloRoute> all() {
         return List.of(
                 api.route("GET", "/envs/{}/apps/{}/clusters/{}/namespaces", this::list),
                 api.ofNamespace("GET", "", this::get),
@@ -49,11 +49,11 @@ final class NamespaceRoutes {
                         "GET",
                         "/lock",
                         call -> CompletableFuture.completedFuture(
-                                ApiResponse.json(new Lock(call.id().name(), false)))),
+                                ApolloResponse.json(new Lock(call.id().name(), false)))),
                 api.route("POST", "/apps/{}/appnamespaces", this::create));
     }
 
-    private CompletableFuture<ApiResponse> list(ApiRequest request, Caller caller) {
+    private CompletableFuture<ApolloResponse> list(ApolloRequest request, Caller caller) {
         var given = api.namespaces()
                 .id(request.part(0), request.part(1), request.part(2), ConfigConsts.NAMESPACE_APPLICATION);
         return api.access().list(caller, reader -> {
@@ -66,11 +66,11 @@ final class NamespaceRoutes {
                     all.add(NamespaceJson.of(id, edited.file(), reader.settings(id)));
                 }
             }
-            return ApiResponse.json(all);
+            return ApolloResponse.json(all);
         });
     }
 
-    private CompletableFuture<ApiResponse> get(Call call) {
+    private CompletableFuture<ApolloResponse> get(Call call) {
         return api.access().query(call.caller(), ConfigPermission.DRAFT, call.id(), reader -> {
             var edited = Edited.of(reader, call.id());
             if (!edited.exists()) {
@@ -78,16 +78,16 @@ final class NamespaceRoutes {
                         .withDescription("there is no namespace " + call.id().path())
                         .asRuntimeException();
             }
-            return ApiResponse.json(NamespaceJson.of(call.id(), edited.file(), reader.settings(call.id())));
+            return ApolloResponse.json(NamespaceJson.of(call.id(), edited.file(), reader.settings(call.id())));
         });
     }
 
     /// The path names no environment: it is that of the URL before it, as for clients.
-    private CompletableFuture<ApiResponse> create(ApiRequest request, Caller caller) {
+    private CompletableFuture<ApolloResponse> create(ApolloRequest request, Caller caller) {
         var body = request.body(Body.class);
         String format = body.format() == null ? ConfigFileFormat.Properties.getValue() : body.format();
         if (body.name() == null || !ConfigFileFormat.isValidFormat(format)) {
-            throw ApiRequest.invalid("a namespace needs a name, and a format that Apollo has");
+            throw ApolloRequest.invalid("a namespace needs a name, and a format that Apollo has");
         }
         String comment = body.comment() == null ? "" : body.comment();
         boolean isProperties = format.equalsIgnoreCase(ConfigFileFormat.Properties.getValue());
@@ -99,21 +99,21 @@ final class NamespaceRoutes {
                         NamespaceId.DEFAULT,
                         hasSuffix ? body.name() : body.name() + "." + format);
         if (isProperties && Namespaces.format(id.name()) != FileFormat.PROPERTIES) {
-            throw ApiRequest.invalid(
+            throw ApolloRequest.invalid(
                     "the name " + id.name() + " ends like another format than properties: name that format");
         }
         return api.stored(caller, id).thenCompose(stored -> create(caller, stored, format, body.isPublic(), comment));
     }
 
     /// A namespace that has items and no settings gets them: scripts need not create it first.
-    private CompletableFuture<ApiResponse> create(
+    private CompletableFuture<ApolloResponse> create(
             Caller caller, NamespaceId id, String format, boolean isPublic, String comment) {
         return api.access()
                 .query(caller, ConfigPermission.SETTINGS, id, reader -> {
                     var operations = new ArrayList<ConfigOperation>();
                     boolean exists = Edited.of(reader, id).exists();
                     if (exists && reader.settingsRevision(id) != 0) {
-                        throw ApiRequest.invalid("the namespace " + id.name() + " exists already");
+                        throw ApolloRequest.invalid("the namespace " + id.name() + " exists already");
                     }
                     if (!exists) {
                         var file = new NamespaceFile(Namespaces.format(id.name()), "");
@@ -131,6 +131,7 @@ final class NamespaceRoutes {
                     return operations.toArray(ConfigOperation[]::new);
                 })
                 .thenCompose(operations -> api.access().write(caller, comment, operations))
-                .thenApply(_ -> ApiResponse.json(new Created(id.application(), id.name(), format, isPublic, comment)));
+                .thenApply(
+                        _ -> ApolloResponse.json(new Created(id.application(), id.name(), format, isPublic, comment)));
     }
 }

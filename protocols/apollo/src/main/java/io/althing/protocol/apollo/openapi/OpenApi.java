@@ -4,9 +4,9 @@ import io.althing.feature.config.service.ConfigAccess;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.node.Member;
 import io.althing.platform.authentication.TokenCallers;
-import io.althing.protocol.apollo.http.ApiRequest;
-import io.althing.protocol.apollo.http.ApiResponse;
-import io.althing.protocol.apollo.http.ApiRoute;
+import io.althing.protocol.apollo.http.ApolloRequest;
+import io.althing.protocol.apollo.http.ApolloResponse;
+import io.althing.protocol.apollo.http.ApolloRoute;
 import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.store.auth.Caller;
 import io.grpc.Status;
@@ -24,14 +24,14 @@ public record OpenApi(Member member, ConfigAccess access, Namespaces namespaces,
     private static final int NAMESPACE_PARTS = 4;
 
     /// A call about a namespace.
-    record Call(ApiRequest request, Caller caller, NamespaceId id) {
+    record Call(ApolloRequest request, Caller caller, NamespaceId id) {
         /// What a placeholder behind the namespace stands for.
         String part(int position) {
             return request.part(NAMESPACE_PARTS + position);
         }
     }
 
-    public List<ApiRoute> routes() {
+    public List<ApolloRoute> routes() {
         var drafts = new DraftEditor(access);
         return Stream.of(
                         new AppRoutes(this, drafts).all(),
@@ -44,8 +44,9 @@ public record OpenApi(Member member, ConfigAccess access, Namespaces namespaces,
     }
 
     /// @param path behind the version
-    ApiRoute route(String method, String path, BiFunction<ApiRequest, Caller, CompletableFuture<ApiResponse>> handler) {
-        return new ApiRoute(
+    ApolloRoute route(
+            String method, String path, BiFunction<ApolloRequest, Caller, CompletableFuture<ApolloResponse>> handler) {
+        return new ApolloRoute(
                 method,
                 PATH + path,
                 request -> callers.find(
@@ -64,7 +65,7 @@ public record OpenApi(Member member, ConfigAccess access, Namespaces namespaces,
     }
 
     /// @param path behind the namespace
-    ApiRoute ofNamespace(String method, String path, Function<Call, CompletableFuture<ApiResponse>> handler) {
+    ApolloRoute ofNamespace(String method, String path, Function<Call, CompletableFuture<ApolloResponse>> handler) {
         return route(method, NAMESPACE + path, (request, caller) -> {
             var id = namespaces.id(request.part(0), request.part(1), request.part(2), request.part(3));
             return stored(caller, id).thenCompose(stored -> handler.apply(new Call(request, caller, stored)));

@@ -1,7 +1,7 @@
 package io.althing.protocol.apollo.openapi;
 
 import io.althing.feature.config.state.model.Release;
-import io.althing.protocol.apollo.http.ApiRequest;
+import io.althing.protocol.apollo.http.ApolloRequest;
 import io.althing.protocol.apollo.http.Namespaces;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -53,11 +53,11 @@ record ReleaseJson(
     }
 
     /// The reason for a release: its title, and its comment on the next lines.
-    static String reason(ApiRequest request) {
+    static String reason(ApolloRequest request) {
         var body = request.body(Body.class);
         String title = body.releaseTitle();
         if (title == null || title.isBlank()) {
-            throw ApiRequest.invalid("a release needs a releaseTitle");
+            throw ApolloRequest.invalid("a release needs a releaseTitle");
         }
         String comment = body.releaseComment();
         return comment == null || comment.isBlank() ? title : title + "\n" + comment;

@@ -6,9 +6,9 @@ import io.althing.feature.config.state.ConfigReader;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.Release;
 import io.althing.feature.config.state.model.ReleaseKind;
-import io.althing.protocol.apollo.http.ApiRequest;
-import io.althing.protocol.apollo.http.ApiResponse;
-import io.althing.protocol.apollo.http.ApiRoute;
+import io.althing.protocol.apollo.http.ApolloRequest;
+import io.althing.protocol.apollo.http.ApolloResponse;
+import io.althing.protocol.apollo.http.ApolloRoute;
 import io.althing.protocol.apollo.openapi.OpenApi.Call;
 import io.althing.store.auth.Caller;
 import io.grpc.Status;
@@ -28,41 +28,41 @@ final class ReleaseRoutes {
         this.drafts = drafts;
     }
 
-    List<ApiRoute> all() {
+    List<ApolloRoute> all() {
         return List.of(
                 api.ofNamespace("POST", "/releases", this::release),
                 api.ofNamespace("GET", "/releases/latest", this::latest),
                 api.route("PUT", "/envs/{}/releases/{}/rollback", this::rollBack));
     }
 
-    private CompletableFuture<ApiResponse> release(Call call) {
+    private CompletableFuture<ApolloResponse> release(Call call) {
         if (BranchRoutes.isBranch(call.id().cluster())) {
-            throw ApiRequest.invalid("this cluster is a branch: release it with …/branches/NAME/releases");
+            throw ApolloRequest.invalid("this cluster is a branch: release it with …/branches/NAME/releases");
         }
         return drafts.release(call.caller(), call.id(), ReleaseJson.reason(call.request()))
                 .thenCompose(revision -> released(api, call, revision));
     }
 
     /// Responds with a release that the call has made.
-    static CompletableFuture<ApiResponse> released(OpenApi api, Call call, long revision) {
+    static CompletableFuture<ApolloResponse> released(OpenApi api, Call call, long revision) {
         return api.access().query(call.caller(), ConfigPermission.RELEASES, call.id(), reader -> {
             var release = Objects.requireNonNull(reader.release(call.id(), revision), "the release was made");
-            return ApiResponse.json(ReleaseJson.of(release));
+            return ApolloResponse.json(ReleaseJson.of(release));
         });
     }
 
     /// Responds without a body if there is none, as Apollo does.
-    private CompletableFuture<ApiResponse> latest(Call call) {
+    private CompletableFuture<ApolloResponse> latest(Call call) {
         return api.access().query(call.caller(), ConfigPermission.RELEASES, call.id(), reader -> {
             long current = reader.current(call.id()).release();
             var release = current == 0 ? null : reader.release(call.id(), current);
-            return release == null ? ApiResponse.OK : ApiResponse.json(ReleaseJson.of(release));
+            return release == null ? ApolloResponse.OK : ApolloResponse.json(ReleaseJson.of(release));
         });
     }
 
     /// The id is the revision of the release. If it consists of several namespaces, all of them are
     /// rolled back together.
-    private CompletableFuture<ApiResponse> rollBack(ApiRequest request, Caller caller) {
+    private CompletableFuture<ApolloResponse> rollBack(ApolloRequest request, Caller caller) {
         String environment = api.namespaces().environmentOf(request.part(0));
         long release = revision(request.part(1));
         String target = request.parameter("toReleaseId");
@@ -83,12 +83,12 @@ final class ReleaseRoutes {
                     }
                     return api.access().write(caller, "", operations);
                 })
-                .thenApply(_ -> ApiResponse.OK);
+                .thenApply(_ -> ApolloResponse.OK);
     }
 
     private static long revision(String id) {
         if (!id.matches("\\d{1,18}")) {
-            throw ApiRequest.invalid("the id of a release is a number, not \"" + id + "\"");
+            throw ApolloRequest.invalid("the id of a release is a number, not \"" + id + "\"");
         }
         return Long.parseLong(id);
     }

@@ -76,7 +76,7 @@ final class AgentChecks {
 
     private static void setMaintenance(ApiCall call) {
         var check = new CheckId(call.agentNode(), CheckJson.NODE_MAINTENANCE);
-        Maintenance.set(call, Maintenance.isEnabled(call), check, "", "Node Maintenance Mode");
+        MaintenanceMode.set(call, MaintenanceMode.isEnabled(call), check, "", "Node Maintenance Mode");
     }
 
     private static void update(ApiCall call) {

@@ -153,7 +153,7 @@ final class AgentServices {
     }
 
     private static void setMaintenance(ApiCall call) {
-        boolean isEnabled = Maintenance.isEnabled(call);
+        boolean isEnabled = MaintenanceMode.isEnabled(call);
         AgentNodes.findInstance(call, call.part(0), (view, instance) -> {
             var check = new CheckId(instance.node(), CheckJson.SERVICE_MAINTENANCE + instance.name());
             var known = view.instance(instance);
@@ -164,7 +164,8 @@ final class AgentServices {
                         RegistryRequest.of(new RegistryOperation.DeleteInstance(instance, RegistryOperation.ANY)));
                 throw ApiException.notFound("unknown service ID: " + instance.name());
             }
-            Runnable set = () -> Maintenance.set(call, isEnabled, check, instance.name(), "Service Maintenance Mode");
+            Runnable set =
+                    () -> MaintenanceMode.set(call, isEnabled, check, instance.name(), "Service Maintenance Mode");
             if (!isEnabled && view.stateWhenUp(known.value().definition()) != InstanceState.UP) {
                 // Consul's clients see the drain of an operator as maintenance mode.
                 var up = new RegistryOperation.OverrideState(instance, InstanceState.UP);

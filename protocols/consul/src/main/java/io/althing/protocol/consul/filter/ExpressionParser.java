@@ -75,36 +75,36 @@ final class ExpressionParser {
     private Expression comparison() {
         Token first = take("a field or a value");
         if (skip("in")) {
-            return test(selector(take("a field")), first.text(), Comparison::contains);
+            return test(selector(take("a field")), first.text(), FilterOperator::contains);
         }
         if (skip("not")) {
             if (skip("in")) {
-                return not(test(selector(take("a field")), first.text(), Comparison::contains));
+                return not(test(selector(take("a field")), first.text(), FilterOperator::contains));
             }
             Selector selector = selector(first);
-            return not(skip("contains") ? test(selector, value(), Comparison::contains) : matches(selector));
+            return not(skip("contains") ? test(selector, value(), FilterOperator::contains) : matches(selector));
         }
         Selector selector = selector(first);
         if (skip("is")) {
             boolean isNegated = skip("not");
             expect("empty");
             return isNegated
-                    ? object -> !Comparison.isEmpty(selector.of(object))
-                    : object -> Comparison.isEmpty(selector.of(object));
+                    ? object -> !FilterOperator.isEmpty(selector.of(object))
+                    : object -> FilterOperator.isEmpty(selector.of(object));
         }
         if (skip("==")) {
-            return test(selector, value(), Comparison::equal);
+            return test(selector, value(), FilterOperator::equal);
         }
         if (skip("!=")) {
-            return not(test(selector, value(), Comparison::equal));
+            return not(test(selector, value(), FilterOperator::equal));
         }
-        return skip("contains") ? test(selector, value(), Comparison::contains) : matches(selector);
+        return skip("contains") ? test(selector, value(), FilterOperator::contains) : matches(selector);
     }
 
     private Expression matches(Selector selector) {
         expect("matches");
-        Pattern pattern = Comparison.pattern(value());
-        return object -> Comparison.matches(selector.of(object), pattern);
+        Pattern pattern = FilterOperator.pattern(value());
+        return object -> FilterOperator.matches(selector.of(object), pattern);
     }
 
     private static Expression test(Selector selector, String value, BiPredicate<JsonElement, String> comparison) {

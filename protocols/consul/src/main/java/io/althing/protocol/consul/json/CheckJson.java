@@ -71,7 +71,7 @@ public final class CheckJson {
         String id = id(fields, name);
         String title = fields.text("Name");
         return new Check(
-                new CheckId(node, Names.checked("check ID", id)),
+                new CheckId(node, NameRules.checked("check ID", id)),
                 title.isEmpty() ? "Service '" + instance + "' check" : title,
                 instance,
                 HealthText.parse(fields.text("Status").isEmpty() ? "critical" : fields.text("Status")),
@@ -118,7 +118,7 @@ public final class CheckJson {
         String on = fields.text("Node").isEmpty() ? node : fields.text("Node");
         String id = fields.text("CheckID").isEmpty() ? fields.text("Name") : fields.text("CheckID");
         return new Check(
-                new CheckId(Names.checked("node name", on), Names.checked("check ID", id)),
+                new CheckId(NameRules.checked("node name", on), NameRules.checked("check ID", id)),
                 fields.text("Name"),
                 fields.text("ServiceID"),
                 HealthText.parse(fields.text("Status").isEmpty() ? "critical" : fields.text("Status")),

@@ -46,7 +46,7 @@ public record NodeJson(String datacenter) {
     /// @param labels the name of the field that has the labels
     /// @throws ApiException if it is not valid
     public static Node parse(JsonFields fields, String labels) {
-        Names.checked("node address", fields.text("Address"));
+        NameRules.checked("node address", fields.text("Address"));
         return parseIncomplete(fields, labels);
     }
 
@@ -58,7 +58,7 @@ public record NodeJson(String datacenter) {
             LOCALITY_FIELDS.forEach(field -> all.put(LOCALITY + field, locality.text(field)));
         }
         return new Node(
-                Names.checked("node name", fields.text("Node")),
+                NameRules.checked("node name", fields.text("Node")),
                 fields.text("ID"),
                 fields.text("Address"),
                 fields.textEntries("TaggedAddresses"),

@@ -114,7 +114,7 @@ public final class ServiceJson {
     ///     `Service` elsewhere
     /// @throws ApiException if it is not valid
     public static Instance parse(JsonFields fields, String node, String name) {
-        String service = Names.checked("service name", fields.text(name));
+        String service = NameRules.checked("service name", fields.text(name));
         String id = fields.text("ID");
         JsonFields weights = fields.object("Weights");
         if (weights != null && weights.number("Passing", 1) == 0 && weights.number("Warning", 1) == 0) {
@@ -122,7 +122,7 @@ public final class ServiceJson {
             weights = null;
         }
         return new Instance(
-                new InstanceId(node, id.isEmpty() ? service : Names.checked("service ID", id)),
+                new InstanceId(node, id.isEmpty() ? service : NameRules.checked("service ID", id)),
                 service,
                 fields.text("Address"),
                 within("Port", fields.number("Port", 0)),

@@ -55,7 +55,7 @@ final class TransactionCall {
     }
 
     static void execute(ApiCall call) {
-        List<TransactionStep> steps = TransactionParser.parse(call);
+        List<TransactionStep> steps = TxnBodyParser.parse(call);
         call.read(store -> new TransactionCall(call, steps).begin(store));
     }
 

@@ -2,7 +2,7 @@ package io.althing.protocol.dns.answer;
 
 import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.registry.state.model.ServiceInstance;
-import io.althing.protocol.dns.answer.Answer.Entry;
+import io.althing.protocol.dns.answer.DnsAnswer.Entry;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
@@ -47,14 +47,14 @@ final class Answers {
     }
 
     /// @param instancesMax most instances of a service in the answer
-    Answer find(Name name, int type, int instancesMax) {
+    DnsAnswer find(Name name, int type, int instancesMax) {
         if (!directory.isReadable()) {
-            return Answer.REFUSED;
+            return DnsAnswer.REFUSED;
         }
         ZoneRecords zone = zone(name);
         if (zone == null) {
             boolean isReverse = name.subdomain(IPV4_ADDRESSES) || name.subdomain(IPV6_ADDRESSES);
-            return isReverse ? reverse(name, type) : Answer.REFUSED;
+            return isReverse ? reverse(name, type) : DnsAnswer.REFUSED;
         }
         List<String> labels = new ArrayList<>();
         for (int i = 0; i < name.labels() - zone.domain().labels(); i++) {
@@ -65,7 +65,7 @@ final class Answers {
             return apex(zone, type);
         }
         if (labels.equals(List.of("ns"))) {
-            return Answer.of(servers(zone, name, type));
+            return DnsAnswer.of(servers(zone, name, type));
         }
         String datacenter = Subject.datacenter(labels);
         if (datacenter.isEmpty()) {
@@ -73,7 +73,7 @@ final class Answers {
         }
         DnsDirectory other = datacenter.equals(options.datacenter()) ? directory : directory.datacenter(datacenter);
         return other == null
-                ? Answer.NO_SUCH_NAME
+                ? DnsAnswer.NO_SUCH_NAME
                 : find(
                         new ZoneRecords(zone.domain(), datacenter, zone.ttlSeconds()),
                         name,
@@ -85,23 +85,23 @@ final class Answers {
 
     /// @param source the directory of the data centre
     /// @param labels the labels before the data centre
-    private static Answer find(
+    private static DnsAnswer find(
             ZoneRecords zone, Name name, int type, int instancesMax, DnsDirectory source, List<String> labels) {
         return switch (Subject.of(labels)) {
             case Subject.Service(String service, String tag) ->
                 instances(zone, name, type, available(source, service, tag), instancesMax);
             case Subject.Query(String query) -> query(zone, name, type, source.query(query), instancesMax);
             case Subject.Node(String node) -> node(zone, name, type, source.node(node));
-            case Subject.Address(InetAddress address) -> Answer.of(entries(zone.address(name, type, address)));
-            case Subject.Parent _ -> Answer.of(List.of());
-            case Subject.Unknown _ -> Answer.NO_SUCH_NAME;
+            case Subject.Address(InetAddress address) -> DnsAnswer.of(entries(zone.address(name, type, address)));
+            case Subject.Parent _ -> DnsAnswer.of(List.of());
+            case Subject.Unknown _ -> DnsAnswer.NO_SUCH_NAME;
         };
     }
 
-    private static Answer query(
+    private static DnsAnswer query(
             ZoneRecords zone, Name name, int type, DnsDirectory.@Nullable QueryResult result, int instancesMax) {
         if (result == null) {
-            return Answer.NO_SUCH_NAME;
+            return DnsAnswer.NO_SUCH_NAME;
         }
         var records = new ZoneRecords(
                 zone.domain(),
@@ -127,10 +127,10 @@ final class Answers {
     }
 
     /// A random choice in random order, so that clients that take the first address share the load.
-    private static Answer instances(
+    private static DnsAnswer instances(
             ZoneRecords zone, Name name, int type, List<ServiceInstance> available, int instancesMax) {
         if (available.isEmpty()) {
-            return Answer.NO_SUCH_NAME;
+            return DnsAnswer.NO_SUCH_NAME;
         }
         // Several instances may share an address.
         Map<Record, Entry> entries = new LinkedHashMap<>();
@@ -146,7 +146,7 @@ final class Answers {
                 zone.host(name, type, instance.host()).forEach(each -> entries.putIfAbsent(each, Entry.of(each)));
             }
         }
-        return Answer.of(withoutSurplusAliases(List.copyOf(entries.values())));
+        return DnsAnswer.of(withoutSurplusAliases(List.copyOf(entries.values())));
     }
 
     /// A name may have one CNAME record, and then no others.
@@ -157,18 +157,18 @@ final class Answers {
         return others.isEmpty() && !entries.isEmpty() ? entries.subList(0, 1) : others;
     }
 
-    private static Answer node(ZoneRecords zone, Name name, int type, @Nullable Node node) {
+    private static DnsAnswer node(ZoneRecords zone, Name name, int type, @Nullable Node node) {
         if (node == null) {
-            return Answer.NO_SUCH_NAME;
+            return DnsAnswer.NO_SUCH_NAME;
         }
         List<Entry> entries = new ArrayList<>(entries(zone.host(name, type, node.address())));
         if (ZoneRecords.wants(type, Type.TXT)) {
             entries.addAll(zone.texts(name, node));
         }
-        return Answer.of(withoutSurplusAliases(entries));
+        return DnsAnswer.of(withoutSurplusAliases(entries));
     }
 
-    private Answer apex(ZoneRecords zone, int type) {
+    private DnsAnswer apex(ZoneRecords zone, int type) {
         List<Entry> entries = new ArrayList<>();
         if (ZoneRecords.wants(type, Type.SOA)) {
             entries.add(Entry.of(zone.startOfAuthority()));
@@ -176,7 +176,7 @@ final class Answers {
         if (ZoneRecords.wants(type, Type.NS)) {
             entries.add(zone.nameServer(directory.servers()));
         }
-        return Answer.of(entries);
+        return DnsAnswer.of(entries);
     }
 
     private List<Entry> servers(ZoneRecords zone, Name name, int type) {
@@ -186,12 +186,12 @@ final class Answers {
                 .toList();
     }
 
-    private Answer reverse(Name name, int type) {
+    private DnsAnswer reverse(Name name, int type) {
         InetAddress address;
         try {
             address = ReverseMap.fromName(name);
         } catch (UnknownHostException _) {
-            return Answer.NO_SUCH_NAME;
+            return DnsAnswer.NO_SUCH_NAME;
         }
         var zone = new ZoneRecords(options.domains().getFirst(), options.datacenter(), options.ttlSeconds());
         List<Entry> entries = new ArrayList<>();
@@ -201,6 +201,6 @@ final class Answers {
                 entries.add(Entry.of(zone.pointer(name, target)));
             }
         }
-        return entries.isEmpty() ? Answer.NO_SUCH_NAME : Answer.of(entries);
+        return entries.isEmpty() ? DnsAnswer.NO_SUCH_NAME : DnsAnswer.of(entries);
     }
 }

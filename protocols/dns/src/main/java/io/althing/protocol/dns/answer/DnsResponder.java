@@ -1,6 +1,6 @@
 package io.althing.protocol.dns.answer;
 
-import io.althing.protocol.dns.answer.Answer.Entry;
+import io.althing.protocol.dns.answer.DnsAnswer.Entry;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.LinkedHashSet;
@@ -55,7 +55,7 @@ public final class DnsResponder {
             OPTRecord options = query.getOPT();
             int bytesMax = isUdp ? udpBytesMax(options) : TCP_BYTES_MAX;
             boolean isPlainUdp = isUdp && options == null;
-            Answer answer = answers.find(
+            DnsAnswer answer = answers.find(
                     question.getName(),
                     question.getType(),
                     isPlainUdp ? PLAIN_UDP_INSTANCES_MAX : bytesMax / RECORD_BYTES_MIN);
@@ -150,7 +150,7 @@ public final class DnsResponder {
     }
 
     /// Leaves out additional records first, which clients can do without, then records of the answer.
-    private byte[] fitted(Message query, Answer answer, int bytesMax, boolean marksTruncation) {
+    private byte[] fitted(Message query, DnsAnswer answer, int bytesMax, boolean marksTruncation) {
         int count = answer.entries().size();
         byte[] response = response(query, answer, count, true, false);
         while (response.length > bytesMax) {
@@ -167,7 +167,7 @@ public final class DnsResponder {
         return response;
     }
 
-    private byte[] response(Message query, Answer answer, int count, boolean hasAdditional, boolean isTruncated) {
+    private byte[] response(Message query, DnsAnswer answer, int count, boolean hasAdditional, boolean isTruncated) {
         Message response = begin(query, answer.rcode());
         if (answer.isAuthoritative()) {
             response.getHeader().setFlag(Flags.AA);

@@ -3,7 +3,7 @@ package io.althing.protocol.dns.answer;
 import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.registry.state.model.ServiceInstance;
-import io.althing.protocol.dns.answer.Answer.Entry;
+import io.althing.protocol.dns.answer.DnsAnswer.Entry;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -28,7 +28,8 @@ import java.util.function.Function;
 /// Nacos' HTTP API: logins, and what scripts use of configuration and services. Version 1 responds
 /// with plain texts, the later ones with JSON.
 public final class HttpApi {
-    private record Route(String method, String pattern, Function<HttpCall, CompletableFuture<HttpAnswer>> handler)
+    private record Route(
+            String method, String pattern, Function<NacosHttpRequest, CompletableFuture<NacosHttpResponse>> handler)
             implements RoutePattern {}
 
     private final Member member;
@@ -51,29 +52,32 @@ public final class HttpApi {
                 new Route("POST", "/nacos/v1/auth/users/login", login::respond),
                 new Route("POST", "/nacos/v3/auth/user/login", login::respond),
                 new Route("GET", "/nacos/v1/cs/configs", call -> find(call, HttpApi::plain)),
-                new Route("POST", "/nacos/v1/cs/configs", call -> publish(call, HttpAnswer.text(200, "true"))),
-                new Route("DELETE", "/nacos/v1/cs/configs", call -> remove(call, HttpAnswer.text(200, "true"))),
-                new Route("GET", "/nacos/v2/cs/config", call -> find(call, file -> HttpAnswer.result(file.text()))),
-                new Route("POST", "/nacos/v2/cs/config", call -> publish(call, HttpAnswer.result(true))),
-                new Route("DELETE", "/nacos/v2/cs/config", call -> remove(call, HttpAnswer.result(true))),
+                new Route("POST", "/nacos/v1/cs/configs", call -> publish(call, NacosHttpResponse.text(200, "true"))),
+                new Route("DELETE", "/nacos/v1/cs/configs", call -> remove(call, NacosHttpResponse.text(200, "true"))),
+                new Route(
+                        "GET",
+                        "/nacos/v2/cs/config",
+                        call -> find(call, file -> NacosHttpResponse.result(file.text()))),
+                new Route("POST", "/nacos/v2/cs/config", call -> publish(call, NacosHttpResponse.result(true))),
+                new Route("DELETE", "/nacos/v2/cs/config", call -> remove(call, NacosHttpResponse.result(true))),
                 new Route("GET", "/nacos/v3/client/cs/config", call -> find(call, HttpApi::described)),
-                new Route("POST", "/nacos/v3/admin/cs/config", call -> publish(call, HttpAnswer.result(true))),
-                new Route("DELETE", "/nacos/v3/admin/cs/config", call -> remove(call, HttpAnswer.result(true))),
+                new Route("POST", "/nacos/v3/admin/cs/config", call -> publish(call, NacosHttpResponse.result(true))),
+                new Route("DELETE", "/nacos/v3/admin/cs/config", call -> remove(call, NacosHttpResponse.result(true))),
                 new Route(
                         "GET",
                         "/nacos/v1/ns/instance/list",
-                        call -> instances(call, service -> HttpAnswer.json(grouped(service)))),
+                        call -> instances(call, service -> NacosHttpResponse.json(grouped(service)))),
                 new Route(
                         "GET",
                         "/nacos/v2/ns/instance/list",
-                        call -> instances(call, service -> HttpAnswer.result(grouped(service)))),
+                        call -> instances(call, service -> NacosHttpResponse.result(grouped(service)))),
                 new Route(
                         "GET",
                         "/nacos/v3/client/ns/instance/list",
-                        call -> instances(call, service -> HttpAnswer.result(service.getHosts()))),
-                new Route("GET", "/nacos/v1/console/health/readiness", _ -> ready(HttpAnswer.text(200, "OK"))),
-                new Route("GET", "/nacos/v2/console/health/readiness", _ -> ready(HttpAnswer.result("ok"))),
-                new Route("GET", "/nacos/v3/admin/core/state/readiness", _ -> ready(HttpAnswer.result("ok")))));
+                        call -> instances(call, service -> NacosHttpResponse.result(service.getHosts()))),
+                new Route("GET", "/nacos/v1/console/health/readiness", _ -> ready(NacosHttpResponse.text(200, "OK"))),
+                new Route("GET", "/nacos/v2/console/health/readiness", _ -> ready(NacosHttpResponse.result("ok"))),
+                new Route("GET", "/nacos/v3/admin/core/state/readiness", _ -> ready(NacosHttpResponse.result("ok")))));
     }
 
     public List<? extends RoutePattern> routes() {
@@ -81,13 +85,13 @@ public final class HttpApi {
     }
 
     public void accept(HttpExchange exchange) {
-        CompletableFuture<HttpAnswer> answer;
+        CompletableFuture<NacosHttpResponse> answer;
         boolean isPlain = exchange.request().uri().startsWith("/nacos/v1/");
         try {
-            HttpCall call = HttpCall.of(exchange.request(), exchange.client());
+            NacosHttpRequest call = NacosHttpRequest.of(exchange.request(), exchange.client());
             answer = router.find(call.method(), call.path()) instanceof HttpRouter.Found<Route> match
                     ? match.route().handler().apply(call)
-                    : CompletableFuture.completedFuture(HttpAnswer.text(
+                    : CompletableFuture.completedFuture(NacosHttpResponse.text(
                             404,
                             call.method() + " " + call.path() + " is not served: see the documentation for Nacos"));
         } catch (RuntimeException e) {
@@ -98,20 +102,22 @@ public final class HttpApi {
                 .thenAccept(exchange::respond);
     }
 
-    private static HttpAnswer failure(NacosError error, boolean isPlain) {
-        return isPlain ? HttpAnswer.text(error.code(), error.text()) : HttpAnswer.failure(error.code(), error.text());
+    private static NacosHttpResponse failure(NacosError error, boolean isPlain) {
+        return isPlain
+                ? NacosHttpResponse.text(error.code(), error.text())
+                : NacosHttpResponse.failure(error.code(), error.text());
     }
 
-    private CompletableFuture<HttpAnswer> ready(HttpAnswer ready) {
+    private CompletableFuture<NacosHttpResponse> ready(NacosHttpResponse ready) {
         return CompletableFuture.completedFuture(
-                member.status().leaderId() != 0 ? ready : HttpAnswer.text(503, "the cluster has no leader"));
+                member.status().leaderId() != 0 ? ready : NacosHttpResponse.text(503, "the cluster has no leader"));
     }
 
-    private Caller caller(HttpCall call) {
+    private Caller caller(NacosHttpRequest call) {
         return authenticator.find(call.token(), call.client().certificateUser());
     }
 
-    private NamespaceId namespace(HttpCall call) {
+    private NamespaceId namespace(NacosHttpRequest call) {
         return configs.namespace(
                 call.parameter("tenant", "namespaceId"),
                 call.parameter("group", "groupName"),
@@ -119,7 +125,7 @@ public final class HttpApi {
     }
 
     /// Nacos responds in this form also in version 1 of the API.
-    private CompletableFuture<HttpAnswer> findBeta(HttpCall call) {
+    private CompletableFuture<NacosHttpResponse> findBeta(NacosHttpRequest call) {
         NamespaceId namespace = namespace(call);
         return configs.beta(caller(call), namespace).thenApply(beta -> {
             var result = new TreeMap<String, Object>(Map.of("code", 200, "message", "success"));
@@ -135,11 +141,12 @@ public final class HttpApi {
                                     "betaIps",
                                     String.join(",", each.ips())))
                             .orElse(null));
-            return HttpAnswer.json(result);
+            return NacosHttpResponse.json(result);
         });
     }
 
-    private CompletableFuture<HttpAnswer> find(HttpCall call, Function<NacosConfigFile, HttpAnswer> answer) {
+    private CompletableFuture<NacosHttpResponse> find(
+            NacosHttpRequest call, Function<NacosConfigFile, NacosHttpResponse> answer) {
         call.refuse("use `ctl config list`, `show` or `export`", "search", "show", "export", "exportV2");
         if (call.isSet("beta")) {
             return findBeta(call);
@@ -155,26 +162,28 @@ public final class HttpApi {
     }
 
     /// Version 3 of Nacos' API has this error in the body only.
-    private static HttpAnswer missing(HttpCall call) {
+    private static NacosHttpResponse missing(NacosHttpRequest call) {
         var answer = failure(
                 new NacosError(404, "config data not exist"), call.path().contains("/v1/"));
-        return call.path().contains("/v3/") ? new HttpAnswer(200, answer.type(), answer.body(), Map.of()) : answer;
+        return call.path().contains("/v3/")
+                ? new NacosHttpResponse(200, answer.type(), answer.body(), Map.of())
+                : answer;
     }
 
-    private static HttpAnswer plain(NacosConfigFile file) {
-        var text = HttpAnswer.text(200, file.text());
+    private static NacosHttpResponse plain(NacosConfigFile file) {
+        var text = NacosHttpResponse.text(200, file.text());
         var headers = new TreeMap<>(Map.of("Content-MD5", file.md5(), "Config-Type", file.type()));
         if (!file.dataKey().isEmpty()) {
             headers.put("Encrypted-Data-Key", file.dataKey());
         }
-        return new HttpAnswer(text.status(), text.type(), text.body(), headers);
+        return new NacosHttpResponse(text.status(), text.type(), text.body(), headers);
     }
 
-    private static HttpAnswer described(NacosConfigFile file) {
-        return HttpAnswer.result(ConfigRequests.response(file));
+    private static NacosHttpResponse described(NacosConfigFile file) {
+        return NacosHttpResponse.result(ConfigRequests.response(file));
     }
 
-    private CompletableFuture<HttpAnswer> publish(HttpCall call, HttpAnswer done) {
+    private CompletableFuture<NacosHttpResponse> publish(NacosHttpRequest call, NacosHttpResponse done) {
         call.refuse("use the header betaIps, or the parameter tag", "grayName", "grayRuleExp", "betaIps");
         call.refuse("send it as a header", "casMd5");
         call.refuse("use `ctl config import`", "import", "clone");
@@ -193,17 +202,18 @@ public final class HttpApi {
         return configs.publish(caller(call), namespace(call), publication).thenApply(_ -> done);
     }
 
-    private CompletableFuture<HttpAnswer> remove(HttpCall call, HttpAnswer done) {
+    private CompletableFuture<NacosHttpResponse> remove(NacosHttpRequest call, NacosHttpResponse done) {
         call.refuse("name one file with dataId and group, and a tag with tag", "delType", "grayName");
         if (call.isSet("beta")) {
             // Nacos sends this form also in version 1 of the API.
-            return configs.endBeta(caller(call), namespace(call), "").thenApply(_ -> HttpAnswer.result(true));
+            return configs.endBeta(caller(call), namespace(call), "").thenApply(_ -> NacosHttpResponse.result(true));
         }
         return configs.remove(caller(call), namespace(call), call.parameter("tag"), "")
                 .thenApply(_ -> done);
     }
 
-    private CompletableFuture<HttpAnswer> instances(HttpCall call, Function<ServiceInfo, HttpAnswer> answer) {
+    private CompletableFuture<NacosHttpResponse> instances(
+            NacosHttpRequest call, Function<ServiceInfo, NacosHttpResponse> answer) {
         return naming.instances(
                         caller(call),
                         call.parameter("namespaceId"),

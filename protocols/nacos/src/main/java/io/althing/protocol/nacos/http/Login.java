@@ -21,12 +21,12 @@ final class Login {
         this.context = context;
     }
 
-    CompletableFuture<HttpAnswer> respond(HttpCall call) {
+    CompletableFuture<NacosHttpResponse> respond(NacosHttpRequest call) {
         String name = call.parameter("username");
         if (!context.member().store().auth().isEnabled()) {
             return CompletableFuture.completedFuture(answer(NO_TOKEN, name));
         }
-        var result = new CompletableFuture<HttpAnswer>();
+        var result = new CompletableFuture<NacosHttpResponse>();
         context.authentication().checkPassword(name, call.client().address(), call.parameter("password"), outcome -> {
             try {
                 result.complete(answer(name, outcome));
@@ -37,7 +37,7 @@ final class Login {
         return result;
     }
 
-    private HttpAnswer answer(String name, Outcome<PasswordCheck> outcome) {
+    private NacosHttpResponse answer(String name, Outcome<PasswordCheck> outcome) {
         return switch (outcome) {
             case Outcome.Unavailable<PasswordCheck> unavailable -> throw GrpcErrors.of(unavailable);
             case Outcome.Answered<PasswordCheck>(PasswordCheck check) ->
@@ -51,17 +51,18 @@ final class Login {
                     }
                     case WRONG -> wrong();
                     case THROTTLED ->
-                        HttpAnswer.text(429, "too many wrong passwords from this address: try again in a minute");
+                        NacosHttpResponse.text(
+                                429, "too many wrong passwords from this address: try again in a minute");
                 };
         };
     }
 
-    private static HttpAnswer wrong() {
-        return HttpAnswer.text(403, "the user name or the password is wrong");
+    private static NacosHttpResponse wrong() {
+        return NacosHttpResponse.text(403, "the user name or the password is wrong");
     }
 
-    private HttpAnswer answer(String token, String name) {
-        return HttpAnswer.json(Map.of(
+    private NacosHttpResponse answer(String token, String name) {
+        return NacosHttpResponse.json(Map.of(
                 NacosAuthenticator.TOKEN,
                 token,
                 "tokenTtl",

@@ -66,6 +66,6 @@ public final class AccessKeyPage {
                     .withDescription("there is no user " + name + " with a password")
                     .asRuntimeException();
         }
-        return AccessKeys.secretOf(user);
+        return SigningSecrets.secretOf(user);
     }
 }

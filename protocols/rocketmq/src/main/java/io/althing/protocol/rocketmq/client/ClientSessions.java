@@ -24,18 +24,18 @@ public final class ClientSessions {
     private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(120);
 
     private final MessagingAccess access;
-    private final ClientSettings settings;
-    private final Map<ClientCall, ClientSession> open = new ConcurrentHashMap<>();
-    private final Map<ClientCall, CompletableFuture<ClientSession>> awaited = new ConcurrentHashMap<>();
+    private final ServerSettings settings;
+    private final Map<ClientCall, ConnectedClient> open = new ConcurrentHashMap<>();
+    private final Map<ClientCall, CompletableFuture<ConnectedClient>> awaited = new ConcurrentHashMap<>();
 
-    public ClientSessions(MessagingAccess access, ClientSettings settings) {
+    public ClientSessions(MessagingAccess access, ServerSettings settings) {
         this.access = access;
         this.settings = settings;
     }
 
     /// Begins the telemetry stream of a client. Its first message has the client's settings.
     public StreamObserver<TelemetryCommand> open(ClientCall client, StreamObserver<TelemetryCommand> stream) {
-        var session = new ClientSession(stream, access.newLease());
+        var session = new ConnectedClient(stream, access.newLease());
         ((ServerCallStreamObserver<TelemetryCommand>) stream).setOnCancelHandler(() -> end(client, session, false));
         return new StreamObserver<>() {
             @Override
@@ -58,7 +58,7 @@ public final class ClientSessions {
         };
     }
 
-    private void set(ClientCall client, ClientSession session, Settings sent) {
+    private void set(ClientCall client, ConnectedClient session, Settings sent) {
         CompletableFuture.completedFuture(sent)
                 .thenCompose(each -> settings.complete(client, each))
                 .thenAccept(complete -> {
@@ -77,7 +77,7 @@ public final class ClientSessions {
                 });
     }
 
-    private void put(ClientCall client, ClientSession session) {
+    private void put(ClientCall client, ConnectedClient session) {
         var previous = open.put(client, session);
         if (previous != null && !previous.equals(session)) {
             previous.end(false);
@@ -92,7 +92,7 @@ public final class ClientSessions {
         }
     }
 
-    private void end(ClientCall client, ClientSession session, boolean isTerminated) {
+    private void end(ClientCall client, ConnectedClient session, boolean isTerminated) {
         session.end(isTerminated);
         open.remove(client, session);
     }
@@ -106,7 +106,7 @@ public final class ClientSessions {
     }
 
     /// Returns null if the client has not sent its settings.
-    public @Nullable ClientSession find(ClientCall client) {
+    public @Nullable ConnectedClient find(ClientCall client) {
         var session = open.get(client);
         if (session != null) {
             session.heard();
@@ -115,7 +115,7 @@ public final class ClientSessions {
     }
 
     /// Waits for the settings of a client.
-    public CompletableFuture<ClientSession> await(ClientCall client) {
+    public CompletableFuture<ConnectedClient> await(ClientCall client) {
         var known = find(client);
         if (known != null) {
             return CompletableFuture.completedFuture(known);
@@ -134,8 +134,8 @@ public final class ClientSessions {
                 });
     }
 
-    private ClientSession openWithoutStream(ClientCall client) {
-        return open.computeIfAbsent(client, _ -> new ClientSession(null, access.newLease()));
+    private ConnectedClient openWithoutStream(ClientCall client) {
+        return open.computeIfAbsent(client, _ -> new ConnectedClient(null, access.newLease()));
     }
 
     /// Ends the sessions of clients that send no heartbeats any more. Their streams can stay open for very
@@ -165,6 +165,6 @@ public final class ClientSessions {
 
     /// Lets all clients connect to another member.
     public void moveClients() {
-        open.values().forEach(ClientSession::complete);
+        open.values().forEach(ConnectedClient::complete);
     }
 }

@@ -67,7 +67,7 @@ public final class RocketMqAuthenticator {
         var user = auth.user(parts.group(1));
         if (user == null
                 || !user.hasPassword()
-                || !AccessKeys.isSigned(AccessKeys.secretOf(user), headers.dateTime(), parts.group(2))) {
+                || !SigningSecrets.isSigned(SigningSecrets.secretOf(user), headers.dateTime(), parts.group(2))) {
             throw unauthorized("the signature is not valid: the access key must be the name of a user, and the secret"
                     + " the one that this cluster shows for it");
         }

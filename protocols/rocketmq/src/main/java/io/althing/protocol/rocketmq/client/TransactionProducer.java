@@ -9,7 +9,7 @@ import io.althing.feature.messaging.state.model.PreparedMessage;
 import io.althing.protocol.rocketmq.wire.MessageCodec;
 
 /// A producer that is asked over its telemetry stream about transactional messages.
-record TransactionProducer(ClientCall client, ClientSession session, MessagingAccess access)
+record TransactionProducer(ClientCall client, ConnectedClient session, MessagingAccess access)
         implements ConnectedProducers.Producer {
     @Override
     public String clientId() {

@@ -11,7 +11,7 @@ import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessagingOperation.SeekOffset;
 import io.althing.feature.messaging.state.MessagingReader;
 import io.althing.protocol.rocketmq.client.ClientCall;
-import io.althing.protocol.rocketmq.client.ClientSettings;
+import io.althing.protocol.rocketmq.client.ServerSettings;
 import io.althing.protocol.rocketmq.wire.ResourceNames;
 import io.althing.protocol.rocketmq.wire.StatusException;
 import io.althing.protocol.rocketmq.wire.Statuses;
@@ -21,9 +21,9 @@ import java.util.concurrent.CompletableFuture;
 /// Where consumer groups are in queues.
 public final class OffsetRequests {
     private final MessagingAccess access;
-    private final ClientSettings settings;
+    private final ServerSettings settings;
 
-    public OffsetRequests(MessagingAccess access, ClientSettings settings) {
+    public OffsetRequests(MessagingAccess access, ServerSettings settings) {
         this.access = access;
         this.settings = settings;
     }

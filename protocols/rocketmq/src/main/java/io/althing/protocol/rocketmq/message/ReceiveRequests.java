@@ -14,9 +14,9 @@ import io.althing.feature.messaging.state.filter.MessageFilter;
 import io.althing.feature.messaging.state.model.Delivery;
 import io.althing.platform.grpc.ResponseBudget;
 import io.althing.protocol.rocketmq.client.ClientCall;
-import io.althing.protocol.rocketmq.client.ClientSession;
 import io.althing.protocol.rocketmq.client.ClientSessions;
-import io.althing.protocol.rocketmq.client.ClientSettings;
+import io.althing.protocol.rocketmq.client.ConnectedClient;
+import io.althing.protocol.rocketmq.client.ServerSettings;
 import io.althing.protocol.rocketmq.wire.MessageCodec;
 import io.althing.protocol.rocketmq.wire.ResourceNames;
 import io.althing.protocol.rocketmq.wire.StatusException;
@@ -50,14 +50,14 @@ public final class ReceiveRequests {
 
     private final MessagingAccess access;
     private final ClientSessions sessions;
-    private final ClientSettings settings;
+    private final ServerSettings settings;
     private final ResponseBudget budget;
     private final InstantSource clock;
 
     public ReceiveRequests(
             MessagingAccess access,
             ClientSessions sessions,
-            ClientSettings settings,
+            ServerSettings settings,
             ResponseBudget budget,
             InstantSource clock) {
         this.access = access;
@@ -106,7 +106,7 @@ public final class ReceiveRequests {
 
     private CompletableFuture<@Nullable Delivery> takePushed(
             ClientCall client,
-            ClientSession session,
+            ConnectedClient session,
             ReceiveMessageRequest request,
             String topic,
             String group,
@@ -148,7 +148,7 @@ public final class ReceiveRequests {
     }
 
     static long checkInvisibleMillis(long millis, long millisMin) {
-        if (millis < millisMin || millis > ClientSettings.INVISIBLE_MILLIS_MAX) {
+        if (millis < millisMin || millis > ServerSettings.INVISIBLE_MILLIS_MAX) {
             throw new StatusException(
                     Code.ILLEGAL_INVISIBLE_TIME,
                     "messages can be invisible for " + millisMin + " ms to 12 h, not " + millis + " ms");
@@ -160,7 +160,7 @@ public final class ReceiveRequests {
         // Early clients do not have the field: they would ask again and again without a pause.
         long millis = request.hasLongPollingTimeout()
                 ? Math.clamp(WireTimes.millis(request.getLongPollingTimeout()), 0, POLLING_MILLIS_MAX)
-                : ClientSettings.POLLING_MILLIS;
+                : ServerSettings.POLLING_MILLIS;
         var deadline = Context.current().getDeadline();
         return deadline == null
                 ? millis

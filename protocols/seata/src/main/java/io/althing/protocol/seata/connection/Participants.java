@@ -8,7 +8,7 @@ import io.althing.feature.transactions.state.model.DueCall;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TryState;
 import io.althing.protocol.seata.transaction.BranchTarget;
-import io.althing.protocol.seata.transaction.Sagas;
+import io.althing.protocol.seata.transaction.SagaTranslation;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import java.util.Comparator;
@@ -138,7 +138,7 @@ public final class Participants implements ParticipantCaller {
         request.setBranchType(target.type());
         request.setResourceId(target.resource());
         request.setApplicationData(
-                isSaga(due) ? Sagas.applicationData(due) : due.input().toString());
+                isSaga(due) ? SagaTranslation.applicationData(due) : due.input().toString());
         return request;
     }
 
@@ -147,7 +147,7 @@ public final class Participants implements ParticipantCaller {
     }
 
     private static long branchId(DueCall due) {
-        return isSaga(due) ? Sagas.BRANCH_ID : Long.parseLong(due.branch());
+        return isSaga(due) ? SagaTranslation.BRANCH_ID : Long.parseLong(due.branch());
     }
 
     /// Clients may respond through another connection than the one that they were called through,
@@ -161,7 +161,7 @@ public final class Participants implements ParticipantCaller {
             return;
         }
         var turn = isSaga(call.due()) && response.getResultCode() != ResultCode.Failed
-                ? Sagas.turn(call.due(), response.getBranchStatus())
+                ? SagaTranslation.turn(call.due(), response.getBranchStatus())
                 : null;
         if (turn == null) {
             call.outcome().complete(outcome(call.due(), response));

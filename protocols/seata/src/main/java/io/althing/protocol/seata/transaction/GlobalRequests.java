@@ -61,8 +61,8 @@ final class GlobalRequests {
     private static TransactionOperation begin(Client client, String xid, GlobalBeginRequest request) {
         int timeoutMillis = Math.max(1, request.getTimeout());
         String name = request.getTransactionName();
-        if (name != null && Sagas.isSaga(name)) {
-            return Sagas.begin(client, xid, name, timeoutMillis);
+        if (name != null && SagaTranslation.isSaga(name)) {
+            return SagaTranslation.begin(client, xid, name, timeoutMillis);
         }
         return new TransactionOperation.Begin(
                 xid, TransactionKind.AT, client.application(), timeoutMillis, RETRY, null, List.of(), false);
@@ -103,7 +103,7 @@ final class GlobalRequests {
     /// another transaction does not decide that one.
     CompletableFuture<GlobalReportResponse> report(Client client, GlobalReportRequest request) {
         var response = new GlobalReportResponse();
-        return write(client, () -> Sagas.report(request.getXid(), request.getGlobalStatus()), deadlineNanos())
+        return write(client, () -> SagaTranslation.report(request.getXid(), request.getGlobalStatus()), deadlineNanos())
                 .exceptionallyCompose(failure -> unless(TransactionRefusal.WRONG_KIND, failure))
                 .thenCompose(_ -> status(client, request))
                 .handle((status, failure) ->
@@ -160,7 +160,7 @@ final class GlobalRequests {
         return log.read(client, reader -> {
                     Transaction transaction = reader.find(request.getXid());
                     return transaction != null && log.access().mayRead(client.caller(), transaction)
-                            ? Statuses.of(transaction, reader.branches(request.getXid()))
+                            ? SeataStatuses.of(transaction, reader.branches(request.getXid()))
                             : GlobalStatus.Finished;
                 })
                 .handle((status, failure) -> {

@@ -99,7 +99,7 @@ final class SecondPhase {
         }
         boolean isFailing = branches.stream().anyMatch(branch -> branch.failures() >= FAILURES_MAX);
         return new Progress(
-                Statuses.of(transaction, branches), transaction.state().isOver() || isFailing);
+                SeataStatuses.of(transaction, branches), transaction.state().isOver() || isFailing);
     }
 
     /// In AT mode, only undo logs are left to delete.

@@ -15,7 +15,8 @@ public final class PartialFrames {
     /// An eighth of the memory outside of the heap, which is as large as the heap; at least two
     /// frames.
     public static PartialFrames ofThisMachine() {
-        return new PartialFrames(Math.max(Runtime.getRuntime().maxMemory() / 8, 2L * FrameDecoder.FRAME_BYTES_MAX));
+        return new PartialFrames(
+                Math.max(Runtime.getRuntime().maxMemory() / 8, 2L * SeataFrameDecoder.FRAME_BYTES_MAX));
     }
 
     /// @throws CorruptedFrameException if there is no memory left

@@ -3,8 +3,8 @@ package io.althing.protocol.zookeeper.connection;
 import io.althing.feature.zookeeper.state.Znode;
 import io.althing.feature.zookeeper.state.ZnodeTree;
 import io.althing.feature.zookeeper.state.ZooKeeperError;
-import io.althing.protocol.zookeeper.watch.WatchEvent;
 import io.althing.protocol.zookeeper.watch.WatchMode;
+import io.althing.protocol.zookeeper.watch.WatchNotification;
 import io.althing.protocol.zookeeper.watch.WatchSet;
 import io.althing.protocol.zookeeper.wire.ErrorCode;
 import io.althing.protocol.zookeeper.wire.Records;
@@ -53,7 +53,7 @@ final class ConnectionWatches {
         return environment.watches().add(watches, path, mode);
     }
 
-    private void send(WatchEvent event) {
+    private void send(WatchNotification event) {
         // A client that may not read the node any more has lost its watch all the same.
         if (credentials.mayRead(event.path(), event.acl())) {
             connection.notify(event.frame());
@@ -123,11 +123,11 @@ final class ConnectionWatches {
                     path,
                     WatchMode.DATA,
                     node == null
-                            ? WatchEvent.NODE_DELETED
-                            : node.stat().mzxid() > seen ? WatchEvent.NODE_DATA_CHANGED : 0);
+                            ? WatchNotification.NODE_DELETED
+                            : node.stat().mzxid() > seen ? WatchNotification.NODE_DATA_CHANGED : 0);
         }
         for (String path : readablePaths(request.getExistWatches())) {
-            restore(path, WatchMode.DATA, tree.find(path) == null ? 0 : WatchEvent.NODE_CREATED);
+            restore(path, WatchMode.DATA, tree.find(path) == null ? 0 : WatchNotification.NODE_CREATED);
         }
         for (String path : readablePaths(request.getChildWatches())) {
             Znode node = tree.find(path);
@@ -135,8 +135,8 @@ final class ConnectionWatches {
                     path,
                     WatchMode.CHILDREN,
                     node == null
-                            ? WatchEvent.NODE_DELETED
-                            : node.stat().pzxid() > seen ? WatchEvent.NODE_CHILDREN_CHANGED : 0);
+                            ? WatchNotification.NODE_DELETED
+                            : node.stat().pzxid() > seen ? WatchNotification.NODE_CHILDREN_CHANGED : 0);
         }
         paths(request.getPersistentWatches()).forEach(path -> restore(path, WatchMode.PERSISTENT, 0));
         paths(request.getPersistentRecursiveWatches()).forEach(path -> restore(path, WatchMode.RECURSIVE, 0));

@@ -11,14 +11,14 @@ public final class WatchSet {
     final Map<String, Byte> modes = new HashMap<>();
 
     final String client;
-    final Consumer<WatchEvent> receiver;
+    final Consumer<WatchNotification> receiver;
 
     /// About how much memory the watches take.
     long bytes;
 
     /// @param client its address, for logs
     /// @param receiver sends events to the client
-    public WatchSet(String client, Consumer<WatchEvent> receiver) {
+    public WatchSet(String client, Consumer<WatchNotification> receiver) {
         this.client = client;
         this.receiver = receiver;
     }

@@ -176,22 +176,22 @@ public final class WatchTable {
         for (TreeEvent event : events.events()) {
             String path = event.path();
             int type = switch (event.type()) {
-                case CREATED -> WatchEvent.NODE_CREATED;
-                case DELETED -> WatchEvent.NODE_DELETED;
-                case DATA_CHANGED -> WatchEvent.NODE_DATA_CHANGED;
+                case CREATED -> WatchNotification.NODE_CREATED;
+                case DELETED -> WatchNotification.NODE_DELETED;
+                case DATA_CHANGED -> WatchNotification.NODE_DATA_CHANGED;
             };
-            fire(new WatchEvent(encoder, type, path, events.zxid(), before, after));
+            fire(new WatchNotification(encoder, type, path, events.zxid(), before, after));
             if (event.type() != TreeEvent.Type.DATA_CHANGED) {
-                fire(new WatchEvent(
-                        encoder, WatchEvent.NODE_CHILDREN_CHANGED, parent(path), events.zxid(), before, after));
+                fire(new WatchNotification(
+                        encoder, WatchNotification.NODE_CHILDREN_CHANGED, parent(path), events.zxid(), before, after));
             }
         }
     }
 
-    private void fire(WatchEvent event) {
+    private void fire(WatchNotification event) {
         int modes = switch (event.type()) {
-            case WatchEvent.NODE_DELETED -> WatchMode.ANY;
-            case WatchEvent.NODE_CHILDREN_CHANGED -> WatchMode.CHILDREN | WatchMode.PERSISTENT;
+            case WatchNotification.NODE_DELETED -> WatchMode.ANY;
+            case WatchNotification.NODE_CHILDREN_CHANGED -> WatchMode.CHILDREN | WatchMode.PERSISTENT;
             default -> WatchMode.ANY & ~WatchMode.CHILDREN;
         };
         String path = event.path();
@@ -205,7 +205,7 @@ public final class WatchTable {
         for (WatchSet watches : receivers) {
             remove(watches, path, modes & (WatchMode.DATA | WatchMode.CHILDREN));
         }
-        if (recursiveCount > 0 && event.type() != WatchEvent.NODE_CHILDREN_CHANGED) {
+        if (recursiveCount > 0 && event.type() != WatchNotification.NODE_CHILDREN_CHANGED) {
             addRecursive(path, receivers);
         }
         receivers.forEach(watches -> watches.receiver.accept(event));

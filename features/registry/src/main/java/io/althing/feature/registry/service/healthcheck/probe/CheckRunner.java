@@ -101,7 +101,7 @@ public final class CheckRunner {
     public static boolean isOfLoopback(CheckDefinition definition) {
         try {
             return definition.kind() != CheckKind.ALIAS
-                    && Loopback.is(Target.parse(definition.target()).host());
+                    && Loopback.is(ProbeTarget.parse(definition.target()).host());
         } catch (IllegalArgumentException _) {
             // A run reports what is wrong with the target.
             return false;
@@ -126,13 +126,13 @@ public final class CheckRunner {
                 yield ScriptProbe.run(command, timeout, threads.tasks());
             }
             case UDP -> {
-                Target target = Target.parse(definition.target());
+                ProbeTarget target = ProbeTarget.parse(definition.target());
                 String body = definition.options().getOrDefault("body", "");
                 yield UdpProbe.run(target, resolve(target, deadlineNanos).getFirst(), body, timeout.toMillis());
             }
             case HTTP -> request(definition, deadlineNanos);
             case TCP, GRPC, H2PING -> {
-                Target target = Target.parse(definition.target());
+                ProbeTarget target = ProbeTarget.parse(definition.target());
                 boolean isEncrypted = isEncrypted(definition, target);
                 yield connect(definition, target, deadlineNanos, result -> switch (definition.kind()) {
                     case GRPC -> new GrpcProbe(target, isEncrypted, result);
@@ -181,7 +181,7 @@ public final class CheckRunner {
         return Duration.ofNanos(nanos);
     }
 
-    private List<InetAddress> resolve(Target target, long deadlineNanos)
+    private List<InetAddress> resolve(ProbeTarget target, long deadlineNanos)
             throws IOException, InterruptedException, TimeoutException {
         try {
             return threads.lookups()
@@ -193,7 +193,7 @@ public final class CheckRunner {
         }
     }
 
-    private static boolean isEncrypted(CheckDefinition definition, Target target) {
+    private static boolean isEncrypted(CheckDefinition definition, ProbeTarget target) {
         return target.scheme().equals("https")
                 || "true".equals(definition.options().get("tls"));
     }
@@ -204,7 +204,7 @@ public final class CheckRunner {
     /// @param probe makes the handler that completes the result, for each attempt
     private CheckResult connect(
             CheckDefinition definition,
-            Target target,
+            ProbeTarget target,
             long deadlineNanos,
             Function<CompletableFuture<CheckResult>, ChannelHandler> probe)
             throws IOException, InterruptedException, TimeoutException {
@@ -215,7 +215,8 @@ public final class CheckRunner {
             List<ChannelHandler> handlers = codecs(definition, target);
             handlers.add(probe.apply(result));
             try {
-                return Connections.exchange(threads.eventLoop(), address, remaining(deadlineNanos), result, handlers);
+                return ProbeConnections.exchange(
+                        threads.eventLoop(), address, remaining(deadlineNanos), result, handlers);
             } catch (ConnectException e) {
                 if (!addresses.hasNext()) {
                     throw e;
@@ -224,7 +225,7 @@ public final class CheckRunner {
         }
     }
 
-    private List<ChannelHandler> codecs(CheckDefinition definition, Target target) throws IOException {
+    private List<ChannelHandler> codecs(CheckDefinition definition, ProbeTarget target) throws IOException {
         boolean isHttp2 = definition.kind() == CheckKind.GRPC || definition.kind() == CheckKind.H2PING;
         List<ChannelHandler> handlers = new ArrayList<>();
         if (isEncrypted(definition, target)) {

@@ -38,7 +38,7 @@ final class GrpcProbe extends Http2ChannelDuplexHandler {
     private final CompletableFuture<CheckResult> result;
     private final ByteBuf response = Unpooled.buffer(PREFIX_BYTES);
 
-    GrpcProbe(Target target, boolean isEncrypted, CompletableFuture<CheckResult> result) {
+    GrpcProbe(ProbeTarget target, boolean isEncrypted, CompletableFuture<CheckResult> result) {
         this.result = result;
         String path = QueryStringDecoder.decodeComponent(target.path().replace("+", "%2B"));
         this.service = (path.isEmpty() ? "" : path.substring(1)).getBytes(StandardCharsets.UTF_8);

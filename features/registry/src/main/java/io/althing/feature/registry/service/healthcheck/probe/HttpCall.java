@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// client, which Consul uses.
 ///
 /// @param headers those of the definition
-record HttpCall(Target target, HttpMethod method, HttpHeaders headers, String body) {
+record HttpCall(ProbeTarget target, HttpMethod method, HttpHeaders headers, String body) {
     private static final String HEADER_PREFIX = "header.";
     private static final Set<HttpMethod> WITH_BODY = Set.of(HttpMethod.POST, HttpMethod.PUT, HttpMethod.PATCH);
     private static final Set<Integer> REDIRECTS_TO_GET = Set.of(301, 302, 303);
@@ -37,7 +37,7 @@ record HttpCall(Target target, HttpMethod method, HttpHeaders headers, String bo
             }
         });
         return new HttpCall(
-                Target.parse(definition.target()),
+                ProbeTarget.parse(definition.target()),
                 HttpMethod.valueOf(definition.options().getOrDefault("method", "GET")),
                 headers,
                 definition.options().getOrDefault("body", ""));
@@ -87,7 +87,7 @@ record HttpCall(Target target, HttpMethod method, HttpHeaders headers, String bo
                         && !REDIRECTS_TO_GET.contains(response.status().code())) {
             return null;
         }
-        Target next = target.resolve(location);
+        ProbeTarget next = target.resolve(location);
         if (!next.scheme().equals(target.scheme()) && !next.scheme().matches("https?")) {
             throw new IllegalArgumentException("the response redirects to a URL that is not http or https");
         }

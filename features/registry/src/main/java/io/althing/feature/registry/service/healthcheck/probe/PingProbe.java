@@ -11,7 +11,7 @@ final class PingProbe extends SimpleChannelInboundHandler<Http2PingFrame> {
     private final CompletableFuture<CheckResult> result;
     private final CheckResult success;
 
-    PingProbe(Target target, CompletableFuture<CheckResult> result) {
+    PingProbe(ProbeTarget target, CompletableFuture<CheckResult> result) {
         this.result = result;
         this.success = CheckResult.passing("HTTP/2 ping " + target.authority() + ": Success");
     }

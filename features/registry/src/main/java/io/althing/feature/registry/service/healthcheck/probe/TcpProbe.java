@@ -11,7 +11,7 @@ final class TcpProbe extends ChannelInboundHandlerAdapter {
     private final boolean isEncrypted;
     private final CheckResult success;
 
-    TcpProbe(Target target, boolean isEncrypted, CompletableFuture<CheckResult> result) {
+    TcpProbe(ProbeTarget target, boolean isEncrypted, CompletableFuture<CheckResult> result) {
         this.result = result;
         this.isEncrypted = isEncrypted;
         this.success = CheckResult.passing("TCP connect " + target.authority() + ": Success");

@@ -27,7 +27,7 @@ final class TlsClients {
     /// Loading the trusted certificates takes long.
     private final Map<Kind, SslContext> contexts = new ConcurrentHashMap<>();
 
-    SslHandler handler(CheckDefinition definition, Target target, boolean isHttp2) throws IOException {
+    SslHandler handler(CheckDefinition definition, ProbeTarget target, boolean isHttp2) throws IOException {
         boolean isVerified = !"true".equals(definition.options().get("tls-skip-verify"));
         var kind = new Kind(isHttp2, isVerified);
         SslContext context = contexts.get(kind);

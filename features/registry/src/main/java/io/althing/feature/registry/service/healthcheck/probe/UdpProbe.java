@@ -14,7 +14,8 @@ final class UdpProbe {
 
     private UdpProbe() {}
 
-    static CheckResult run(Target target, InetAddress address, String body, long timeoutMillis) throws IOException {
+    static CheckResult run(ProbeTarget target, InetAddress address, String body, long timeoutMillis)
+            throws IOException {
         // After an empty datagram, Java does not learn that the port is closed.
         byte[] request = (body.isEmpty() ? "\n" : body).getBytes(StandardCharsets.UTF_8);
         try (var socket = new DatagramSocket()) {

@@ -1,0 +1,152 @@
+package io.althing.gossip;
+
+import io.althing.gossip.message.Agent;
+import io.althing.gossip.message.AgentStatus;
+import io.althing.gossip.message.GossipMessage;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// Decides which news about agents are true, and how long a suspicion lasts (SWIM §4.2).
+final class AgentMembership {
+    private final GossipState state;
+    private final SortedMap<String, Suspicion> suspicions = new TreeMap<>();
+    /// When agents failed or left.
+    private final SortedMap<String, Long> endedNanos = new TreeMap<>();
+    private final Consumer<Agent> onFailed;
+    private boolean isJoining;
+
+    AgentMembership(GossipState state, Consumer<Agent> onFailed) {
+        this.state = state;
+        this.onFailed = onFailed;
+        for (Agent agent : state.agents) {
+            if (!agent.status().isLive()) {
+                endedNanos.put(agent.name(), state.nowNanos);
+            }
+        }
+    }
+
+    long wakeNanos() {
+        long wake = Long.MAX_VALUE;
+        for (Suspicion suspicion : suspicions.values()) {
+            wake = Math.min(wake, suspicion.deadlineNanos());
+        }
+        return wake;
+    }
+
+    void tick() {
+        for (Map.Entry<String, Suspicion> each : List.copyOf(suspicions.entrySet())) {
+            Agent agent = state.agents.get(each.getKey());
+            if (agent != null && each.getValue().deadlineNanos() <= state.nowNanos) {
+                update(agent.with(AgentStatus.FAILED), state.self.name());
+            }
+        }
+    }
+
+    void suspect(Agent agent) {
+        Agent known = state.agents.get(agent.name());
+        if (known != null && known.status().isLive()) {
+            update(known.with(AgentStatus.SUSPECT), state.self.name());
+        }
+    }
+
+    /// @param from the agent that found it out
+    void update(Agent news, String from) {
+        if (state.isSelf(news.name())) {
+            updateSelf(news);
+            return;
+        }
+        Agent known = state.agents.get(news.name());
+        if (known == null ? news.status().isLive() : news.supersedes(known)) {
+            accept(news, from);
+        } else if (known != null && news.equals(known) && news.status() == AgentStatus.SUSPECT) {
+            Suspicion suspicion = suspicions.get(news.name());
+            if (suspicion != null && suspicion.confirm(from)) {
+                state.broadcasts.add(new GossipMessage.Update(news, from));
+            }
+        }
+    }
+
+    private void accept(Agent news, String from) {
+        Agent known = state.agents.get(news.name());
+        state.agents = state.agents.with(news);
+        if (!isJoining) {
+            state.broadcasts.add(new GossipMessage.Update(news, from));
+        }
+        if (known == null || known.status() != news.status()) {
+            state.add(new GossipEffect.Changed(news));
+        }
+        if (news.status() == AgentStatus.SUSPECT) {
+            suspicions.put(news.name(), new Suspicion(state.options, state.nowNanos, state.agents.liveCount(), from));
+        } else {
+            suspicions.remove(news.name());
+        }
+        if (news.status().isLive()) {
+            endedNanos.remove(news.name());
+        } else {
+            endedNanos.putIfAbsent(news.name(), state.nowNanos);
+        }
+        if (news.status() == AgentStatus.FAILED) {
+            onFailed.accept(news);
+        }
+    }
+
+    private void updateSelf(Agent news) {
+        Agent self = state.self;
+        if (news.equals(self) || self.status() == AgentStatus.LEFT) {
+            return;
+        }
+        if (news.incarnation() < self.incarnation()) {
+            // Another agent suspects this one and does not know that it denied an earlier suspicion.
+            if (news.status() != AgentStatus.ALIVE && !state.broadcasts.contains(self.name())) {
+                state.broadcasts.add(new GossipMessage.Update(self, self.name()));
+            }
+            return;
+        }
+        if (!news.address().equals(self.address())) {
+            state.add(new GossipEffect.NameConflict(news.address()));
+        }
+        state.self = new Agent(self.name(), self.address(), news.incarnation() + 1, AgentStatus.ALIVE);
+        state.agents = state.agents.with(state.self);
+        state.broadcasts.add(new GossipMessage.Update(state.self, self.name()));
+        if (news.status() != AgentStatus.ALIVE) {
+            state.localHealth.suspected();
+        }
+        if (!news.status().isLive()) {
+            state.add(new GossipEffect.Refuted(state.self));
+        }
+    }
+
+    /// Takes over what another agent knows. Its failures become suspicions here, so that the agents
+    /// can still deny them.
+    void merge(Iterable<Agent> others) {
+        // What an agent learns when it joins is news to itself only.
+        isJoining = state.agents.size() == 1;
+        for (Agent other : others) {
+            Agent known = state.agents.get(other.name());
+            boolean isNewFailure = other.status() == AgentStatus.FAILED
+                    && known != null
+                    && known.status().isLive();
+            update(isNewFailure ? other.with(AgentStatus.SUSPECT) : other, state.self.name());
+        }
+        isJoining = false;
+    }
+
+    /// Whether updates are still sent to an agent.
+    boolean isContacted(Agent agent) {
+        Long ended = endedNanos.get(agent.name());
+        return ended == null
+                || (agent.status() != AgentStatus.LEFT && state.nowNanos - ended < state.options.failedContactNanos());
+    }
+
+    void forgetEnded() {
+        for (Map.Entry<String, Long> ended : List.copyOf(endedNanos.entrySet())) {
+            if (state.nowNanos - ended.getValue() >= state.options.forgetNanos()) {
+                endedNanos.remove(ended.getKey());
+                state.agents = state.agents.without(ended.getKey());
+            }
+        }
+    }
+}

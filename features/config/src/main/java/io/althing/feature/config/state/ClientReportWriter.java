@@ -1,0 +1,55 @@
+package io.althing.feature.config.state;
+
+import static io.althing.feature.config.state.ConfigTables.REPORTS;
+import static io.althing.feature.config.state.ConfigTables.REPORT_ADDRESSES;
+
+import io.althing.feature.config.state.ConfigTables.ReportAddress;
+import io.althing.feature.config.state.ConfigTables.ReportKey;
+import io.althing.feature.config.state.model.ClientReport;
+import io.althing.platform.state.Empty;
+import io.althing.platform.state.Row;
+import io.althing.platform.state.Slice;
+import io.althing.store.module.Workspace;
+import java.util.Comparator;
+
+/// Stores what clients report. A client that may read a namespace can report under any number of
+/// names, so new reports replace the oldest ones.
+final class ClientReportWriter {
+    static final int CLIENTS_MAX = 10_000;
+
+    /// So that the clients at one address cannot replace the reports of all others.
+    static final int CLIENTS_AT_ADDRESS_MAX = 1_000;
+
+    /// To look for the oldest takes long, so each search deletes one of a hundred.
+    private static final int DELETED_SHARE = 100;
+
+    private final Workspace keys;
+
+    ClientReportWriter(Workspace keys) {
+        this.keys = keys;
+    }
+
+    void put(ConfigOperation.Report report) {
+        var id = report.namespace();
+        var client = report.client();
+        if (!REPORT_ADDRESSES.contains(keys, new ReportAddress(id, client.ip(), client.id()))) {
+            deleteOldest(REPORT_ADDRESSES.where(id, client.ip()), CLIENTS_AT_ADDRESS_MAX);
+            deleteOldest(REPORT_ADDRESSES.where(id), CLIENTS_MAX);
+        }
+        var stored = new ClientReport(client, report.release(), report.status(), report.message(), keys.timeMillis());
+        REPORTS.put(keys, new ReportKey(id, client.id()), stored, report.lease());
+    }
+
+    private void deleteOldest(Slice<ReportAddress, Empty> addresses, int max) {
+        if (addresses.count(keys) >= max) {
+            addresses
+                    .scan(keys)
+                    .flatMap(address -> REPORTS.where(
+                                    address.key().namespace(), address.key().client())
+                            .scan(keys))
+                    .sorted(Comparator.comparingLong(Row::modRevision))
+                    .limit(max / DELETED_SHARE)
+                    .forEach(oldest -> REPORTS.delete(keys, oldest.key()));
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package io.althing.feature.messaging.state;
+
+import static io.althing.feature.messaging.state.entry.MessagingTables.BATCHES;
+import static io.althing.feature.messaging.state.entry.MessagingTables.BLOCKED;
+import static io.althing.feature.messaging.state.entry.MessagingTables.DELIVERIES;
+import static io.althing.feature.messaging.state.entry.MessagingTables.ORDER_KEYS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.PREPARED;
+import static io.althing.feature.messaging.state.entry.MessagingTables.QUEUES;
+import static io.althing.feature.messaging.state.entry.MessagingTables.RETRIES;
+import static io.althing.feature.messaging.state.entry.MessagingTables.SCHEDULED;
+import static io.althing.feature.messaging.state.entry.MessagingTables.SUBSCRIPTIONS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.TIMERS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.TOPICS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
+
+import io.althing.feature.messaging.state.entry.DueTask;
+import io.althing.feature.messaging.state.entry.MessagingTables.ScheduledMessage;
+import io.althing.feature.messaging.state.entry.MessagingTables.TaskTimer;
+import io.althing.feature.messaging.state.model.Message;
+import io.althing.feature.messaging.state.model.Topic;
+import io.althing.platform.state.Table;
+import io.althing.store.module.Workspace;
+import java.util.ArrayList;
+import java.util.List;
+
+/// What [MessagingOperation.RunDue] does: a bounded amount of what is due.
+final class DueMessages {
+    private static final int TASKS_MAX = 100;
+
+    /// After so many messages or deleted keys no other task begins.
+    private static final int LOOKED_MAX = 1_000;
+
+    /// How many rows one task deletes.
+    private static final int DELETED_MAX = 500;
+
+    private static final int MESSAGES_MAX = 500;
+    private static final int BYTES_MAX = 1 << 20;
+
+    private final Workspace keys;
+    private final MessagingWriter writer;
+    private final MessagingReader reader;
+
+    DueMessages(Workspace keys, MessagingWriter writer) {
+        this.keys = keys;
+        this.writer = writer;
+        this.reader = new MessagingReader(keys);
+    }
+
+    void run() {
+        int looked = 0;
+        for (TaskTimer timer : TIMERS.all().through(keys.timeMillis()).keys(keys, TASKS_MAX)) {
+            if (looked >= LOOKED_MAX) {
+                break;
+            }
+            TIMERS.delete(keys, timer);
+            looked += run(timer.task());
+        }
+        sendScheduled();
+    }
+
+    /// Does nothing for a topic or a group that was deleted meanwhile.
+    ///
+    /// @return how many messages or rows it has looked at
+    private int run(DueTask task) {
+        return switch (task) {
+            case DueTask.EndDelivery(var key) ->
+                writer.dispatcher(reader.topic(key.topic()), key.group()) instanceof Dispatcher dispatcher
+                        ? new DeliveryWriter(keys, dispatcher).expire(key)
+                        : 1;
+            case DueTask.ServeGroup(var topic, var group) -> writer.serve(reader.topic(topic), group);
+            case DueTask.ServeTopic(var name) -> reader.topic(name) instanceof Topic topic ? writer.serve(topic) : 1;
+            case DueTask.DeleteOld(var name, int queue) ->
+                reader.topic(name) instanceof Topic topic ? new QueueWriter(keys).deleteOld(topic, queue) : 1;
+            case DueTask.PurgeTopic(var topic) -> {
+                int deleted = purge(
+                        task,
+                        topic,
+                        List.of(WAITERS, DELIVERIES, RETRIES, ORDER_KEYS, BLOCKED, SUBSCRIPTIONS, BATCHES, QUEUES));
+                if (deleted < DELETED_MAX) {
+                    TOPICS.delete(keys, topic);
+                }
+                yield deleted;
+            }
+            case DueTask.PurgeGeneration(var generation) ->
+                purge(task, generation, List.of(RETRIES, ORDER_KEYS, BLOCKED));
+            case DueTask.ForgetProducer(var producer) -> new TopicWriter(keys).forgetProducer(producer);
+            case DueTask.ForgetPrepared(var transaction) -> {
+                PREPARED.delete(keys, transaction);
+                yield 1;
+            }
+        };
+    }
+
+    /// Deletes some of the rows whose keys begin with a part, and runs the task again if more can be left.
+    ///
+    /// @return how many rows it has deleted
+    private int purge(DueTask task, Object part, List<Table<?, ?>> tables) {
+        int deleted = 0;
+        for (Table<?, ?> table : tables) {
+            deleted += table.where(part).delete(keys, DELETED_MAX - deleted);
+            if (deleted == DELETED_MAX) {
+                task.runAt(0, keys);
+                break;
+            }
+        }
+        return deleted;
+    }
+
+    /// Sends messages whose time has come, in its order.
+    private void sendScheduled() {
+        Topic topic = null;
+        long knownRevision = Long.MAX_VALUE;
+        var messages = new ArrayList<Message>();
+        int bytes = 0;
+        var due = SCHEDULED.all().through(keys.timeMillis());
+        for (var row : due.scan(keys).limit(MESSAGES_MAX).toList()) {
+            if (bytes > BYTES_MAX) {
+                break;
+            }
+            ScheduledMessage next = row.value();
+            SCHEDULED.delete(keys, row.key());
+            // Without this, most of the time for a million messages would go to reading their topic.
+            if (topic == null || !topic.name().equals(next.topic()) || row.createRevision() < knownRevision) {
+                Topic found = reader.topic(next.topic(), row.createRevision());
+                if (found == null) {
+                    continue;
+                }
+                if (topic != null && !topic.equals(found)) {
+                    writer.send(topic, messages);
+                    messages.clear();
+                }
+                topic = found;
+                knownRevision = row.createRevision();
+            }
+            messages.add(next.message());
+            bytes += next.message().sizeBytes();
+        }
+        if (topic != null) {
+            writer.send(topic, messages);
+        }
+    }
+}

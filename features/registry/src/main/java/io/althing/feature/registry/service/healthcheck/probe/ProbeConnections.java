@@ -1,0 +1,89 @@
+package io.althing.feature.registry.service.healthcheck.probe;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.codec.DecoderException;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// TCP connections of checks, one for each run.
+final class ProbeConnections {
+    private ProbeConnections() {}
+
+    /// Connects, and waits until a handler has completed the result.
+    ///
+    /// @param handlers for the connection, in the order in which they receive data
+    /// @throws ConnectException if no connection was made
+    static CheckResult exchange(
+            EventLoopGroup loops,
+            InetSocketAddress address,
+            Duration timeout,
+            CompletableFuture<CheckResult> result,
+            List<ChannelHandler> handlers)
+            throws IOException, InterruptedException, TimeoutException {
+        ChannelFuture connecting = new Bootstrap()
+                .group(loops)
+                .channel(NioSocketChannel.class)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Math.min(Integer.MAX_VALUE, timeout.toMillis()))
+                .option(ChannelOption.TCP_NODELAY, true)
+                .handler(new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        handlers.forEach(channel.pipeline()::addLast);
+                        channel.pipeline().addLast(new Failures(result));
+                    }
+                })
+                .connect(address);
+        connecting.addListener(_ -> {
+            if (!connecting.isSuccess()) {
+                result.completeExceptionally(connecting.cause());
+            }
+        });
+        try {
+            return result.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException e) {
+            Throwable cause = e.getCause() instanceof DecoderException decoding && decoding.getCause() != null
+                    ? decoding.getCause()
+                    : e.getCause();
+            String message = cause == null ? e.getMessage() : cause.getMessage();
+            throw connecting.isSuccess() ? new IOException(message, e) : new ConnectException(message);
+        } finally {
+            connecting.channel().close();
+        }
+    }
+
+    /// What no other handler has dealt with.
+    private static final class Failures extends ChannelInboundHandlerAdapter {
+        private final CompletableFuture<CheckResult> result;
+
+        private Failures(CompletableFuture<CheckResult> result) {
+            this.result = result;
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            result.completeExceptionally(cause);
+            context.close();
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            result.completeExceptionally(new IOException("the connection was closed without a response"));
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.althing.feature.transactions.service;
+
+import io.althing.feature.transactions.state.TransactionOperation.ReportCall;
+import io.althing.feature.transactions.state.TransactionRequest;
+import io.althing.feature.transactions.state.TransactionsModule;
+import io.althing.platform.controller.ControllerContext;
+import io.grpc.Status;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Writes outcomes of calls to the log. Those that come while one entry is being written share the
+/// next one. For the coordinator's scheduler.
+final class OutcomeWriter {
+    private static final System.Logger LOG = System.getLogger(OutcomeWriter.class.getName());
+    private static final long RETRY_MILLIS = 250;
+
+    /// Longer entries would not fit into the log.
+    private static final int BATCH_BYTES_MAX = 512 << 10;
+
+    private final ControllerContext context;
+    private final Consumer<ReportCall> ended;
+    private final Deque<ReportCall> waiting = new ArrayDeque<>();
+    private boolean isWriting;
+
+    /// One after a failure: an outcome that the cluster refuses must not hold up the others.
+    private int batchMax = TransactionRequest.OPERATIONS_MAX;
+
+    /// @param ended receives each outcome that is written. The others are given up with the term: the next
+    ///     leader makes their calls again
+    OutcomeWriter(ControllerContext context, Consumer<ReportCall> ended) {
+        this.context = context;
+        this.ended = ended;
+    }
+
+    void add(ReportCall report) {
+        waiting.add(report);
+        write();
+    }
+
+    private void write() {
+        if (isWriting || waiting.isEmpty()) {
+            return;
+        }
+        isWriting = true;
+        var batch = takeBatch();
+        context.write(TransactionsModule.MACHINE, TransactionRequest.of(batch))
+                .whenComplete((_, failure) -> written(batch, failure));
+    }
+
+    /// Returns at least one report.
+    private List<ReportCall> takeBatch() {
+        var batch = new ArrayList<ReportCall>();
+        int bytes = 0;
+        while (!waiting.isEmpty() && batch.size() < batchMax) {
+            var next = waiting.getFirst().outcome();
+            bytes += next.result().length() + next.answer().length();
+            if (bytes > BATCH_BYTES_MAX && !batch.isEmpty()) {
+                break;
+            }
+            batch.add(waiting.removeFirst());
+        }
+        return batch;
+    }
+
+    private void written(List<ReportCall> batch, @Nullable Throwable failure) {
+        isWriting = false;
+        if (failure == null) {
+            batchMax = TransactionRequest.OPERATIONS_MAX;
+            batch.forEach(ended);
+            write();
+            return;
+        }
+        batchMax = 1;
+        waiting.addAll(batch);
+        context.schedule(RETRY_MILLIS, this::write);
+        if (Status.fromThrowable(failure).getCode() != Status.Code.UNAVAILABLE) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "event=transaction_calls_not_reported count={0} first={1} reason=\"{2}\"",
+                    batch.size(),
+                    batch.getFirst().transaction(),
+                    failure.getMessage());
+        }
+    }
+}

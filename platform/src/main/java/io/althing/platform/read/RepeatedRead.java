@@ -1,0 +1,87 @@
+package io.althing.platform.read;
+
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.store.data.KeyRange;
+import io.althing.store.module.KeyspaceView;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Repeats a read whenever what it depends on changes. Changes during a read cause only one more.
+final class RepeatedRead<T> {
+    private record Reading<T>(Observed<T> observed, long revision) {}
+
+    private final StateReaders readers;
+    private final int stateMachine;
+    private final Subscription subscription;
+    private final Function<KeyspaceView, Observed<T>> read;
+    private final Observer<T> observer;
+    private final AtomicBoolean isStale = new AtomicBoolean(true);
+
+    /// The number of wake-ups since a run last saw 0. Above 0, a run is active or the first one has not begun.
+    private final AtomicInteger wakeUps = new AtomicInteger(1);
+
+    // Used by one run at a time.
+    private List<KeyRange> ranges = List.of();
+    private @Nullable T last;
+
+    RepeatedRead(
+            StateReaders readers,
+            int stateMachine,
+            Subscription subscription,
+            Function<KeyspaceView, Observed<T>> read,
+            Observer<T> observer) {
+        this.readers = readers;
+        this.stateMachine = stateMachine;
+        this.subscription = subscription;
+        this.read = read;
+        this.observer = observer;
+    }
+
+    void wake() {
+        if (wakeUps.getAndIncrement() == 0) {
+            runSoon();
+        }
+    }
+
+    void runSoon() {
+        readers.execute(this::run, subscription::fail);
+    }
+
+    private void run() {
+        int seen = wakeUps.get();
+        try {
+            if (subscription.isAllowed() && observer.isReady() && isStale.getAndSet(false)) {
+                accept(OwnState.read(
+                        readers.member, stateMachine, keys -> new Reading<>(read.apply(keys), keys.revision())));
+            }
+        } catch (RuntimeException e) {
+            subscription.fail(GrpcErrors.of(e));
+        }
+        if (wakeUps.addAndGet(-seen) > 0) {
+            runSoon();
+        }
+    }
+
+    private void accept(Reading<T> reading) {
+        if (!reading.observed.ranges().equals(ranges)) {
+            ranges = reading.observed.ranges();
+            var listener = ChangeFeed.waking(this::changed, readers::revision);
+            subscription.hold(ranges.stream()
+                    .map(range -> readers.feed(stateMachine, range, reading.revision + 1, listener))
+                    .toList());
+        }
+        T value = reading.observed.value();
+        if (!value.equals(last)) {
+            last = value;
+            observer.next(value);
+        }
+    }
+
+    private void changed() {
+        isStale.set(true);
+        wake();
+    }
+}

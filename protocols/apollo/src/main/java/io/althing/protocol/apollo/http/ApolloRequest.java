@@ -1,0 +1,80 @@
+package io.althing.protocol.apollo.http;
+
+import com.google.gson.JsonParseException;
+import io.althing.platform.endpoint.ClientConnection;
+import io.althing.store.data.Bytes;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.netty.handler.codec.http.HttpHeaders;
+import java.lang.reflect.Type;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// A request without what depends on the connection.
+///
+/// @param target path and query as they were sent, which signatures cover
+/// @param environment the first part of the path if it belongs to no call, such as `prod` in
+///     `/prod/configs/…`; else empty
+/// @param parts what the placeholders of the route stand for, decoded
+public record ApolloRequest(
+        String target,
+        String environment,
+        List<String> parts,
+        Map<String, List<String>> parameters,
+        HttpHeaders headers,
+        Bytes body,
+        ClientConnection client) {
+    /// What the `{}` at this position of the route stands for.
+    public String part(int position) {
+        return parts.get(position);
+    }
+
+    /// The value of a parameter; empty for none.
+    public String parameter(String name) {
+        return parameters.getOrDefault(name, List.of("")).getFirst();
+    }
+
+    public String header(String name) {
+        return headers.get(name, "");
+    }
+
+    /// The body as an object.
+    ///
+    /// @throws StatusRuntimeException if it is none
+    public <T> T body(Class<T> type) {
+        T value;
+        try {
+            value = parse(
+                    StandardCharsets.UTF_8
+                            .newDecoder()
+                            .decode(ByteBuffer.wrap(body.array()))
+                            .toString(),
+                    type);
+        } catch (CharacterCodingException _) {
+            throw invalid("the body is not text in UTF-8: convert it before it is sent");
+        }
+        if (value == null) {
+            throw invalid("the request needs a body in JSON");
+        }
+        return value;
+    }
+
+    /// @return null for an empty text
+    /// @throws StatusRuntimeException if it is no JSON of this type
+    public static <T> @Nullable T parse(String json, Type type) {
+        try {
+            return ApolloResponse.GSON.fromJson(json, type);
+        } catch (JsonParseException e) {
+            throw invalid("not the expected JSON: " + e.getMessage());
+        }
+    }
+
+    /// The error for a request that is not valid.
+    public static StatusRuntimeException invalid(String text) {
+        return Status.INVALID_ARGUMENT.withDescription(text).asRuntimeException();
+    }
+}

@@ -1,0 +1,15 @@
+package io.althing.protocol.apollo.http;
+
+import io.althing.platform.endpoint.RoutePattern;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/// A call of the API.
+///
+/// @param handler runs on the event loop of all clients and must not block. Its result is cancelled
+///     if the client disconnects. It fails with an [io.grpc.StatusRuntimeException], which the
+///     client receives as an HTTP status and a text, or an [IllegalArgumentException] for a request
+///     that is not valid
+public record ApolloRoute(
+        String method, String pattern, Function<ApolloRequest, CompletableFuture<ApolloResponse>> handler)
+        implements RoutePattern {}

@@ -1,0 +1,85 @@
+package io.althing.protocol.consul.filter;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import io.althing.protocol.consul.http.ApiException;
+import java.math.BigDecimal;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+
+/// The comparisons of filter expressions.
+final class FilterOperator {
+    private FilterOperator() {}
+
+    /// A missing value equals what is empty in its place: an empty text, 0 and `false`.
+    static boolean equal(JsonElement value, String expected) {
+        return switch (value) {
+            case JsonPrimitive number
+            when number.isNumber() -> number.getAsBigDecimal().compareTo(number(expected)) == 0;
+            case JsonPrimitive flag when flag.isBoolean() -> flag.getAsBoolean() == flag(expected);
+            case JsonPrimitive text -> text.getAsString().equals(expected);
+            case JsonElement any
+            when any.isJsonNull() -> expected.isEmpty() || expected.equals("false") || expected.equals("0");
+            default ->
+                throw ApiException.badRequest("a list or an object cannot be compared with \"" + expected
+                        + "\": use \"in\", \"contains\" or \"is empty\"");
+        };
+    }
+
+    private static BigDecimal number(String text) {
+        try {
+            return new BigDecimal(text);
+        } catch (NumberFormatException _) {
+            throw ApiException.badRequest("a number cannot be compared with \"" + text + "\"");
+        }
+    }
+
+    private static boolean flag(String text) {
+        return switch (text) {
+            case "true", "True", "TRUE", "t", "T", "1" -> true;
+            case "false", "False", "FALSE", "f", "F", "0" -> false;
+            default -> throw ApiException.badRequest("true or false cannot be compared with \"" + text + "\"");
+        };
+    }
+
+    /// Whether a list has an element, an object a name, or a text a part.
+    static boolean contains(JsonElement value, String expected) {
+        return switch (value) {
+            case JsonArray list -> list.asList().stream().anyMatch(element -> equal(element, expected));
+            case JsonObject fields -> fields.has(expected);
+            case JsonPrimitive text when text.isString() -> text.getAsString().contains(expected);
+            case JsonElement any when any.isJsonNull() -> false;
+            default -> throw ApiException.badRequest("a number, true or false contains nothing");
+        };
+    }
+
+    static boolean isEmpty(JsonElement value) {
+        return switch (value) {
+            case JsonArray list -> list.isEmpty();
+            case JsonObject fields -> fields.isEmpty();
+            case JsonPrimitive text when text.isString() -> text.getAsString().isEmpty();
+            case JsonElement any when any.isJsonNull() -> true;
+            default -> throw ApiException.badRequest("a number, true or false is never empty");
+        };
+    }
+
+    static Pattern pattern(String text) {
+        try {
+            return Pattern.compile(text);
+        } catch (PatternSyntaxException e) {
+            throw new ApiException(400, "the regular expression is not valid: " + e.getDescription());
+        }
+    }
+
+    static boolean matches(JsonElement value, Pattern pattern) {
+        if (value instanceof JsonPrimitive text && text.isString()) {
+            return CountedText.find(pattern, text.getAsString()) != null;
+        }
+        if (value.isJsonNull()) {
+            return pattern.matcher("").find();
+        }
+        throw ApiException.badRequest("only texts can be compared with a regular expression");
+    }
+}

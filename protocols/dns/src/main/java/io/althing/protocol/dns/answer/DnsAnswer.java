@@ -1,0 +1,35 @@
+package io.althing.protocol.dns.answer;
+
+import java.util.List;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Record;
+
+/// The content of a response, before it is fitted to the size that the client can receive.
+///
+/// @param isAuthoritative whether the name is within a domain that is served
+record DnsAnswer(int rcode, boolean isAuthoritative, List<Entry> entries) {
+    static final DnsAnswer REFUSED = new DnsAnswer(Rcode.REFUSED, false, List.of());
+    static final DnsAnswer NO_SUCH_NAME = new DnsAnswer(Rcode.NXDOMAIN, true, List.of());
+
+    DnsAnswer {
+        entries = List.copyOf(entries);
+    }
+
+    /// The name exists; there may be no records of the type.
+    static DnsAnswer of(List<Entry> entries) {
+        return new DnsAnswer(Rcode.NOERROR, true, entries);
+    }
+
+    /// A record of the answer.
+    ///
+    /// @param additional the addresses of its target, which save the client another query
+    record Entry(Record record, List<Record> additional) {
+        Entry {
+            additional = List.copyOf(additional);
+        }
+
+        static Entry of(Record record) {
+            return new Entry(record, List.of());
+        }
+    }
+}

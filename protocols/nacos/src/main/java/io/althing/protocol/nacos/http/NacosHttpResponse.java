@@ -1,0 +1,72 @@
+package io.althing.protocol.nacos.http;
+
+import com.alibaba.nacos.api.model.v2.ErrorCode;
+import com.alibaba.nacos.api.model.v2.Result;
+import io.althing.platform.endpoint.ResponseBodies;
+import io.althing.platform.grpc.ResponseBudget;
+import io.althing.protocol.nacos.wire.Messages;
+import io.althing.store.command.MemoryBudget;
+import io.althing.store.data.Bytes;
+import io.grpc.StatusRuntimeException;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+
+/// A response to a request of Nacos' HTTP API.
+///
+/// @param headers besides those of the body
+record NacosHttpResponse(int status, String type, byte[] body, Map<String, String> headers) {
+    static NacosHttpResponse text(int status, String text) {
+        return new NacosHttpResponse(
+                status, "text/plain; charset=utf-8", text.getBytes(StandardCharsets.UTF_8), Map.of());
+    }
+
+    static NacosHttpResponse json(Object value) {
+        return new NacosHttpResponse(200, "application/json; charset=utf-8", Messages.json(value), Map.of());
+    }
+
+    /// The form of versions 2 and 3: `{"code": 0, "message": "success", "data": …}`.
+    static NacosHttpResponse result(Object data) {
+        return json(Result.success(data));
+    }
+
+    /// An error in that form, with the code that Nacos has for errors of this status.
+    static NacosHttpResponse failure(int status, String text) {
+        ErrorCode code = switch (status) {
+            case 400 -> ErrorCode.PARAMETER_VALIDATE_ERROR;
+            case 403 -> ErrorCode.ACCESS_DENIED;
+            case 404 -> ErrorCode.RESOURCE_NOT_FOUND;
+            case 409 -> ErrorCode.RESOURCE_CONFLICT;
+            default -> ErrorCode.SERVER_ERROR;
+        };
+        return new NacosHttpResponse(
+                status,
+                "application/json; charset=utf-8",
+                Messages.json(new Result<>(code.getCode(), text, "")),
+                Map.of());
+    }
+
+    /// @param bodies limits the memory of responses that clients have not received yet
+    /// @throws IllegalArgumentException if a header is not valid
+    /// @throws StatusRuntimeException if clients have not received too many large responses yet
+    FullHttpResponse toHttp(ResponseBodies bodies) {
+        HttpHeaders all = new DefaultHttpHeaders().set(HttpHeaderNames.CONTENT_TYPE, type);
+        headers.forEach(all::set);
+        try {
+            return new DefaultFullHttpResponse(
+                    HttpVersion.HTTP_1_1,
+                    HttpResponseStatus.valueOf(status),
+                    bodies.of(Bytes.wrap(body)),
+                    all,
+                    new DefaultHttpHeaders());
+        } catch (MemoryBudget.Refused e) {
+            throw ResponseBudget.error(e);
+        }
+    }
+}

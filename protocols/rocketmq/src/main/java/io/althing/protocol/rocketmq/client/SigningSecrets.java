@@ -1,0 +1,44 @@
+package io.althing.protocol.rocketmq.client;
+
+import io.althing.store.auth.User;
+import java.nio.charset.StandardCharsets;
+import java.security.InvalidKeyException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Locale;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/// The secrets with which clients sign their requests. None is stored: members compute it from the
+/// hash of the user's password, so it is another one as soon as the password is.
+public final class SigningSecrets {
+    private static final String SECRETS = "HmacSHA256";
+    private static final String SIGNATURES = "HmacSHA1";
+    private static final int SECRET_BYTES = 16;
+
+    private SigningSecrets() {}
+
+    /// @param user with a password
+    public static String secretOf(User user) {
+        byte[] secret = mac(SECRETS, user.passwordHash(), "rocketmq access key of " + user.name());
+        return HexFormat.of().formatHex(secret, 0, SECRET_BYTES);
+    }
+
+    static boolean isSigned(String secret, String text, String signature) {
+        byte[] expected =
+                HexFormat.of().formatHex(mac(SIGNATURES, secret, text)).getBytes(StandardCharsets.US_ASCII);
+        return MessageDigest.isEqual(
+                expected, signature.toLowerCase(Locale.ROOT).getBytes(StandardCharsets.US_ASCII));
+    }
+
+    private static byte[] mac(String algorithm, String key, String text) {
+        try {
+            var mac = Mac.getInstance(algorithm);
+            mac.init(new SecretKeySpec(key.getBytes(StandardCharsets.UTF_8), algorithm));
+            return mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
+        } catch (NoSuchAlgorithmException | InvalidKeyException e) {
+            throw new IllegalStateException("every Java has " + algorithm, e);
+        }
+    }
+}

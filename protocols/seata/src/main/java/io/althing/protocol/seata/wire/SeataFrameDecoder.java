@@ -1,0 +1,91 @@
+package io.althing.protocol.seata.wire;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.CorruptedFrameException;
+import java.util.List;
+
+/// Reads frames. An exception, whose message says what the client can do, ends the connection.
+public final class SeataFrameDecoder extends ByteToMessageDecoder {
+    /// The limit of Seata, too.
+    static final int FRAME_BYTES_MAX = 8 << 20;
+
+    private static final Frame.Type[] TYPES = Frame.Type.values();
+
+    private final PartialFrames partialFrames;
+    private int reservedBytes;
+
+    public SeataFrameDecoder(PartialFrames partialFrames) {
+        this.partialFrames = partialFrames;
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+        if (in.readableBytes() < Frame.HEAD_BYTES) {
+            return;
+        }
+        int start = in.readerIndex();
+        int length = in.getInt(start + Frame.LENGTH_OFFSET);
+        try {
+            check(in, start, length);
+        } catch (CorruptedFrameException e) {
+            // Otherwise they would be looked at again when the connection is closed.
+            in.skipBytes(in.readableBytes());
+            throw e;
+        }
+        if (in.readableBytes() < length) {
+            if (reservedBytes == 0) {
+                partialFrames.reserve(length);
+                reservedBytes = length;
+            }
+            return;
+        }
+        release();
+        out.add(frame(in.readSlice(length)));
+    }
+
+    private static void check(ByteBuf in, int start, int length) {
+        if (in.getShort(start) != Frame.MAGIC || in.getByte(start + 2) != Frame.VERSION) {
+            throw new CorruptedFrameException(
+                    "this is not version 1 of Seata's protocol: use a client from 0.8 on, with"
+                            + " transport.protocol=seata");
+        }
+        if (length < Frame.HEAD_BYTES || length > FRAME_BYTES_MAX) {
+            throw new CorruptedFrameException("a frame has " + length + " bytes: the limit is " + FRAME_BYTES_MAX
+                    + ", so change fewer rows at once");
+        }
+    }
+
+    private static Frame frame(ByteBuf in) {
+        in.skipBytes(Frame.LENGTH_OFFSET + Integer.BYTES);
+        int headLength = in.readUnsignedShort();
+        int type = in.readUnsignedByte();
+        byte serialization = in.readByte();
+        byte compression = in.readByte();
+        int id = in.readInt();
+        if (headLength < Frame.HEAD_BYTES || headLength > in.capacity() || type >= TYPES.length) {
+            throw new CorruptedFrameException("the head of a frame has " + headLength + " bytes and the type " + type);
+        }
+        if (TYPES[type] == Frame.Type.HEARTBEAT || TYPES[type] == Frame.Type.HEARTBEAT_RESPONSE) {
+            return new Frame(TYPES[type], id, null);
+        }
+        if (serialization != Frame.SERIALIZATION || compression != Frame.NO_COMPRESSION) {
+            throw new CorruptedFrameException("serialization " + serialization + " with compression " + compression
+                    + " is not supported: set transport.serialization=seata and transport.compressor=none");
+        }
+        // Properties may follow the head; none is needed here.
+        in.skipBytes(headLength - Frame.HEAD_BYTES);
+        return new Frame(TYPES[type], id, MessageReader.read(in.nioBuffer()));
+    }
+
+    private void release() {
+        partialFrames.release(reservedBytes);
+        reservedBytes = 0;
+    }
+
+    @Override
+    protected void handlerRemoved0(ChannelHandlerContext context) {
+        release();
+    }
+}
