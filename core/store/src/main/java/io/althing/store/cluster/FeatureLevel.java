@@ -7,8 +7,11 @@ public final class FeatureLevel {
     /// The level at which a new cluster starts.
     public static final int FIRST = 1;
 
+    /// Adds budgets at apply, limits of users, owners of leases, and the time of a majority.
+    public static final int BOUNDED_WORK = 2;
+
     /// The level that this version of the program supports.
-    public static final int NEWEST = FIRST;
+    public static final int NEWEST = BOUNDED_WORK;
 
     private FeatureLevel() {}
 }
