@@ -34,6 +34,8 @@ public final class GrpcErrors {
     /// Guarded by itself.
     private static final LogThrottle DEFECTS = new LogThrottle();
 
+    private static final String TOO_MANY_REQUESTS = "etcdserver: too many requests";
+
     private GrpcErrors() {}
 
     /// @param status its text says what to do
@@ -221,12 +223,17 @@ public final class GrpcErrors {
         return trailers != null && trailers.containsKey(NOT_EXECUTED);
     }
 
+    /// Whether a request failed with [Outcome.Reason#OVERLOADED]: it had no effect, and can succeed later.
+    public static boolean isOverloaded(Throwable failure) {
+        return TOO_MANY_REQUESTS.equals(Status.fromThrowable(failure).getDescription());
+    }
+
     public static StatusRuntimeException of(Outcome.Reason reason) {
         return switch (reason) {
             case NO_LEADER -> noLeader();
             case LEADER_CHANGED -> error(Status.UNAVAILABLE, "etcdserver: leader changed");
             case TIMED_OUT -> error(Status.UNAVAILABLE, "etcdserver: request timed out");
-            case OVERLOADED -> error(Status.RESOURCE_EXHAUSTED, "etcdserver: too many requests");
+            case OVERLOADED -> error(Status.RESOURCE_EXHAUSTED, TOO_MANY_REQUESTS);
             case TOO_LARGE -> requestTooLarge();
             case STOPPED -> serverStopped();
             // etcd returns this error without a code.

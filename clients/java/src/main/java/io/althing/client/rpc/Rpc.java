@@ -233,6 +233,7 @@ public final class Rpc {
     public static @Nullable AlthingException refusal(Status status, String method) {
         boolean isPassing = StatusErrors.isAmbiguous(status)
                 || StatusErrors.isTurnedAway(status)
+                || StatusErrors.isTryLater(status)
                 || StatusErrors.isTokenRefused(status);
         return isPassing ? null : StatusErrors.refusal(status, method);
     }

@@ -25,15 +25,13 @@ final class StatusErrors {
     private static final String INVALID_TOKEN = "etcdserver: invalid auth token";
     private static final String OLD_AUTH_REVISION = "etcdserver: revision of auth store is old";
     private static final String NO_PASSWORD_MATCH = "etcdserver: authentication failed";
+    private static final String TOO_MANY_REQUESTS = "etcdserver: too many requests";
     private static final String USER_EMPTY = "etcdserver: user name is empty";
 
     /// Refusals that a member returns before it forwards a request, in all versions of etcd and in
     /// Althing.
-    private static final Set<String> NOT_FORWARDED = Set.of(
-            "etcdserver: no leader",
-            "etcdserver: too many requests",
-            "etcdserver: rpc not supported for learner",
-            "etcdserver: not capable");
+    private static final Set<String> NOT_FORWARDED =
+            Set.of("etcdserver: no leader", "etcdserver: rpc not supported for learner", "etcdserver: not capable");
 
     /// A code for the reason, which Althing's own services add to a refusal. etcd has none.
     static final Metadata.Key<String> REASON = Metadata.Key.of("althing-reason", Metadata.ASCII_STRING_MARSHALLER);
@@ -71,7 +69,14 @@ final class StatusErrors {
 
     /// The member cannot serve requests of this kind, but another may; there was no effect.
     static boolean isTurnedAway(Status status) {
-        return NOT_FORWARDED.contains(text(status)) && status.getCode() != Status.Code.RESOURCE_EXHAUSTED;
+        return NOT_FORWARDED.contains(text(status));
+    }
+
+    /// The member has too much to do, or the user is above a rate limit; there was no effect, and the
+    /// same request can succeed after a pause.
+    static boolean isTryLater(Status status) {
+        return status.getCode() == Status.Code.RESOURCE_EXHAUSTED
+                && text(status).startsWith(TOO_MANY_REQUESTS);
     }
 
     /// The response was larger than this client accepts; it would be the same at another member.

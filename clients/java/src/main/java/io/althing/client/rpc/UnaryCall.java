@@ -11,6 +11,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.util.BitSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -92,7 +93,7 @@ final class UnaryCall<Q, A, T> {
         MemberChannel memberChannel = rpc.next(tried);
         if (memberChannel == null) {
             tried.clear();
-            long pause = Math.min(PAUSE_MIN_NANOS << Math.min(rounds++, 8), PAUSE_MAX_NANOS);
+            long pause = nextPauseNanos();
             if (remainingNanos() <= pause) {
                 outOfTime(null);
             } else {
@@ -101,6 +102,24 @@ final class UnaryCall<Q, A, T> {
             return;
         }
         new Attempt(memberChannel, token).start();
+    }
+
+    private long nextPauseNanos() {
+        return Math.min(PAUSE_MIN_NANOS << Math.min(rounds++, 8), PAUSE_MAX_NANOS);
+    }
+
+    /// Repeats the request at the same member: the others share its log, so they are no less busy.
+    /// The pause is partly random, so that refused requests do not all return together.
+    private void backOff(Status status) {
+        long longest = nextPauseNanos();
+        long pause = ThreadLocalRandom.current().nextLong(longest / 2, longest);
+        // The last attempt needs time too, or its outcome would be unknown.
+        if (remainingNanos() <= pause + PAUSE_MAX_NANOS) {
+            fail(afterEarlierAttempts(StatusErrors.refusal(status, named())));
+            return;
+        }
+        tried.clear();
+        rpc.after(pause, this::retry);
     }
 
     private void retry() {
@@ -216,6 +235,9 @@ final class UnaryCall<Q, A, T> {
                 renewals++;
                 tried.clear();
                 rpc.tokens().renew(token, (fetched, failure) -> go(fetched, failure));
+            } else if (StatusErrors.isTryLater(status)) {
+                memberChannel.answered();
+                backOff(status);
             } else if (!isReasoned(status, trailers)) {
                 refused(
                         status.isOk() ? Status.INTERNAL.withDescription("the response contains no message") : status,

@@ -38,7 +38,7 @@ final class ApiErrors {
         return switch (reason) {
             case NO_LEADER, LEADER_CHANGED -> new ApiException(500, "No cluster leader");
             case TIMED_OUT -> new ApiException(500, "the cluster did not respond in time; the change may take effect");
-            case OVERLOADED -> new ApiException(429, "too many requests are waiting: try again later");
+            case OVERLOADED -> ApiException.overloaded();
             case TOO_LARGE -> new ApiException(413, "the request is too large for one entry of the log");
             case STOPPED -> new ApiException(500, "the server is stopping: try another one");
             case NOT_ENOUGH_STARTED, UNHEALTHY, NOT_A_LEARNER, LEARNER_NOT_READY ->

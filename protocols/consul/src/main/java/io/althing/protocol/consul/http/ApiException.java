@@ -31,4 +31,9 @@ public final class ApiException extends RuntimeException {
     public String text() {
         return String.valueOf(getMessage());
     }
+
+    /// The request had no effect, and can succeed later.
+    public static ApiException overloaded() {
+        return new ApiException(429, "too many requests are waiting: try again later");
+    }
 }

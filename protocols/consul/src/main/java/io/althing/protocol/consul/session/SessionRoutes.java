@@ -67,7 +67,10 @@ public final class SessionRoutes {
                 call.respond(list);
             }
             case Outcome.Answered<Long> _ -> throw notFound(call);
-            case Outcome.Unavailable<Long> _ -> throw new ApiException(500, "No cluster leader");
+            case Outcome.Unavailable<Long>(var reason, var _) ->
+                throw reason == Outcome.Reason.OVERLOADED
+                        ? ApiException.overloaded()
+                        : new ApiException(500, "No cluster leader");
         }
     }
 

@@ -31,8 +31,6 @@ final class GlobalRequests {
     /// Clients give up after 30 s, and then send the decision again.
     private static final long DECIDE_SECONDS_MAX = 25;
 
-    private static final long RETRY_MILLIS = 250;
-
     private final ProtocolContext context;
     private final ClientTransactions log;
     private final SecondPhase secondPhase;
@@ -129,14 +127,7 @@ final class GlobalRequests {
 
     /// Clients take every response for a success, so there is none while the cluster has no leader.
     private CompletableFuture<Long> write(Client client, Supplier<TransactionOperation> operation, long deadlineNanos) {
-        return log.write(client, operation).exceptionallyCompose(failure -> {
-            if (!Failures.isTemporary(failure) || System.nanoTime() - deadlineNanos > 0) {
-                return CompletableFuture.failedFuture(failure);
-            }
-            var later = CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, context.watchExecutor());
-            return CompletableFuture.supplyAsync(() -> write(client, operation, deadlineNanos), later)
-                    .thenCompose(result -> result);
-        });
+        return log.retries().until(deadlineNanos, Failures::isTemporary, () -> log.write(client, operation));
     }
 
     private static <R extends AbstractGlobalEndResponse> R ended(R response, GlobalStatus status) {

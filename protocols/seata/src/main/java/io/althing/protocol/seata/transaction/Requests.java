@@ -20,7 +20,7 @@ public final class Requests {
     private final BranchRequests branches;
 
     public Requests(ProtocolContext context) {
-        var log = new ClientTransactions(new TransactionAccess(context));
+        var log = new ClientTransactions(new TransactionAccess(context), new Retries(context.watchExecutor()));
         this.global = new GlobalRequests(context, log);
         this.branches = new BranchRequests(context.member(), log);
     }

@@ -1,0 +1,16 @@
+package io.althing.protocol.nacos.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.node.Outcome;
+import io.althing.platform.grpc.GrpcErrors;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Test;
+
+class NacosErrorTest {
+    @Test
+    void anOverloadedMemberIsOverItsThreshold() {
+        var failure = new CompletionException(GrpcErrors.of(Outcome.Reason.OVERLOADED));
+        assertThat(NacosError.of(failure).code()).isEqualTo(503);
+    }
+}

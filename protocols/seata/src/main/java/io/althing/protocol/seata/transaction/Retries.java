@@ -1,0 +1,40 @@
+package io.althing.protocol.seata.transaction;
+
+import static io.althing.store.data.Limit.Unit.SECONDS;
+
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.store.data.Limit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/// Repeats requests at the member, because Seata's protocol has no response that means "try later":
+/// its clients fail the application's transaction after any error. Any thread.
+record Retries(Executor executor) {
+    @Limit(of = "wait of a Seata request while the member is overloaded", unit = SECONDS, beyond = "the request fails")
+    private static final long OVERLOADED_SECONDS_MAX = 5;
+
+    private static final long PAUSE_MILLIS = 250;
+
+    <T> CompletableFuture<T> whileOverloaded(Supplier<CompletableFuture<T>> attempt) {
+        return until(
+                System.nanoTime() + TimeUnit.SECONDS.toNanos(OVERLOADED_SECONDS_MAX),
+                GrpcErrors::isOverloaded,
+                attempt);
+    }
+
+    /// @param isRepeated whether to try again after a failure
+    <T> CompletableFuture<T> until(
+            long deadlineNanos, Predicate<Throwable> isRepeated, Supplier<CompletableFuture<T>> attempt) {
+        return attempt.get().exceptionallyCompose(failure -> {
+            if (!isRepeated.test(failure) || System.nanoTime() - deadlineNanos > 0) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            var later = CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS, executor);
+            return CompletableFuture.supplyAsync(() -> until(deadlineNanos, isRepeated, attempt), later)
+                    .thenCompose(result -> result);
+        });
+    }
+}
