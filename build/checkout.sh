@@ -25,6 +25,7 @@ commands_of_checkout() {
   sim --seeds N | --seed S [--trace]         run simulated clusters with injected faults
   sim gossip [AGENTS ...]                    measure the gossip of simulated agents
   chaos [--load L] [--minutes M] [--faults a,b,...]   run a real cluster with injected faults
+  fuzz [--minutes M] [--seed S] [--only operations|ports]   send generated requests to all features and ports
   example job|stock|worker|numbers|services|spring [HOST:PORT ...]   run a small program that uses the Java SDK
   example transfer|order [--transfers N] [--chaos]   transactions over three databases, which it starts itself
 COMMANDS
@@ -168,6 +169,31 @@ chaos() {
     exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx2g -Dslf4j.internal.verbosity=ERROR "-Dalthing.program=$program" -jar "$chaos_jar" "$@"
 }
 
+# The fuzzers are tests, which run a short slice unless they are given a time. Each gets the whole time.
+fuzz() {
+    minutes=60 seed=$(date +%s) fuzzers=OperationsFuzzTest,PortsFuzzTest
+    while [ $# -gt 0 ]; do
+        [ $# -ge 2 ] || misused "fuzz does not know '$1', or its value is missing."
+        case $1,$2 in
+            --minutes,*[!0-9]* | --seed,*[!0-9]*) misused "$1 needs a number." ;;
+            --minutes,*) minutes=$2 ;;
+            --seed,*) seed=$2 ;;
+            --only,operations) fuzzers=OperationsFuzzTest ;;
+            --only,ports) fuzzers=PortsFuzzTest ;;
+            *) misused "fuzz does not know '$1 $2'." ;;
+        esac
+        shift 2
+    done
+    find_jdk
+    need_maven
+    need_node
+    say "Fuzzing with $fuzzers for $minutes min each, from seed $seed ..."
+    cd "$root" || exit 1
+    exec mvn -q -B -Dspotless.check.skip=true -pl verification/fuzz -am test "-Dtest=$fuzzers" \
+        -Dsurefire.failIfNoSpecifiedTests=false -Dtests.jit= \
+        "-Dalthing.fuzz.minutes=$minutes" "-Dalthing.fuzz.seed=$seed"
+}
+
 spring_example() {
     find_jdk
     if [ ! -f "$spring_jar" ] || [ -n "$(cd "$root" && find api clients/java clients/spring -path '*/src/main/*' -newer "$spring_jar" -print 2>/dev/null)" ]; then
@@ -253,6 +279,7 @@ run_in_checkout() {
         bench) bench "$@" ;;
         sim) sim "$@" ;;
         chaos) chaos "$@" ;;
+        fuzz) fuzz "$@" ;;
         example) example "$@" ;;
     esac
 }

@@ -16,6 +16,7 @@ import io.althing.store.keyspace.IndexRanges;
 import io.althing.store.keyspace.KeyEntry;
 import io.althing.store.keyspace.PendingKeyspace;
 import io.althing.store.keyspace.RangeReader;
+import io.althing.store.module.ApplySupervisor;
 import io.althing.store.module.StateMachineModules;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,19 +31,22 @@ final class CommandApplier {
     private final MembershipApplier members;
     private final ModuleApplier modules;
     private final BatchApplier batches;
+    private final FailureContainment containment;
     private EntryResultBudget answers = new EntryResultBudget();
 
     CommandApplier(PendingState pendingState, StateMachineModules modules) {
         this.pendingState = pendingState;
-        this.modules = new ModuleApplier(pendingState, modules);
+        this.containment = new FailureContainment(pendingState, modules);
+        this.modules = new ModuleApplier(pendingState, modules, containment);
         this.batches = new BatchApplier(pendingState, this);
         this.transactions = new TransactionApplier(pendingState, this);
         this.auth = new AuthApplier(pendingState);
         this.members = new MembershipApplier(pendingState);
     }
 
-    void beginEntry() {
+    List<CommandResult> applyEntry(List<Command> commands, ApplySupervisor supervisor) {
         answers = new EntryResultBudget();
+        return containment.applyAll(commands, supervisor, this::apply);
     }
 
     /// The bytes that the results of the entry under way hold.

@@ -8,6 +8,7 @@ import io.althing.store.command.CommandResult;
 import io.althing.store.command.ModulePermissions;
 import io.althing.store.command.ModuleRejection;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.UnreadableDataException;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.module.StateMachineModules;
 import java.util.ArrayList;
@@ -17,11 +18,13 @@ import org.jspecify.annotations.Nullable;
 /// Applies requests to state machine modules, and ends leases, whose keys may be in any keyspace.
 final class ModuleApplier implements ModulePermissions {
     private final PendingState pendingState;
+    private final FailureContainment containment;
 
     /// By number of the module.
     private final List<ModuleWorkspace> workspaces = new ArrayList<>();
 
-    ModuleApplier(PendingState pendingState, StateMachineModules modules) {
+    ModuleApplier(PendingState pendingState, StateMachineModules modules, FailureContainment containment) {
+        this.containment = containment;
         this.pendingState = pendingState;
         for (int i = 0; i < modules.all().size(); i++) {
             var keyspace = pendingState.modules().get(i);
@@ -35,7 +38,7 @@ final class ModuleApplier implements ModulePermissions {
                 return workspace;
             }
         }
-        throw new IllegalArgumentException("the log has a request to state machine module " + module
+        throw new UnreadableDataException("the log has a request to state machine module " + module
                 + ", which this member does not have: add it to the class path");
     }
 
@@ -72,7 +75,7 @@ final class ModuleApplier implements ModulePermissions {
         pendingState.endLease(id, by != null);
         for (ModuleWorkspace workspace : workspaces) {
             if (workspace != by) {
-                workspace.module.leaseEnded(id, isExpiry, workspace);
+                containment.leaseEnds(workspace.module, id, () -> workspace.module.leaseEnded(id, isExpiry, workspace));
             }
             workspace.deleteAttached(id);
         }

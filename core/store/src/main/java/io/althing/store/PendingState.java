@@ -56,6 +56,7 @@ final class PendingState {
     private MembershipState membershipState;
 
     private Engine.@Nullable Batch batch;
+    private long engineWrites;
 
     /// Whether the command under way has changed a keyspace of a module.
     private boolean hasModuleChanges;
@@ -134,7 +135,7 @@ final class PendingState {
     }
 
     /// A loop, as each command calls this several times.
-    private boolean hasChanges() {
+    boolean hasChanges() {
         if (clients.hasChanges()) {
             return true;
         }
@@ -334,7 +335,13 @@ final class PendingState {
                 compactedRevision);
     }
 
+    /// Grows with each change that has reached the batch of the engine, which no savepoint takes back.
+    long engineWrites() {
+        return engineWrites;
+    }
+
     private Engine.Batch batch() {
+        engineWrites++;
         var open = batch;
         if (open == null) {
             open = engine.newBatch();

@@ -23,12 +23,12 @@ import io.althing.store.keyspace.LeaseAttachment;
 import io.althing.store.keyspace.LeaseEntry;
 import io.althing.store.keyspace.RangeReader;
 import io.althing.store.keyspace.ResultSizeEstimator;
+import io.althing.store.module.ApplySupervisor;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModules;
 import io.althing.store.module.VersionCompactedException;
 import io.althing.store.watch.WatchHub;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -97,20 +97,23 @@ public final class Store implements StoreView, AutoCloseable {
         return apply(term, index, 0, commands);
     }
 
+    /// Applies one log entry, and throws the exception of a command that fails.
+    public List<CommandResult> apply(long term, long index, long timeMillis, List<Command> commands) {
+        return apply(term, index, timeMillis, commands, ApplySupervisor.STRICT);
+    }
+
     /// Applies one log entry's commands, in order; one result each. Nothing is visible to readers,
     /// and no result may be returned to a client, before [#publish].
     ///
     /// @param index the entry's index: exactly one above the last applied one
     /// @param timeMillis see [io.althing.store.module.Workspace#timeMillis]; 0 if the entry has none
     /// @param commands none for entries that only consensus needs
-    public List<CommandResult> apply(long term, long index, long timeMillis, List<Command> commands) {
+    public List<CommandResult> apply(
+            long term, long index, long timeMillis, List<Command> commands, ApplySupervisor supervisor) {
         pendingState.beginEntry(term, index);
         pendingState.advanceTime(timeMillis);
-        commandApplier.beginEntry();
         hasUnpublished = true;
-        var commandResults = new ArrayList<CommandResult>(commands.size());
-        commands.forEach(command -> commandResults.add(commandApplier.apply(command)));
-        return commandResults;
+        return commandApplier.applyEntry(commands, supervisor);
     }
 
     /// The bytes that the results of the last entry take.
@@ -253,15 +256,7 @@ public final class Store implements StoreView, AutoCloseable {
 
     @Override
     public StoreSnapshot snapshot() {
-        while (true) {
-            PublishedState now = publishedState;
-            var storeSnapshot = StoreSnapshot.of(now, engine);
-            if (publishedState.compactedRevision() == now.compactedRevision()) {
-                return storeSnapshot;
-            }
-            // Versions that were compacted meanwhile may be missing in the snapshot.
-            storeSnapshot.close();
-        }
+        return StoreSnapshot.ofLatest(() -> publishedState, engine);
     }
 
     @Override

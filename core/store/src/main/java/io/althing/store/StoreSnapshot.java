@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /// One published state with its history, which does not change while the store goes on: every
 /// version that may still be read, and some that compaction has yet to delete. For one thread.
@@ -53,6 +54,18 @@ public final class StoreSnapshot implements AutoCloseable {
         this.isCompactionDone = isCompactionDone;
         this.changes = changes;
         this.audit = audit;
+    }
+
+    static StoreSnapshot ofLatest(Supplier<PublishedState> published, Engine engine) {
+        while (true) {
+            PublishedState now = published.get();
+            var storeSnapshot = of(now, engine);
+            if (published.get().compactedRevision() == now.compactedRevision()) {
+                return storeSnapshot;
+            }
+            // Versions that were compacted meanwhile may be missing in the snapshot.
+            storeSnapshot.close();
+        }
     }
 
     static StoreSnapshot of(PublishedState publishedState, Engine engine) {

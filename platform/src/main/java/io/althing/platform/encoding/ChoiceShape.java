@@ -1,6 +1,7 @@
 package io.althing.platform.encoding;
 
 import io.althing.store.data.ByteReader;
+import io.althing.store.data.UnreadableDataException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.IdentityHashMap;
@@ -67,7 +68,7 @@ final class ChoiceShape implements Shape {
         int tag = in.readByte() << Byte.SIZE | in.readByte();
         Alternative alternative = byTag.get(tag);
         if (alternative == null) {
-            throw new IllegalArgumentException(
+            throw new UnreadableDataException(
                     "a stored " + this + " has the tag " + tag + ", which this build does not know");
         }
         return alternative;

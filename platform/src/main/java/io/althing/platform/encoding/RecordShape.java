@@ -1,6 +1,7 @@
 package io.althing.platform.encoding;
 
 import io.althing.store.data.ByteReader;
+import io.althing.store.data.UnreadableDataException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -82,11 +83,11 @@ final class RecordShape implements Shape {
             } else if (component.absent != null || component.isNullable) {
                 values[i] = component.absent;
             } else {
-                throw new IllegalArgumentException("a stored " + this + " has no " + component.name);
+                throw new UnreadableDataException("a stored " + this + " has no " + component.name);
             }
         }
         if (tag != 0) {
-            throw new IllegalArgumentException(
+            throw new UnreadableDataException(
                     "a stored " + this + " has the field " + tag + ", which this build does not know");
         }
         return access().create(values);

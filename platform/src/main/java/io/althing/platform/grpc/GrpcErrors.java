@@ -23,6 +23,10 @@ public final class GrpcErrors {
 
     public static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
 
+    /// The description of [Failure#INTERNAL_ERROR].
+    public static final String APPLY_FAILED = "the request has failed because of a defect in the server, and has"
+            + " changed nothing: see event=apply_failed in the log of a member";
+
     private static final Metadata.Key<String> NOT_EXECUTED =
             Metadata.Key.of("althing-not-executed", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -143,6 +147,7 @@ public final class GrpcErrors {
             case RESPONSE_MEMORY_EXHAUSTED ->
                 responseTooLarge(
                         "the responses in progress use all memory reserved for them (--max-ranges-bytes): try again");
+            case INTERNAL_ERROR -> withReason(Status.INTERNAL.withDescription(APPLY_FAILED), failure.name());
             case CANCELLED -> error(Status.CANCELLED, "althing: the client cancelled the request");
             case APPLIED_WITHOUT_RESPONSE ->
                 responseTooLarge("the request was executed, but its response would be too large");

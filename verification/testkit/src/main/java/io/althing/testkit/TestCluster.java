@@ -360,8 +360,7 @@ public final class TestCluster implements AutoCloseable {
                     "--strict-reconfig-check=false"));
             all.addAll(flags.apply(member));
             MemberFaults own = new MemberFaults();
-            FatalErrorHandler onHalt =
-                    (reason, cause) -> halted = new AssertionError("member " + member + " halted: " + reason, cause);
+            FatalErrorHandler onHalt = new FailOnDefect(member, failure -> halted = failure);
             running.put(member, AlthingServer.start(ServerConfig.of(all), onHalt, own::around));
             faults.put(member, own);
             linkFaults.apply(faults, this::id);

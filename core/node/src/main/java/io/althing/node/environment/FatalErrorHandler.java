@@ -7,6 +7,10 @@ public interface FatalErrorHandler {
     /// @param reason one line for the operator
     void halt(String reason, @Nullable Throwable cause);
 
+    /// A defect has caused an exception at apply, which the member has logged and survives. Tests fail
+    /// here.
+    default void contained(String reason, RuntimeException cause) {}
+
     /// The other members refuse this one. It must stop too, but there was no error here.
     ///
     /// @param reason one line for the operator: why, and what to do

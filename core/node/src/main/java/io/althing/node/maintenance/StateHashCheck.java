@@ -20,6 +20,9 @@ import java.util.function.Supplier;
 public final class StateHashCheck {
     private static final System.Logger LOG = System.getLogger(StateHashCheck.class.getName());
 
+    /// The least time between two checks that this member requests because of failures at apply.
+    private static final long AFTER_FAILURE_NANOS = 5_000_000_000L;
+
     private final Raft raft;
     private final Environment environment;
     private final Supplier<StoreView> store;
@@ -29,6 +32,7 @@ public final class StateHashCheck {
     private long reportedIndex;
     private long checkedIndex;
     private long nextNanos;
+    private long nextAfterFailureNanos;
 
     /// @param everyNanos the interval; 0 for never
     public StateHashCheck(
@@ -39,16 +43,28 @@ public final class StateHashCheck {
         this.write = write;
         this.everyNanos = everyNanos;
         this.nextNanos = environment.monotonicClock().nanoTime() + everyNanos;
+        this.nextAfterFailureNanos = nextNanos - everyNanos;
     }
 
     /// Appends the next check if it is due, unless nothing has changed since the last one.
     public void tick(long nowNanos) {
+        checkAfterFailure(nowNanos);
         if (everyNanos == 0 || nextNanos - nowNanos > 0) {
             return;
         }
         nextNanos = nowNanos + everyNanos;
         boolean isLeader = raft.status().role() == RaftRole.LEADER;
         if (isLeader && store.get().applied().index() > checkedIndex) {
+            write.accept(new Command.CheckState());
+        }
+    }
+
+    /// Any member requests this check, as the failure may have happened at no other. It repeats the
+    /// request until it has applied a check after the failure.
+    private void checkAfterFailure(long nowNanos) {
+        long failureIndex = environment.metrics().applyHealth.lastFailureIndex;
+        if (failureIndex != 0 && failureIndex >= checkedIndex && nowNanos - nextAfterFailureNanos >= 0) {
+            nextAfterFailureNanos = nowNanos + AFTER_FAILURE_NANOS;
             write.accept(new Command.CheckState());
         }
     }

@@ -37,6 +37,7 @@ public final class NodeMetrics {
     public final Histogram apply = Histogram.doubling(0.0001, 20);
 
     public final LongAdder slowApplies = new LongAdder();
+    public final ApplyHealth applyHealth = new ApplyHealth();
 
     /// Reads from the applied state, without the wait for the read index.
     public final Histogram range = Histogram.doubling(0.0001, 20);

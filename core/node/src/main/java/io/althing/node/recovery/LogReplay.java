@@ -46,7 +46,8 @@ public final class LogReplay implements AutoCloseable {
     }
 
     private List<CommandResult> apply(LogEntry logEntry, long timeMillis, List<Command> commands) {
-        return store.apply(logEntry.term(), logEntry.index(), timeMillis, commands);
+        // The members have reported these failures.
+        return store.apply(logEntry.term(), logEntry.index(), timeMillis, commands, (_, _) -> {});
     }
 
     /// Applies the commands of the next entry up to the one that reaches `revision`; if one command

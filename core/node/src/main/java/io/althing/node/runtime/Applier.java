@@ -68,6 +68,7 @@ final class Applier {
     private final MonotonicClock clock;
     private final NodeMetrics nodeMetrics;
     private final JournalSyncTimes syncs;
+    private final ApplyMonitor monitor;
     private final BatchingQueue<Committed> batchingQueue;
     private final Runnable maintain = this::maintain;
     private final List<Reply> replies = new ArrayList<>();
@@ -88,6 +89,7 @@ final class Applier {
         this.nodeMetrics = environment.metrics();
         this.listener = listener;
         this.syncs = syncs;
+        this.monitor = new ApplyMonitor(environment);
         this.batchingQueue = new BatchingQueue<>("apply", scheduler, environment, this::apply, this::publish);
         this.term = store.applied().term();
         this.index = store.applied().index();
@@ -144,8 +146,9 @@ final class Applier {
     private void applyCommands(LogEntry logEntry, long committedNanos) {
         CommandBatch batch = CommandBatch.decode(logEntry.payload());
         List<Command> commands = LogEntryHandler.decodeCommands(batch);
+        monitor.entryBegins(logEntry.index());
         List<CommandResult> commandResults =
-                store.apply(logEntry.term(), logEntry.index(), batch.timeMillis(), commands);
+                store.apply(logEntry.term(), logEntry.index(), batch.timeMillis(), commands, monitor);
         listener.timeApplied(batch.timeMillis());
         for (int i = 0; i < commands.size(); i++) {
             notifyOf(logEntry, commands.get(i).unwrap(), commandResults.get(i));

@@ -92,6 +92,8 @@ public sealed interface CommandResult {
         RESPONSE_TOO_LARGE,
         /// The responses in progress use all memory that is reserved for them.
         RESPONSE_MEMORY_EXHAUSTED,
+        /// A defect has caused an exception at apply, and the changes were taken back.
+        INTERNAL_ERROR,
         /// The client has cancelled the request.
         CANCELLED,
         /// Applied, but the result would be too large: the only failure after which something has

@@ -3,7 +3,7 @@ package io.althing.store.data;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// Reads what [ByteWriter] wrote. Anything else is an [IllegalArgumentException].
+/// Reads what [ByteWriter] wrote. Anything else is an [UnreadableDataException].
 public final class ByteReader {
     private final byte[] array;
     private final int end;
@@ -49,7 +49,7 @@ public final class ByteReader {
                 return value;
             }
         }
-        throw new IllegalArgumentException("a number longer than 64 bits at byte " + position);
+        throw new UnreadableDataException("a number longer than 64 bits at byte " + position);
     }
 
     public long readLong() {
@@ -66,7 +66,7 @@ public final class ByteReader {
     public int readCount() {
         long count = readVarint();
         if (count < 0 || count > remaining()) {
-            throw new IllegalArgumentException("count " + count + " with " + remaining() + " bytes left");
+            throw new UnreadableDataException("count " + count + " with " + remaining() + " bytes left");
         }
         return (int) count;
     }
@@ -90,13 +90,13 @@ public final class ByteReader {
 
     public void requireEnd() {
         if (position != end) {
-            throw new IllegalArgumentException(remaining() + " bytes left over");
+            throw new UnreadableDataException(remaining() + " bytes left over");
         }
     }
 
     private void need(int bytes) {
         if (end - position < bytes) {
-            throw new IllegalArgumentException("needs " + bytes + " bytes and has " + remaining());
+            throw new UnreadableDataException("needs " + bytes + " bytes and has " + remaining());
         }
     }
 }

@@ -15,7 +15,7 @@ public final class Flags {
     public static int read(ByteReader in, int bits) {
         int flags = in.readByte();
         if (flags >= 1 << bits) {
-            throw new IllegalArgumentException("unknown flags: " + flags);
+            throw new UnreadableDataException("unknown flags: " + flags);
         }
         return flags;
     }
@@ -28,7 +28,7 @@ public final class Flags {
     public static <T> T readEnum(T[] constants, ByteReader in) {
         int ordinal = in.readByte();
         if (ordinal >= constants.length) {
-            throw new IllegalArgumentException("unknown constant: " + ordinal);
+            throw new UnreadableDataException("unknown constant: " + ordinal);
         }
         return constants[ordinal];
     }

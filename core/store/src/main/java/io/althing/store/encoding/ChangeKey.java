@@ -1,6 +1,7 @@
 package io.althing.store.encoding;
 
 import io.althing.store.data.ByteReader;
+import io.althing.store.data.UnreadableDataException;
 import java.util.Arrays;
 
 /// Keys of the changes column: revision, keyspace, user key. So new rows go to the end, and a
@@ -48,7 +49,7 @@ public final class ChangeKey {
 
     private static void requireWhole(byte[] encoded) {
         if (encoded.length < HEAD_BYTES) {
-            throw new IllegalArgumentException(
+            throw new UnreadableDataException(
                     "the key of a change has " + encoded.length + " bytes: the engine's files are damaged");
         }
     }

@@ -4,6 +4,7 @@ import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
+import io.althing.store.data.UnreadableDataException;
 import java.util.Arrays;
 
 /// A record of the changes column: one change of a key. First its place and references to other
@@ -62,7 +63,7 @@ public record ChangeRecord(
         var in = new ByteReader(record);
         int kind = in.readByte();
         if (kind != PUT && kind != DELETE) {
-            throw new IllegalArgumentException("unknown kind of change: " + kind);
+            throw new UnreadableDataException("unknown kind of change: " + kind);
         }
         int place = (int) in.readVarint();
         long previous = in.readVarint();
@@ -92,7 +93,7 @@ public record ChangeRecord(
     /// The pair with a value that was read separately.
     public KeyValue withValue(Bytes key, long modRevision, byte[] value) {
         if (value.length != valueBytes) {
-            throw new IllegalArgumentException("a value of " + value.length + " bytes should have " + valueBytes
+            throw new UnreadableDataException("a value of " + value.length + " bytes should have " + valueBytes
                     + ": the engine's files are damaged");
         }
         return new KeyValue(key, createRevision, modRevision, version, Bytes.wrap(value), lease);

@@ -2,6 +2,7 @@ package io.althing.store.encoding;
 
 import io.althing.store.data.ByteReader;
 import io.althing.store.data.KeyRange;
+import io.althing.store.data.UnreadableDataException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +43,7 @@ public final class DeletionKey {
 
     private static void requireWhole(byte[] encoded) {
         if (encoded.length < BYTES_MIN) {
-            throw new IllegalArgumentException(
+            throw new UnreadableDataException(
                     "the key of a deletion has " + encoded.length + " bytes: the engine's files are damaged");
         }
     }

@@ -222,13 +222,15 @@ public final class PendingKeyspace {
     /// Returns what takes back all changes of the command under way that come after this call.
     public Runnable savepoint() {
         var savedKeys = keys.publish();
-        var savedChanges = List.copyOf(current);
+        // Within a command the list only grows or is replaced, so it needs no copy.
+        var savedChanges = current;
+        int savedCount = current.size();
         long savedBytes = liveBytes;
         boolean hadRepeats = hasRepeats;
         boolean hadDeletes = hasDeletes;
         return () -> {
             keys.restore(savedKeys);
-            current = new ArrayList<>(savedChanges);
+            current = new ArrayList<>(savedChanges.subList(0, savedCount));
             liveBytes = savedBytes;
             hasRepeats = hadRepeats;
             hasDeletes = hadDeletes;

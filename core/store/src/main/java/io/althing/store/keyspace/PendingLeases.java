@@ -115,18 +115,19 @@ public final class PendingLeases {
                 changedByModules.add(change.id);
             }
         }
-        current.clear();
+        current = new ArrayList<>(2);
     }
 
     /// Returns what takes back all changes of the command under way that come after this call.
     public Runnable savepoint() {
         var savedLeases = leases.publish();
         var savedAttachments = attachments.publish();
-        var saved = List.copyOf(current);
+        var saved = current;
+        int savedCount = current.size();
         return () -> {
             leases.restore(savedLeases);
             attachments.restore(savedAttachments);
-            current = new ArrayList<>(saved);
+            current = new ArrayList<>(saved.subList(0, savedCount));
         };
     }
 

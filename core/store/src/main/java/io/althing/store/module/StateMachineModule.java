@@ -31,15 +31,16 @@ public interface StateMachineModule {
         return FeatureLevel.FIRST;
     }
 
-    /// Applies a request, or refuses it: the response says why, and nothing has changed.
+    /// Applies a request, or refuses it: the response says why, and nothing has changed. After
+    /// an exception the store takes the changes back, refuses the request and reports a defect.
     ///
-    /// @throws IllegalArgumentException if this version does not know the request: the member
-    ///     stops, as it would reach another state than the others
+    /// @throws io.althing.store.data.UnreadableDataException if this version does not know the
+    ///     request: the member stops, as it would reach another state than the others
     ModuleResponse apply(Command.ModuleRequest moduleRequest, Workspace keys);
 
     /// Called in the revision in which a lease ends, before the store deletes the keys that are
     /// still attached to it: see [KeyspaceView#leaseKeys]. The lease itself does not exist any
-    /// more.
+    /// more. After an exception the changes of this call are taken back, and the lease still ends.
     ///
     /// @param isExpiry whether the lease expired, rather than being revoked
     default void leaseEnded(long lease, boolean isExpiry, Workspace keys) {}

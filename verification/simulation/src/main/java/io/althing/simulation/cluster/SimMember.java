@@ -328,6 +328,11 @@ public final class SimMember {
         }
 
         @Override
+        public void contained(String reason, RuntimeException cause) {
+            throw cause;
+        }
+
+        @Override
         public void rejectedByPeers(String reason) {
             if (!disk.isDamaged() && !isLeaving) {
                 throw new AssertionError("member " + id + " is rejected by its peers without a reason: " + reason);

@@ -68,7 +68,8 @@ final class Quotas {
     /// Changes only the data: it is no change that a client made.
     private void write(String path, long count, long bytes) {
         var node = tree.node(path);
-        if (node != null) {
+        // An ephemeral node whose session is ending is about to be deleted.
+        if (node != null && (node.owner() == 0 || keys.hasLease(node.owner()))) {
             var data = Bytes.utf8("count=" + count + ",bytes=" + bytes);
             var old = node.content();
             var changed = node.withContent(NodeRecord.Content.of(old.mzxid(), old.mtimeMillis(), old.version(), data));

@@ -4,6 +4,8 @@ package io.althing.feature.zookeeper.state;
 public enum ZooKeeperError {
     /// In a transaction: an operation before this one succeeded, or one after it, and another failed.
     OK(0),
+    /// A defect of the server; nothing has changed.
+    SYSTEM_ERROR(-1),
     /// In a transaction: an operation before this one failed.
     RUNTIME_INCONSISTENCY(-2),
     UNIMPLEMENTED(-6),

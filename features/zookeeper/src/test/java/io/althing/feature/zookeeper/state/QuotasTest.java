@@ -55,6 +55,20 @@ class QuotasTest {
     }
 
     @Test
+    void aSessionThatOwnsTheStatsOfItsOwnNodesExpires() {
+        zookeeper.create(session, "/a");
+        zookeeper.create(session, "/zookeeper/quota/a");
+        zookeeper.create(session, "/zookeeper/quota/a/zookeeper_limits");
+        zookeeper.done(session, node("/zookeeper/quota/a/zookeeper_stats", NodeKind.EPHEMERAL));
+        zookeeper.done(session, node("/a/e", NodeKind.EPHEMERAL));
+
+        zookeeper.expire(session);
+
+        assertThat(zookeeper.tree().find("/a/e")).isNull();
+        assertThat(zookeeper.tree().find("/zookeeper/quota/a/zookeeper_stats")).isNull();
+    }
+
+    @Test
     void onlyHardLimitsRefuseChanges() {
         setQuota("/a", "count=1,bytes=1=;byteHardLimit=4;countHardLimit=3");
         zookeeper.create(session, "/a");

@@ -1,6 +1,7 @@
 package io.althing.protocol.consul.http;
 
 import io.althing.node.Outcome;
+import io.althing.platform.grpc.GrpcErrors;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.command.ModuleRejection;
@@ -50,6 +51,7 @@ final class ApiErrors {
         return switch (failure) {
             case UNAUTHENTICATED, PERMISSION_DENIED -> ApiException.permissionDenied();
             case NO_SPACE -> new ApiException(500, "the database is full: delete data, or raise its quota");
+            case INTERNAL_ERROR -> new ApiException(500, GrpcErrors.APPLY_FAILED);
             default -> new ApiException(500, "refused: " + failure);
         };
     }

@@ -38,7 +38,7 @@ public final class Statuses {
 
     private static Code code(StatusRuntimeException error) {
         String reason = GrpcErrors.reason(error);
-        if (!reason.isEmpty()) {
+        if (!reason.isEmpty() && error.getStatus().getCode() != io.grpc.Status.Code.INTERNAL) {
             return code(MessagingRefusal.valueOf(reason));
         }
         return switch (error.getStatus().getCode()) {

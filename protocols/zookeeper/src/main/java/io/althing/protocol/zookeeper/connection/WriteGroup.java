@@ -94,6 +94,7 @@ final class WriteGroup {
     private static ZooKeeperError errorOf(CommandResult.Failure failure) {
         return switch (failure) {
             case NO_SPACE -> ZooKeeperError.QUOTA_EXCEEDED;
+            case INTERNAL_ERROR -> ZooKeeperError.SYSTEM_ERROR;
             default -> ZooKeeperError.NO_AUTH;
         };
     }

@@ -1,0 +1,96 @@
+package io.althing.store;
+
+import io.althing.store.command.Command;
+import io.althing.store.command.CommandResult;
+import io.althing.store.data.UnreadableDataException;
+import io.althing.store.engine.EngineClosedException;
+import io.althing.store.module.ApplySupervisor;
+import io.althing.store.module.StateMachineModule;
+import io.althing.store.module.StateMachineModules;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/// Turns an exception at apply into a refusal. Apply is deterministic, so all members meet the same
+/// exception; if they stopped, they would stop again at each restart.
+///
+/// What may differ between members passes through and stops the member: unreadable data, failed I/O,
+/// and every `Error`. That includes a stack overflow, whose depth depends on the JIT compiler.
+///
+/// This needs no feature level: a member of an earlier build stops at such a command, so it cannot
+/// reach another state.
+final class FailureContainment {
+    private final PendingState pendingState;
+    private final StateMachineModules modules;
+    private ApplySupervisor supervisor = ApplySupervisor.STRICT;
+
+    FailureContainment(PendingState pendingState, StateMachineModules modules) {
+        this.pendingState = pendingState;
+        this.modules = modules;
+    }
+
+    List<CommandResult> applyAll(
+            List<Command> commands, ApplySupervisor ofEntry, Function<Command, CommandResult> applier) {
+        supervisor = ofEntry;
+        var results = new ArrayList<CommandResult>(commands.size());
+        for (Command command : commands) {
+            supervisor.commandBegins(results.size());
+            results.add(apply(command, applier));
+        }
+        return results;
+    }
+
+    private CommandResult apply(Command command, Function<Command, CommandResult> applier) {
+        // After a savepoint the index copies each node that it changes. A put changes one key, last.
+        Runnable undo = command.unwrap() instanceof Command.Put ? () -> {} : pendingState.savepoint();
+        long writes = pendingState.engineWrites();
+        try {
+            return applier.apply(command);
+        } catch (RuntimeException e) {
+            undo.run();
+            if (!isDeterministic(e) || pendingState.engineWrites() != writes || pendingState.hasChanges()) {
+                throw e;
+            }
+            supervisor.failed(describe(command.unwrap()), e);
+            return new CommandResult.Failed(pendingState.revision(), CommandResult.Failure.INTERNAL_ERROR);
+        }
+    }
+
+    /// The end of a lease cannot be refused, so a failure takes back only what this handler has changed.
+    void leaseEnds(StateMachineModule module, long lease, Runnable handler) {
+        supervisor.leaseEnds(module, lease, () -> {
+            Runnable undo = pendingState.savepoint();
+            try {
+                handler.run();
+            } catch (RuntimeException e) {
+                if (!isDeterministic(e)) {
+                    throw e;
+                }
+                undo.run();
+                supervisor.failed("end of a lease in " + module.name(), e);
+            }
+        });
+    }
+
+    private static boolean isDeterministic(RuntimeException failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof UnreadableDataException
+                    || cause instanceof EngineClosedException
+                    || cause instanceof IOException
+                    || cause instanceof Error) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private String describe(Command command) {
+        for (StateMachineModule module : modules.all()) {
+            if (command instanceof Command.ModuleRequest request && request.module() == module.number()) {
+                return "request to " + module.name();
+            }
+        }
+        return command.getClass().getSimpleName();
+    }
+}
