@@ -15,6 +15,7 @@ final class RepeatedRead<T> {
 
     private final StateReaders readers;
     private final int stateMachine;
+    private final boolean isLong;
     private final Subscription subscription;
     private final Function<KeyspaceView, Observed<T>> read;
     private final Observer<T> observer;
@@ -30,11 +31,13 @@ final class RepeatedRead<T> {
     RepeatedRead(
             StateReaders readers,
             int stateMachine,
+            boolean isLong,
             Subscription subscription,
             Function<KeyspaceView, Observed<T>> read,
             Observer<T> observer) {
         this.readers = readers;
         this.stateMachine = stateMachine;
+        this.isLong = isLong;
         this.subscription = subscription;
         this.read = read;
         this.observer = observer;
@@ -47,7 +50,7 @@ final class RepeatedRead<T> {
     }
 
     void runSoon() {
-        readers.execute(this::run, subscription::fail);
+        readers.execute(isLong, this::run, subscription::fail);
     }
 
     private void run() {

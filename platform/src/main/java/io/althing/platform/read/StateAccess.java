@@ -5,7 +5,10 @@ import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.ModuleRequests;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.StoreView;
+import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.User;
+import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
@@ -27,12 +30,27 @@ import java.util.function.Function;
 /// [io.althing.platform.state.RefusalException], or an [IllegalArgumentException] for a wrong request.
 /// It may be called again with a later state, and must not let the state or a row of it escape.
 public final class StateAccess<O> {
+    private static final int LONG_READ_KEYS = 2_000;
+
     private final TypedStateMachine<O> stateMachine;
     private final StateReaders readers;
+    private final boolean isLong;
 
     public StateAccess(TypedStateMachine<O> stateMachine, StateReaders readers) {
+        this(stateMachine, readers, false);
+    }
+
+    private StateAccess(TypedStateMachine<O> stateMachine, StateReaders readers, boolean isLong) {
         this.stateMachine = stateMachine;
         this.readers = readers;
+        this.isLong = isLong;
+    }
+
+    /// Returns the access for reads of a whole range, without pages. If the range has many keys now, they
+    /// run on a separate thread, so that a few clients that read everything do not delay the others.
+    public StateAccess<O> sizedFor(Function<KeyspaceView, KeyRange> range) {
+        return new StateAccess<>(
+                stateMachine, readers, readNow(keys -> keys.count(range.apply(keys))) > LONG_READ_KEYS);
     }
 
     /// Validates an operation and replicates it. The store checks the caller's permissions.
@@ -73,7 +91,10 @@ public final class StateAccess<O> {
                 result.completeExceptionally(GrpcErrors.of(e));
             }
         };
-        await(consistency, () -> readers.execute(task, result::completeExceptionally), result::completeExceptionally);
+        await(
+                consistency,
+                () -> readers.execute(isLong, task, result::completeExceptionally),
+                result::completeExceptionally);
         return result;
     }
 
@@ -123,6 +144,21 @@ public final class StateAccess<O> {
     /// @throws StatusRuntimeException unless the caller has the permission now
     public void require(Caller caller, ReadPermission permission) {
         GrpcErrors.throwIfFailed(permission.check(readers.member.store().authorizer(), caller));
+    }
+
+    /// Returns a permission that a caller loses with any change of its user or its roles: for a subscription
+    /// to a list, which has no single permission because it leaves out what [#mayRead] refuses.
+    public ReadPermission unchangedRights(Caller caller) {
+        List<?> granted = rightsOf(caller);
+        return (_, _) -> granted.equals(rightsOf(caller)) ? null : Failure.PERMISSION_DENIED;
+    }
+
+    private List<?> rightsOf(Caller caller) {
+        AuthState auth = readers.member.store().auth();
+        User user = caller.user() == null ? null : auth.user(caller.user());
+        return user == null || !auth.isEnabled()
+                ? List.of(auth.isEnabled())
+                : List.of(user, user.roles().stream().map(auth::role).toList());
     }
 
     /// Passes on each change of a range, as long as the caller has the permission.
@@ -178,7 +214,7 @@ public final class StateAccess<O> {
             Function<KeyspaceView, Observed<T>> read,
             Observer<T> observer) {
         var subscription = new Subscription(readers, caller, permission, observer::ended);
-        var observation = new RepeatedRead<>(readers, stateMachine.number(), subscription, read, observer);
+        var observation = new RepeatedRead<>(readers, stateMachine.number(), isLong, subscription, read, observer);
         subscription.onResume(observation::wake);
         // A member that has not caught up could judge by permissions that are out of date.
         await(

@@ -22,6 +22,7 @@ public final class StateReaders implements AutoCloseable {
     final Member member;
     final Set<Subscription> subscriptions = ConcurrentHashMap.newKeySet();
     private final ExecutorService threads;
+    private final ExecutorService longReads;
     private final Executor watchExecutor;
     private volatile boolean isDrained;
 
@@ -34,6 +35,7 @@ public final class StateReaders implements AutoCloseable {
         this.watchExecutor = watchExecutor;
         this.threads = Executors.newFixedThreadPool(
                 Math.max(THREADS_MIN, Runtime.getRuntime().availableProcessors()), threads);
+        this.longReads = Executors.newSingleThreadExecutor(threads);
         timers.scheduleWithFixedDelay(this::checkPermissions, 1, 1, TimeUnit.SECONDS);
     }
 
@@ -42,7 +44,7 @@ public final class StateReaders implements AutoCloseable {
         long current = member.store().auth().revision();
         if (current != authRevision) {
             authRevision = current;
-            execute(() -> subscriptions.forEach(Subscription::isAllowed), _ -> {});
+            execute(false, () -> subscriptions.forEach(Subscription::isAllowed), _ -> {});
         }
     }
 
@@ -50,9 +52,10 @@ public final class StateReaders implements AutoCloseable {
         return member.store().revision();
     }
 
-    void execute(Runnable task, Consumer<StatusRuntimeException> onStopped) {
+    /// @param isLong whether the task reads many keys: see [StateAccess#sizedFor]
+    void execute(boolean isLong, Runnable task, Consumer<StatusRuntimeException> onStopped) {
         try {
-            threads.execute(task);
+            (isLong ? longReads : threads).execute(task);
         } catch (RejectedExecutionException _) {
             onStopped.accept(GrpcErrors.serverStopped());
         }
@@ -80,5 +83,6 @@ public final class StateReaders implements AutoCloseable {
     @Override
     public void close() {
         threads.shutdown();
+        longReads.shutdown();
     }
 }

@@ -69,6 +69,25 @@ class StateAccessTest {
         notes.write(ROOT, new Notes.Write(name, "root", text), Notes.Done.class).join();
     }
 
+    @Test
+    void readsOfManyKeysDoNotDelayOthers() throws Exception {
+        for (int i = 0; i <= 2_000; i++) {
+            notes.write(ROOT, new Notes.Write("n" + i, "root", ""), Notes.Done.class);
+        }
+        write("last", "");
+        var mayEnd = new CompletableFuture<Boolean>();
+        try {
+            for (int i = 0; i < Runtime.getRuntime().availableProcessors() + 4; i++) {
+                notes.sizedFor(_ -> NOTES.all().range())
+                        .read(ROOT, PERMISSION, Consistency.SERIALIZABLE, _ -> mayEnd.join());
+            }
+            var one = notes.sizedFor(_ -> NOTES.where("a").range()).read(ANN, PERMISSION, keys -> text(keys, "a"));
+            assertThat(one.get(20, TimeUnit.SECONDS)).isEqualTo("first");
+        } finally {
+            mayEnd.complete(true);
+        }
+    }
+
     private static String text(KeyspaceView keys, String name) {
         return NOTES.get(keys, name) instanceof Notes.Note note ? note.text() : "";
     }

@@ -33,7 +33,6 @@ import java.util.stream.Stream;
 final class ConsulProtocol implements Protocol {
     private final int requestBytesMax;
     private final ApiMetrics metrics = new ApiMetrics();
-    private final QueryRunner queries;
     private final OtherDatacenters otherDatacenters;
     private final ConsulApi api;
 
@@ -41,7 +40,7 @@ final class ConsulProtocol implements Protocol {
     /// @throws IOException if the certificate authorities of another data centre cannot be read
     ConsulProtocol(ProtocolContext context, Supplier<CompletableFuture<Void>> ready) throws IOException {
         this.requestBytesMax = context.options().requestBytesMax();
-        this.queries = new QueryRunner(context);
+        var queries = new QueryRunner(context);
         var authenticator = new ConsulAuthenticator(context);
         var memory = new ResponseMemory(context.responseBudget());
         this.otherDatacenters = new OtherDatacenters(context, memory);
@@ -79,6 +78,5 @@ final class ConsulProtocol implements Protocol {
     @Override
     public void close() {
         otherDatacenters.close();
-        queries.close();
     }
 }

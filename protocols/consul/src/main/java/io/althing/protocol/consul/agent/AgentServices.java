@@ -81,7 +81,7 @@ final class AgentServices {
         String node = call.agentNode();
         var scope = Scope.node(node);
         call.answer(new BlockingQuery(
-                RegistryModule.NUMBER,
+                RegistryModule.MACHINE,
                 keys -> scope.range().apply(new RegistryView(keys)),
                 keys -> scope.revision().applyAsLong(new RegistryView(keys)),
                 keys -> {

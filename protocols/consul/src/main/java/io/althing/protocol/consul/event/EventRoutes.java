@@ -62,7 +62,7 @@ public final class EventRoutes {
 
     private static void list(ApiCall call) {
         call.answer(new BlockingQuery(
-                ConsulModule.NUMBER,
+                ConsulModule.MACHINE,
                 ConsulView.changesOfEvents(),
                 keys -> {
                     var events = events(call, new ConsulView(keys));

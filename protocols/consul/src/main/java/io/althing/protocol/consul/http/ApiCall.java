@@ -3,13 +3,14 @@ package io.althing.protocol.consul.http;
 import com.google.gson.JsonElement;
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.platform.endpoint.HttpExchange;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.read.Consistency;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.MemoryBudget;
 import io.althing.store.data.Bytes;
-import io.althing.store.module.VersionCompactedException;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -221,38 +222,49 @@ public final class ApiCall {
     /// @param read takes the store and responds, on a thread that may read from the disk; may throw
     ///     an [ApiException]. Called again if a compaction has removed what it was reading
     public void read(Consumer<StoreView> read) {
-        environment
-                .member()
-                .awaitLinearizable(outcome -> onReader(() -> {
-                    StoreView store = ApiErrors.valueOf(outcome);
-                    boolean isRead = false;
-                    while (!isRead) {
-                        try {
-                            read.accept(store);
-                            isRead = true;
-                        } catch (VersionCompactedException _) {
-                            // There is a later state.
-                        }
-                    }
-                }));
+        read(Consistency.LINEARIZABLE, () -> read.accept(environment.member().store()));
     }
 
     /// Runs a part of the handling that takes longer than a callback of the member may.
     public void onReader(Runnable part) {
-        environment.queries().onReader(this, part);
+        read(Consistency.SERIALIZABLE, part);
+    }
+
+    private void read(Consistency consistency, Runnable part) {
+        environment
+                .context()
+                .access(registry.stateMachine())
+                .read(caller, ReadPermissions.FILTERED, consistency, _ -> {
+                    attempt(part);
+                    return true;
+                })
+                .whenComplete((_, failure) -> fail(failure));
+    }
+
+    /// Responds with the error of a read, if there is one.
+    void fail(@Nullable Throwable failure) {
+        if (failure != null) {
+            respond(ApiErrors.of(GrpcErrors.of(failure)));
+        }
     }
 
     /// Runs a part of the handling on another thread: an exception becomes the response.
     public void run(Runnable part) {
+        try {
+            attempt(part);
+        } catch (RuntimeException e) {
+            LOG.log(System.Logger.Level.ERROR, "event=consul_request_failed path=" + request.path(), e);
+            respond(new ApiException(500, "internal error; the log of the member has the reason"));
+        }
+    }
+
+    private void attempt(Runnable part) {
         try {
             part.run();
         } catch (ApiException e) {
             respond(e);
         } catch (MemoryBudget.Refused e) {
             respond(ResponseMemory.error(e));
-        } catch (RuntimeException e) {
-            LOG.log(System.Logger.Level.ERROR, "event=consul_request_failed path=" + request.path(), e);
-            respond(new ApiException(500, "internal error; the log of the member has the reason"));
         }
     }
 

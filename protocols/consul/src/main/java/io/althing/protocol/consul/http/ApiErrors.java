@@ -5,6 +5,7 @@ import io.althing.platform.grpc.GrpcErrors;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.command.ModuleRejection;
+import io.grpc.StatusRuntimeException;
 
 /// Translates failures of the member into Consul's status codes. Its clients repeat requests after
 /// 500 only.
@@ -17,13 +18,6 @@ final class ApiErrors {
             case Outcome.Answered<T>(var value) -> value;
             case Outcome.Unavailable<T>(var reason, var _) -> throw of(reason);
         };
-    }
-
-    /// @throws ApiException if the member could not answer
-    static void check(Outcome<?> outcome) {
-        if (outcome instanceof Outcome.Unavailable<?>(var reason, var _)) {
-            throw of(reason);
-        }
     }
 
     /// @throws ApiException if the command was not executed
@@ -44,6 +38,17 @@ final class ApiErrors {
             case STOPPED -> new ApiException(500, "the server is stopping: try another one");
             case NOT_ENOUGH_STARTED, UNHEALTHY, NOT_A_LEARNER, LEARNER_NOT_READY ->
                 new ApiException(500, "refused: " + reason);
+        };
+    }
+
+    /// Translates the error of a read.
+    static ApiException of(StatusRuntimeException error) {
+        String text = String.valueOf(error.getStatus().getDescription());
+        return switch (error.getStatus().getCode()) {
+            case UNAVAILABLE -> of(Outcome.Reason.NO_LEADER);
+            case RESOURCE_EXHAUSTED -> new ApiException(429, text);
+            case UNAUTHENTICATED, PERMISSION_DENIED -> ApiException.permissionDenied();
+            default -> new ApiException(500, text);
         };
     }
 

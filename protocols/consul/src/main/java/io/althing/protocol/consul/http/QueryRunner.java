@@ -1,79 +1,41 @@
 package io.althing.protocol.consul.http;
 
-import io.althing.node.Outcome;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.read.Consistency;
+import io.althing.platform.read.Observed;
+import io.althing.platform.read.Observer;
+import io.althing.platform.read.ReadPermission;
+import io.althing.platform.read.StateAccess;
+import io.althing.platform.read.Subscription;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.protocol.consul.http.SharedResponses.Shared;
-import io.althing.store.StoreView;
-import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
-import io.althing.store.module.VersionCompactedException;
-import io.althing.store.watch.StoreWatcher.PollResult;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 
 /// Answers reads, at once or after a change. Reads are linearizable unless their client accepts an
 /// older state.
-public final class QueryRunner implements AutoCloseable {
-    private static final int THREADS = 2;
-
-    /// A result from more keys takes long: such reads have a thread of their own, so that a few
-    /// clients that read everything do not delay the others.
-    private static final int LONG_READ_KEYS = 2_000;
-
+public final class QueryRunner {
     /// What distinguishes requests of clients that get the same result.
     private static final Set<String> OF_CLIENT =
             Set.of("index", "wait", "hash", "token", "stale", "max_stale", "consistent", "cached");
 
     private final ProtocolContext context;
-    private final ExecutorService readers;
-    private final ExecutorService longReader;
     private final SharedResponses sharedResponses = new SharedResponses();
     private final WaitingCallMetrics waitingCallMetrics = new WaitingCallMetrics();
 
     public QueryRunner(ProtocolContext context) {
         this.context = context;
-        this.readers = Executors.newFixedThreadPool(THREADS, context.threads("consul"));
-        this.longReader = Executors.newSingleThreadExecutor(context.threads("consul-long"));
         context.waitingCalls().register("consul_query", waitingCallMetrics);
     }
 
-    /// Runs a part of the handling where it may take time and read from the disk.
-    void onReader(ApiCall call, Runnable part) {
-        execute(readers, call, part);
-    }
-
-    private static void execute(ExecutorService executor, ApiCall call, Runnable part) {
-        try {
-            executor.execute(() -> call.run(part));
-        } catch (RejectedExecutionException _) {
-            call.respond(ApiErrors.of(Outcome.Reason.STOPPED));
-        }
-    }
-
     void answer(ApiCall call, BlockingQuery query) {
-        var reading = new Reading(call, query, ReadOptions.of(call));
-        // A copy of another registry needs no leader here.
-        if (reading.options.isStale() || call.registry().isCopy()) {
-            reading.onReader(reading::begin);
-        } else {
-            context.member()
-                    .awaitLinearizable(outcome -> reading.onReader(() -> {
-                        ApiErrors.check(outcome);
-                        reading.begin();
-                    }));
-        }
-    }
-
-    @Override
-    public void close() {
-        readers.shutdown();
-        longReader.shutdown();
+        new Reading(call, query).begin();
     }
 
     /// One read of one client.
@@ -81,102 +43,69 @@ public final class QueryRunner implements AutoCloseable {
         private final ApiCall call;
         private final BlockingQuery query;
         private final ReadOptions options;
-
+        private final StateAccess<?> state;
+        private final ReadPermission unchangedRights;
         private final SharedResponses.Key sharedAs;
 
-        Reading(ApiCall call, BlockingQuery query, ReadOptions options) {
+        Reading(ApiCall call, BlockingQuery query) {
             this.call = call;
             this.query = query;
-            this.options = options;
+            this.options = ReadOptions.of(call);
+            this.state = context.access(query.stateMachine()).sizedFor(query.range());
+            this.unchangedRights = state.unchangedRights(call.caller());
             var parameters = new TreeMap<>(call.parameters());
             parameters.keySet().removeAll(OF_CLIENT);
             this.sharedAs = new SharedResponses.Key(call.caller().user(), call.path(), parameters);
         }
 
-        private void onReader(Runnable part) {
-            boolean isLong = store().keys(query.module()).count(range()) > LONG_READ_KEYS;
-            execute(isLong ? longReader : readers, call, part);
+        void begin() {
+            // A copy of another registry needs no leader here.
+            boolean isStale = options.isStale() || call.registry().isCopy();
+            var consistency = isStale ? Consistency.SERIALIZABLE : Consistency.LINEARIZABLE;
+            state.read(call.caller(), ReadPermissions.FILTERED, consistency, keys -> result(keys, false))
+                    .thenAccept(news -> news.ifPresentOrElse(call::respond, this::await))
+                    .whenComplete((_, failure) -> call.fail(failure));
         }
 
-        void begin() {
+        /// Returns nothing if the client has the current result, unless its wait is over.
+        private Optional<ApiResponse> result(KeyspaceView keys, boolean isOver) {
             Shared shared = sharedResponses.acquire(sharedAs);
             try {
-                long revision = store().revision();
-                if (isNews(shared)) {
-                    call.respond(response(shared));
-                } else {
-                    await(revision);
-                }
+                return isOver || isNews(shared, keys) ? Optional.of(response(shared, keys)) : Optional.empty();
+            } catch (ApiException e) {
+                return Optional.of(ApiResponse.text(e.status(), e.text()));
             } finally {
                 sharedResponses.release(sharedAs);
             }
         }
 
-        private KeyRange range() {
-            return query.range().apply(store().keys(query.module()));
-        }
-
-        private StoreView store() {
-            return context.member().store();
-        }
-
-        /// Whether the client has another result than the current one. An index from the future is
-        /// that of an earlier cluster, before a backup was restored.
-        private boolean isNews(Shared shared) {
+        /// An index from the future is that of an earlier cluster, before a backup was restored.
+        private boolean isNews(Shared shared, KeyspaceView keys) {
             if (!options.hash().isEmpty()) {
-                return !options.hash().equals(response(shared).headers().get(ApiResponse.CONTENT_HASH));
+                return !options.hash().equals(response(shared, keys).headers().get(ApiResponse.CONTENT_HASH));
             }
             long known = options.index();
-            KeyspaceView keys = store().keys(query.module());
             return known == 0 || shared.index(keys, query) > known || Long.compareUnsigned(known, keys.revision()) > 0;
         }
 
-        private ApiResponse response(Shared shared) {
-            while (true) {
-                try {
-                    ApiResponse response = shared.response(store(), query);
-                    return options.isCached() ? response.with("X-Cache", "HIT").with("Age", "0") : response;
-                } catch (VersionCompactedException _) {
-                    // There is a later state.
-                }
-            }
+        private ApiResponse response(Shared shared, KeyspaceView keys) {
+            ApiResponse response =
+                    shared.response(keys, context.member().store().auth(), query);
+            return options.isCached() ? response.with("X-Cache", "HIT").with("Age", "0") : response;
         }
 
-        /// @param revision the client has the result of this one
-        private void await(long revision) {
+        private void await() {
             WaitingCall<ApiResponse> waiting = context.waitingCalls().movable(this, waitingCallMetrics);
             call.onDisconnect(waiting::cancel);
-            waiting.setTimeout(options.timeoutMillis(), () -> onReader(() -> respond(waiting)));
-            follow(waiting, revision + 1);
-        }
-
-        private void respond(WaitingCall<ApiResponse> waiting) {
-            Shared shared = sharedResponses.acquire(sharedAs);
-            try {
-                respond(waiting, shared);
-            } finally {
-                sharedResponses.release(sharedAs);
-            }
-        }
-
-        private void respond(WaitingCall<ApiResponse> waiting, Shared shared) {
-            try {
-                waiting.onNext(response(shared));
-            } catch (RuntimeException e) {
-                // The exception becomes the response.
-                waiting.cancel();
-                throw e;
-            }
-        }
-
-        private void follow(WaitingCall<ApiResponse> waiting, long from) {
+            waiting.setTimeout(options.timeoutMillis(), () -> finish(waiting, ReadPermissions.FILTERED));
             waiting.hold(() -> {
-                Shared shared = sharedResponses.acquire(sharedAs);
-                var changes = context.watch(
-                        store().watches(query.module()),
-                        range(),
-                        from,
-                        events -> onReader(() -> changed(waiting, shared, events)));
+                Subscription changes = state.observe(
+                        call.caller(),
+                        unchangedRights,
+                        Consistency.SERIALIZABLE,
+                        keys -> Observed.of(result(keys, false), query.range().apply(keys)),
+                        Observer.of(news -> news.ifPresent(waiting::onNext), error -> ended(waiting, error)));
+                sharedResponses.acquire(sharedAs);
                 return () -> {
                     changes.close();
                     sharedResponses.release(sharedAs);
@@ -184,16 +113,24 @@ public final class QueryRunner implements AutoCloseable {
             });
         }
 
-        private void changed(WaitingCall<ApiResponse> waiting, Shared shared, PollResult events) {
-            if (waiting.isOver()) {
-                return;
+        /// After a change of its permissions the client gets what it may read now, unless its user is deleted.
+        private void ended(WaitingCall<ApiResponse> waiting, StatusRuntimeException error) {
+            if (error.getStatus().getCode() == Status.Code.PERMISSION_DENIED) {
+                finish(waiting, call.caller().user() == null ? ReadPermissions.FILTERED : ReadPermission.ANY_USER);
+            } else {
+                waiting.onError(error);
             }
-            long revision = store().revision();
-            if (isNews(shared)) {
-                respond(waiting, shared);
-            } else if (events instanceof PollResult.Compacted) {
-                follow(waiting, revision + 1);
-            }
+        }
+
+        private void finish(WaitingCall<ApiResponse> waiting, ReadPermission permission) {
+            state.read(call.caller(), permission, Consistency.SERIALIZABLE, keys -> result(keys, true))
+                    .whenComplete((last, failure) -> {
+                        if (failure == null) {
+                            last.ifPresent(waiting::onNext);
+                        } else {
+                            waiting.onError(failure);
+                        }
+                    });
         }
 
         @Override
@@ -201,10 +138,9 @@ public final class QueryRunner implements AutoCloseable {
             call.respond(response);
         }
 
-        /// The member stops, or has lost its leader.
         @Override
         public void onError(Throwable cause) {
-            call.respond(new ApiException(500, "No cluster leader"));
+            call.fail(cause);
         }
 
         @Override

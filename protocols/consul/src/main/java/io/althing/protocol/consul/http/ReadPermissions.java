@@ -1,5 +1,6 @@
 package io.althing.protocol.consul.http;
 
+import io.althing.platform.read.ReadPermission;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.Authorizer;
 import io.althing.store.data.Bytes;
@@ -7,6 +8,9 @@ import io.althing.store.data.KeyRange;
 
 /// What one caller may see of a result. Used by one thread.
 public final class ReadPermissions {
+    /// For a read that any client may ask for, because it leaves out or refuses what [#allows] does not.
+    static final ReadPermission FILTERED = (_, _) -> null;
+
     private final Authorizer authorizer;
     private final Caller caller;
     private boolean hasDenied;

@@ -1,7 +1,7 @@
 package io.althing.protocol.consul.http;
 
-import io.althing.store.StoreView;
 import io.althing.store.auth.AuthState;
+import io.althing.store.command.MemoryBudget;
 import io.althing.store.module.KeyspaceView;
 import java.lang.ref.WeakReference;
 import java.util.List;
@@ -48,9 +48,7 @@ final class SharedResponses {
             return index;
         }
 
-        synchronized ApiResponse response(StoreView store, BlockingQuery query) {
-            KeyspaceView keys = store.keys(query.module());
-            AuthState authState = store.auth();
+        synchronized ApiResponse response(KeyspaceView keys, AuthState authState, BlockingQuery query) {
             long current = index(keys, query);
             Result known = last;
             if (known != null && known.index() == current && known.authState().equals(authState)) {
@@ -67,6 +65,8 @@ final class SharedResponses {
         private static ApiResponse read(KeyspaceView keys, BlockingQuery query) {
             try {
                 return query.read().apply(keys);
+            } catch (MemoryBudget.Refused e) {
+                throw ResponseMemory.error(e);
             } catch (ApiException e) {
                 if (e.status() != NOT_FOUND) {
                     throw e;

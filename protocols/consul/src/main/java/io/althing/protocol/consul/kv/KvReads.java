@@ -35,7 +35,7 @@ final class KvReads {
             throw ApiException.badRequest("Missing key name");
         } else {
             call.answer(new BlockingQuery(
-                    ConsulModule.NUMBER,
+                    ConsulModule.MACHINE,
                     ConsulView.changesOfKey(key),
                     keys -> new ConsulView(keys).revisionOfKey(key),
                     keys -> entry(call, new ConsulView(keys))));
@@ -50,7 +50,7 @@ final class KvReads {
     private static void answerPrefix(ApiCall call, Read read) {
         String prefix = call.part(0);
         call.answer(new BlockingQuery(
-                ConsulModule.NUMBER,
+                ConsulModule.MACHINE,
                 ConsulView.changesOfKeys(prefix),
                 keys -> new ConsulView(keys).revisionOfKeys(prefix),
                 keys -> {

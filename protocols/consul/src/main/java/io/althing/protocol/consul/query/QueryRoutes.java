@@ -141,7 +141,7 @@ public final class QueryRoutes {
 
     private static void answer(ApiCall call, Read read) {
         call.answer(new BlockingQuery(
-                ConsulModule.NUMBER,
+                ConsulModule.MACHINE,
                 ConsulView.changesOfQueries(),
                 keys -> new ConsulView(keys).revisionOfQueries(),
                 keys -> call.json(json(read.of(new ConsulView(keys))))));

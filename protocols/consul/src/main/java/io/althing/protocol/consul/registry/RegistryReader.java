@@ -62,7 +62,7 @@ public final class RegistryReader {
     public static void answer(ApiCall call, Scope scope, Function<RegistryReader, JsonElement> read) {
         var registry = call.registry();
         call.answer(new BlockingQuery(
-                registry.module(),
+                registry.stateMachine(),
                 keys -> registry.range(scope.range().apply(registry.view(keys))),
                 keys -> scope.revision().applyAsLong(registry.view(keys)),
                 keys -> {

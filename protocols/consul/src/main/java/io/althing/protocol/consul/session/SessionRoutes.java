@@ -122,7 +122,7 @@ public final class SessionRoutes {
 
     private static void answer(ApiCall call, Read read) {
         call.answer(new BlockingQuery(
-                ConsulModule.NUMBER,
+                ConsulModule.MACHINE,
                 ConsulView.changesOfSessions(),
                 keys -> new ConsulView(keys).revisionOfSessions(),
                 keys -> {

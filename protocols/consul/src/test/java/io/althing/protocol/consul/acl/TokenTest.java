@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.feature.consul.state.ConsulView;
 import io.althing.platform.authentication.HmacTokenProvider;
 import io.althing.protocol.consul.ConsulFixture;
+import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
 import io.althing.store.command.AuthChange;
@@ -16,7 +17,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -96,6 +99,55 @@ class TokenTest {
         assertThat(get("/v1/health/service/web", "null:1").body()).contains("web");
         assertThat(CONSUL.get("/v1/health/service/web").body()).isEqualTo("[]");
         waiting.cancel(true);
+    }
+
+    @Test
+    void aQueryThatWaitsEndsWhenItsUserLosesThePermission() throws Exception {
+        var waiting = waitAs("bob", "/v1/kv/a", "/v1/health/service/web");
+        change(new AuthChange.RevokeRole("bob", "web"));
+
+        assertThat(waiting.getFirst().get(20, TimeUnit.SECONDS).statusCode()).isEqualTo(403);
+        assertThat(waiting.getLast().get(20, TimeUnit.SECONDS).body()).isEqualTo("[]");
+    }
+
+    @Test
+    void aQueryThatWaitsEndsWhenItsUserIsDeleted() throws Exception {
+        var waiting = waitAs("eve", "/v1/catalog/services");
+        change(new AuthChange.DeleteUser("eve"));
+
+        assertThat(waiting.getFirst().get(20, TimeUnit.SECONDS).statusCode()).isEqualTo(403);
+    }
+
+    /// Adds a user with ann's password and role, and returns when its queries wait.
+    private static List<CompletableFuture<HttpResponse<String>>> waitAs(String user, String... paths) throws Exception {
+        var ann = Objects.requireNonNull(CONSUL.member.store().auth().user("ann"));
+        change(new AuthChange.AddUser(user, ann.passwordHash()));
+        change(new AuthChange.GrantRole(user, "web"));
+        awaitWaiting(0);
+        var waiting = new ArrayList<CompletableFuture<HttpResponse<String>>>();
+        for (String path : paths) {
+            String index = get(path, user + ":1")
+                    .headers()
+                    .firstValue("X-Consul-Index")
+                    .orElseThrow();
+            waiting.add(CONSUL.getLater(path + "?token=" + user + ":1&index=" + index));
+        }
+        awaitWaiting(paths.length);
+        return waiting;
+    }
+
+    private static void change(AuthChange change) throws Exception {
+        var applied = new CompletableFuture<Object>();
+        CONSUL.member.write(change.onBehalfOf(Caller.of("root")), applied::complete);
+        assertThat(applied.get(10, TimeUnit.SECONDS)).asString().doesNotContain("Failed");
+    }
+
+    private static void awaitWaiting(int queries) {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        while (!CONSUL.waitingCalls().contains("althing_waiting_calls{kind=\"consul_query\"} " + queries + "\n")) {
+            assertThat(System.nanoTime()).as("%d calls wait", queries).isLessThan(deadline);
+            LockSupport.parkNanos(1_000_000);
+        }
     }
 
     @Test
