@@ -71,7 +71,7 @@ final class StoreKeyspaces {
                         versionReader,
                         now.leases(),
                         now.attachments(),
-                        now.applied().revision());
+                        now.applied().revision(), now.authState().tokenKey());
             }
         }
         throw new IllegalArgumentException("keyspace " + module + " is not one of a state machine module");

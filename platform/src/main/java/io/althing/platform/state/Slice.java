@@ -1,12 +1,12 @@
 package io.althing.platform.state;
 
+import io.althing.store.data.Limit;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param range for watches
 public record Slice<K, V>(Table<K, V> table, KeyRange range) {
-    /// A page ends after so many rows that the caller may read, even if few of them match.
-    private static final int PAGE_SCAN_MAX = 20_000;
+    @Limit(of = "rows that one page of a list examines", beyond = "the page is shorter, and has a token for the next")
+    private static final int PAGE_SCAN_MAX = 10_000;
 
     /// Leaves out the rows before those with these parts.
     public Slice<K, V> from(Object... parts) {
@@ -61,11 +61,11 @@ public record Slice<K, V>(Table<K, V> table, KeyRange range) {
     ///
     /// @param token from [Page#token]; empty for the first page
     /// @throws IllegalArgumentException if it is not a token of this table
-    public Slice<K, V> afterToken(String token) {
+    public Slice<K, V> afterToken(KeyspaceView keys, String token) {
         try {
             return token.isEmpty()
                     ? this
-                    : after(table.keyOf(Bytes.wrap(Base64.getUrlDecoder().decode(token))));
+                    : after(table.keyOf(PageTokens.keyOf(token, keys.secret())));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "the page token is not from this list: send the one of the last page, or none", e);
@@ -128,29 +128,30 @@ public record Slice<K, V>(Table<K, V> table, KeyRange range) {
         return page(keys, limit, mayRead, _ -> true);
     }
 
-    /// Returns the first rows that a caller may read and that match a filter. The page names only a row
-    /// that the caller may read as the place to continue, so it tells nothing about the others.
+    /// Returns the first rows that a caller may read and that match a filter. The token tells nothing about
+    /// the rows that the caller may not read.
     ///
     /// @param limit at least 1. A page can have fewer rows, even none, although more follow
     public Page<K, V> page(KeyspaceView keys, int limit, Predicate<Row<K, V>> mayRead, Predicate<Row<K, V>> matches) {
         var rows = new ArrayList<Row<K, V>>();
-        Row<K, V> last = null;
+        Row<K, V> lastReadable = null;
         int scanned = 0;
         for (Iterator<Row<K, V>> all = iterator(keys); all.hasNext(); ) {
             Row<K, V> row = all.next();
-            if (!mayRead.test(row)) {
-                continue;
+            if (mayRead.test(row)) {
+                if (matches.test(row)) {
+                    if (lastReadable != null && rows.size() >= limit) {
+                        return new Page<>(rows, Page.tokenAfter(lastReadable));
+                    }
+                    rows.add(row);
+                }
+                lastReadable = row;
             }
-            boolean isMatch = matches.test(row);
-            if (isMatch && rows.size() >= limit || scanned++ >= Math.max(limit, PAGE_SCAN_MAX)) {
-                return new Page<>(rows, last);
+            if (++scanned > Math.max(limit, PAGE_SCAN_MAX) && all.hasNext()) {
+                return new Page<>(rows, PageTokens.sealed(row.pair().key(), keys.secret()));
             }
-            if (isMatch) {
-                rows.add(row);
-            }
-            last = row;
         }
-        return new Page<>(rows, null);
+        return new Page<>(rows, "");
     }
 
     /// Most lists here have one element or none, for which a stream costs more than the read.

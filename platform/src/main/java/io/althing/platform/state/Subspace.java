@@ -96,6 +96,11 @@ public final class Subspace {
         }
 
         @Override
+        public Bytes secret() {
+            return keys.secret();
+        }
+
+        @Override
         public boolean hasLease(long id) {
             return false;
         }

@@ -1,5 +1,9 @@
 package io.althing.platform.state;
 
+import io.althing.store.data.Bytes;
+import java.util.stream.IntStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import static io.althing.platform.Notes.BY_AUTHOR;
 import static io.althing.platform.Notes.NOTES;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -126,14 +130,35 @@ class TableTest {
         var seen = new ArrayList<String>();
         String token = "";
         do {
-            Page<String, Note> page = NOTES.all().afterToken(token).page(keys(), 5, mayRead);
+            Page<String, Note> page = NOTES.all().afterToken(keys(), token).page(keys(), 5, mayRead);
             assertThat(page.rows()).hasSize(5);
-            assertThat(page.last()).isIn(page.rows().getLast(), null);
+            assertThat(page.token()).isIn(Page.tokenAfter(page.rows().getLast()), "");
             page.rows().forEach(row -> seen.add(row.key()));
             token = page.token();
         } while (!token.isEmpty());
         assertThat(seen).hasSize(20).isSorted().allMatch(name -> name.endsWith("00"));
-        assertThatThrownBy(() -> NOTES.all().afterToken("AgA")).hasMessageContaining("not from this list");
+        assertThatThrownBy(() -> NOTES.all().afterToken(keys(), "AgA")).hasMessageContaining("not from this list");
+    }
+
+    @Test
+    void aPageEndsAmongRowsThatTheCallerMayNotReadAndItsTokenNamesNone() {
+        for (int from = 0; from < 25_000; from += 500) {
+            var names = IntStream.range(from, from + 500).mapToObj("hidden-%05d"::formatted).toList();
+            act(keys -> names.forEach(name -> NOTES.put(keys, name, new Note("bob", ""))));
+        }
+        act(keys -> NOTES.put(keys, "mine", new Note("ann", "")));
+        Predicate<Row<String, Note>> mayRead = row -> row.key().equals("mine");
+
+        String first = NOTES.all().page(keys(), 5, mayRead).token();
+        String second = NOTES.all().afterToken(keys(), first).page(keys(), 5, mayRead).token();
+        Page<String, Note> last = NOTES.all().afterToken(keys(), second).page(keys(), 5, mayRead);
+
+        assertThat(last.rows()).extracting(Row::key).containsExactly("mine");
+        assertThat(last.token()).isEmpty();
+        assertThat(new String(Base64.getUrlDecoder().decode(first.substring(1)), StandardCharsets.ISO_8859_1))
+                .doesNotContain("hidden");
+        assertThatThrownBy(() -> PageTokens.keyOf(first, Bytes.utf8("another secret")))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test

@@ -16,7 +16,7 @@ public record PublishedKeyspaceView(
         VersionReader versionReader,
         Tree<LeaseEntry> leases,
         Tree<LeaseAttachment> attachments,
-        long revision)
+        long revision, Bytes secret)
         implements KeyspaceView {
     @Override
     public @Nullable KeyValue get(Bytes key) {

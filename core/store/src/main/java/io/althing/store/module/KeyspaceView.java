@@ -38,4 +38,10 @@ public interface KeyspaceView {
 
     /// The keys of this keyspace that are attached to a lease, in order.
     List<Bytes> leaseKeys(long id);
+
+    /// Returns a secret that all members share while authentication is on, for sealing what clients get and
+    /// must not understand. It is empty while authentication is off, and at apply.
+    default Bytes secret() {
+        return Bytes.EMPTY;
+    }
 }

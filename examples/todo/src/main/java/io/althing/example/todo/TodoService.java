@@ -39,7 +39,7 @@ record TodoService(StateAccess<TodoState.Operation> state) implements TodosGrpc.
     }
 
     private static Items items(KeyspaceView keys, String token) {
-        var page = TodoState.ITEMS.all().afterToken(token).page(keys, 100, _ -> true);
+        var page = TodoState.ITEMS.all().afterToken(keys, token).page(keys, 100, _ -> true);
         var items = Items.newBuilder().setNextPage(page.token());
         for (var row : page.rows()) {
             TodoState.Item item = row.value();

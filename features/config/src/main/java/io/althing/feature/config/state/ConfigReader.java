@@ -279,8 +279,8 @@ public final class ConfigReader {
     public Page<NamespaceId, CurrentReleases> page(
             List<String> names, String token, int limit, Predicate<NamespaceId> mayRead) {
         return names.size() > NAMES
-                ? new Page<>(List.of(), null)
-                : CURRENT.where(names.toArray()).afterToken(token).page(keys, limit, row -> mayRead.test(row.key()));
+                ? new Page<>(List.of(), "")
+                : CURRENT.where(names.toArray()).afterToken(keys, token).page(keys, limit, row -> mayRead.test(row.key()));
     }
 
     /// Returns a search for names in any case, for one thread.

@@ -86,7 +86,7 @@ final class ListResponses {
                         .setName(row.key().name().toString())
                         .setState(messages.state(row.key(), 1)));
             }
-            if (page.last() != null) {
+            if (!page.token().isEmpty()) {
                 return response.setNextPage(type + ":" + page.token()).build();
             }
         }

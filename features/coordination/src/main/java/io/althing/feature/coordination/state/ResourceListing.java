@@ -59,9 +59,9 @@ public final class ResourceListing {
                 .page(keys, limit, row -> queries.namesOf(row.key()).stream().allMatch(mayRead));
     }
 
-    private static <K, V> Slice<K, V> after(Slice<K, V> slice, String token) {
+    private <K, V> Slice<K, V> after(Slice<K, V> slice, String token) {
         try {
-            return slice.afterToken(token);
+            return slice.afterToken(keys, token);
         } catch (IllegalArgumentException _) {
             throw unknownPage();
         }

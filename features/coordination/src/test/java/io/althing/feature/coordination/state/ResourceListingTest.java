@@ -119,7 +119,7 @@ class ResourceListingTest {
                 .containsExactly("a", "b");
         assertThat(listing().holds(1).getFirst().token()).isEqualTo(coordinationFixture.token(lock("a")));
         var rest = listing().sessions(first.token(), 9);
-        assertThat(rest.last()).isNull();
+        assertThat(rest.token()).isEmpty();
         assertThat(rest.rows()).extracting(Row::key).containsExactly(2L);
         assertThat(listing().holds(2)).isEmpty();
         assertThat(listing().waits(2))

@@ -108,7 +108,7 @@ public final class MessagingReader {
     /// @param token of the page before; empty for the first page
     public Page<String, TopicEntry> topics(String token, int limit, Predicate<String> mayRead) {
         return TOPICS.all()
-                .afterToken(token)
+                .afterToken(keys, token)
                 .page(
                         keys,
                         limit,
@@ -118,7 +118,7 @@ public final class MessagingReader {
 
     /// Returns groups in the order of their names.
     public Page<String, ConsumerGroup> groups(String token, int limit, Predicate<String> mayRead) {
-        return GROUPS.all().afterToken(token).page(keys, limit, row -> mayRead.test(row.key()));
+        return GROUPS.all().afterToken(keys, token).page(keys, limit, row -> mayRead.test(row.key()));
     }
 
     public @Nullable ConsumerGroup group(String name) {
@@ -356,14 +356,14 @@ public final class MessagingReader {
     /// @param token [DueChecks#nextToken] of the last call; empty for the beginning
     public DueChecks dueChecks(long nowMillis, Predicate<PreparedMessage> canAsk, String token, int limit) {
         var due = new ArrayList<PreparedMessage>();
-        var page = CHECKS.all().through(nowMillis).afterToken(token).page(keys, CHECKS_SCANNED_MAX, _ -> true);
+        var page = CHECKS.all().through(nowMillis).afterToken(keys, token).page(keys, CHECKS_SCANNED_MAX, _ -> true);
         for (var row : page.rows()) {
             String id = row.key().transaction();
             var open = (PreparedEntry.Open) Objects.requireNonNull(PREPARED.get(keys, id));
             var prepared = new PreparedMessage(
                     id, open.topic(), open.message(), open.checks(), open.checkMillis(), open.sender());
             if (canAsk.test(prepared) && due.add(prepared) && due.size() == limit) {
-                return new DueChecks(due, new Page<>(List.of(), row).token());
+                return new DueChecks(due, Page.tokenAfter(row));
             }
         }
         return new DueChecks(due, page.token());

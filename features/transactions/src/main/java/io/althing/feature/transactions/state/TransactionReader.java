@@ -150,9 +150,9 @@ public final class TransactionReader {
             Predicate<Transaction> mayRead) {
         if (isStuck || state == null) {
             Slice<String, ?> ids = isStuck ? STUCK.all() : TRANSACTIONS.all();
-            return list(ids.afterToken(token), id -> id, state, limit, mayRead);
+            return list(ids.afterToken(keys, token), id -> id, state, limit, mayRead);
         }
-        return list(BY_STATE.where(state).afterToken(token), ByState::transaction, null, limit, mayRead);
+        return list(BY_STATE.where(state).afterToken(keys, token), ByState::transaction, null, limit, mayRead);
     }
 
     private <K, V> Listed list(

@@ -121,7 +121,7 @@ public final class ZnodeTree {
 
     /// @param token from the page before; empty for the first one
     public SessionPage sessions(String token, int limit) {
-        var page = SESSIONS.all().afterToken(token).page(keys, limit, _ -> true);
+        var page = SESSIONS.all().afterToken(keys, token).page(keys, limit, _ -> true);
         return new SessionPage(page.rows().stream().map(ZnodeTree::session).toList(), page.token());
     }
 

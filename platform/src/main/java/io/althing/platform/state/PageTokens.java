@@ -1,0 +1,74 @@
+package io.althing.platform.state;
+
+import io.althing.store.data.ByteReader;
+import io.althing.store.data.ByteWriter;
+import io.althing.store.data.Bytes;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.Base64;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+
+/// Turns the key of the row after which a list continues into a token, and back. The key of a row that
+/// the caller may not read is sealed with AES-GCM. Its nonce is derived from the secret and the key, so
+/// that no random numbers are needed.
+final class PageTokens {
+    /// Begins a sealed token, and is not in the alphabet of Base64.
+    private static final String SEALED = "~";
+
+    private static final int NONCE_BYTES = 12;
+    private static final int TAG_BITS = 128;
+
+    /// Keys are padded to a multiple of this, so that a token hides the length of a name, too.
+    private static final int BLOCK_BYTES = 128;
+
+    private PageTokens() {}
+
+    static String plain(Bytes key) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(key.array());
+    }
+
+    static String sealed(Bytes key, Bytes secret) {
+        byte[] content = new ByteWriter(BLOCK_BYTES).writeBytes(key).toByteArray();
+        byte[] padded = Arrays.copyOf(content, Math.ceilDiv(content.length, BLOCK_BYTES) * BLOCK_BYTES);
+        try {
+            byte[] nonce = Arrays.copyOf(derive("page nonce", secret, key), NONCE_BYTES);
+            byte[] encrypted = cipher(Cipher.ENCRYPT_MODE, secret, nonce).doFinal(padded);
+            var token = new ByteWriter(NONCE_BYTES + encrypted.length).writeRaw(nonce);
+            return SEALED + plain(Bytes.wrap(token.writeRaw(encrypted).toByteArray()));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every JDK has AES-GCM and SHA-256", e);
+        }
+    }
+
+    /// @throws IllegalArgumentException if the token is malformed, or was sealed with another secret
+    static Bytes keyOf(String token, Bytes secret) {
+        if (!token.startsWith(SEALED)) {
+            return Bytes.wrap(Base64.getUrlDecoder().decode(token));
+        }
+        byte[] bytes = Base64.getUrlDecoder().decode(token.substring(SEALED.length()));
+        if (bytes.length < NONCE_BYTES + BLOCK_BYTES) {
+            throw new IllegalArgumentException("a sealed token is longer");
+        }
+        try {
+            Cipher cipher = cipher(Cipher.DECRYPT_MODE, secret, Arrays.copyOf(bytes, NONCE_BYTES));
+            return new ByteReader(cipher.doFinal(bytes, NONCE_BYTES, bytes.length - NONCE_BYTES)).readBytes();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalArgumentException("the token was not sealed with this secret", e);
+        }
+    }
+
+    private static Cipher cipher(int mode, Bytes secret, byte[] nonce) throws GeneralSecurityException {
+        Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+        var key = new SecretKeySpec(derive("page key", secret, Bytes.EMPTY), "AES");
+        cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, nonce));
+        return cipher;
+    }
+
+    private static byte[] derive(String purpose, Bytes secret, Bytes input) throws GeneralSecurityException {
+        var parts = new ByteWriter(BLOCK_BYTES).writeText(purpose).writeBytes(secret);
+        return MessageDigest.getInstance("SHA-256").digest(parts.writeBytes(input).toByteArray());
+    }
+}
