@@ -55,6 +55,7 @@ final class CommandApplier {
     }
 
     CommandResult apply(Command command) {
+        modules.beginCommand(command);
         var refusal = refusal(command);
         if (refusal != null) {
             return failed(refusal);
@@ -215,7 +216,9 @@ final class CommandApplier {
         if (pendingState.lease(grant.id()) != null) {
             return failed(Failure.LEASE_EXISTS);
         }
-        pendingState.leases().grant(grant.id(), grant.ttl().toMillis(), pendingState.index());
+        pendingState
+                .leases()
+                .grant(grant.id(), grant.ttl().toMillis(), pendingState.index(), modules.ownerOfNewLease(false));
         return new CommandResult.LeaseGranted(pendingState.revision(), grant.id(), grant.ttl());
     }
 

@@ -1,7 +1,10 @@
 package io.althing.store;
 
+import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.User;
 import io.althing.store.auth.UserPermissions;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Authorizer;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -10,6 +13,7 @@ import io.althing.store.command.ModuleRejection;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.UnreadableDataException;
 import io.althing.store.encoding.KeyspaceId;
+import io.althing.store.keyspace.LeaseEntry;
 import io.althing.store.module.StateMachineModules;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +27,9 @@ final class ModuleApplier implements ModulePermissions {
     /// By number of the module.
     private final List<ModuleWorkspace> workspaces = new ArrayList<>();
 
+    /// The user of the command under way; empty if it has none, or if leases have no owners yet.
+    private String user = "";
+
     ModuleApplier(PendingState pendingState, StateMachineModules modules, FailureContainment containment) {
         this.containment = containment;
         this.pendingState = pendingState;
@@ -30,6 +37,27 @@ final class ModuleApplier implements ModulePermissions {
             var keyspace = pendingState.modules().get(i);
             workspaces.add(new ModuleWorkspace(modules.all().get(i), keyspace, pendingState, this));
         }
+    }
+
+    void beginCommand(Command command) {
+        Command asked = command instanceof Command.Audited audited ? audited.command() : command;
+        user = asked instanceof Command.Authenticated named && hasOwners() ? named.user() : "";
+    }
+
+    private boolean hasOwners() {
+        return pendingState.membership().featureLevel() >= FeatureLevel.BOUNDED_WORK;
+    }
+
+    /// Returns the owner of a lease that the command under way grants. Those of modules belong to root.
+    String ownerOfNewLease(boolean isOfModule) {
+        return isOfModule && hasOwners() ? User.ROOT : user;
+    }
+
+    /// Returns whether the user of the command under way may attach something to a lease.
+    boolean mayUse(long lease) {
+        return user.isEmpty()
+                || !pendingState.auth().isEnabled()
+                || authorizer().checkLease(Caller.of(user), lease) == null;
     }
 
     private ModuleWorkspace workspace(int module) {
@@ -83,7 +111,10 @@ final class ModuleApplier implements ModulePermissions {
 
     Authorizer authorizer() {
         return new Authorizer(
-                pendingState.auth(), lease -> pendingState.leases().keysOf(lease, KeyspaceId.CLIENTS), this);
+                pendingState.auth(),
+                lease -> pendingState.leases().keysOf(lease, KeyspaceId.CLIENTS),
+                id -> pendingState.lease(id) instanceof LeaseEntry lease ? lease.owner : "",
+                this);
     }
 
     @Override

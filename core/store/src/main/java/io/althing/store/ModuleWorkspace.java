@@ -57,7 +57,7 @@ final class ModuleWorkspace implements Workspace {
 
     @Override
     public boolean hasClientLease(long id) {
-        return pendingState.hasClientLease(id);
+        return pendingState.hasClientLease(id) && moduleApplier.mayUse(id);
     }
 
     @Override
@@ -129,7 +129,14 @@ final class ModuleWorkspace implements Workspace {
             throw new IllegalStateException("state machine module " + module.name() + " grants lease "
                     + Long.toHexString(id) + ", which exists");
         }
-        pendingState.leases().grantByModule(new LeaseEntry(id, ttl.toMillis(), pendingState.index(), isOfModule));
+        pendingState
+                .leases()
+                .grantByModule(new LeaseEntry(
+                        id,
+                        ttl.toMillis(),
+                        pendingState.index(),
+                        isOfModule,
+                        moduleApplier.ownerOfNewLease(isOfModule)));
     }
 
     @Override

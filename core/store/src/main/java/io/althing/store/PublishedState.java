@@ -50,7 +50,8 @@ record PublishedState(
         var cursor = leases.ascending(0);
         var all = new ArrayList<Store.Lease>();
         while (cursor.next()) {
-            all.add(new Store.Lease(cursor.entry().id, Duration.ofMillis(cursor.entry().ttlMillis)));
+            all.add(new Store.Lease(
+                    cursor.entry().id, Duration.ofMillis(cursor.entry().ttlMillis), cursor.entry().owner));
         }
         return all;
     }

@@ -267,7 +267,7 @@ public final class Store implements StoreView, AutoCloseable {
     @Override
     public @Nullable Lease lease(long id) {
         var entry = publishedState.leases().get(LeaseEntry.keyOf(id));
-        return entry == null ? null : new Lease(entry.id, Duration.ofMillis(entry.ttlMillis));
+        return entry == null ? null : new Lease(entry.id, Duration.ofMillis(entry.ttlMillis), entry.owner);
     }
 
     @Override
@@ -297,7 +297,11 @@ public final class Store implements StoreView, AutoCloseable {
 
     @Override
     public Authorizer authorizer() {
-        return Authorizer.of(auth(), this::leaseKeys, new PublishedPermissions(modules, this));
+        return Authorizer.of(
+                auth(),
+                this::leaseKeys,
+                id -> lease(id) instanceof Lease found ? found.owner() : "",
+                new PublishedPermissions(modules, this));
     }
 
     @Override
@@ -377,7 +381,12 @@ public final class Store implements StoreView, AutoCloseable {
     public record Applied(
             long term, long index, long revision, long stateHash, long timeMillis, byte[] configuration) {}
 
-    public record Lease(long id, Duration ttl) {
+    /// @param owner the user who granted it; empty if that is not known
+    public record Lease(long id, Duration ttl, String owner) {
+        public Lease(long id, Duration ttl) {
+            this(id, ttl, "");
+        }
+
         public static Lease ofSeconds(long id, long ttlSeconds) {
             return new Lease(id, Duration.ofSeconds(ttlSeconds));
         }

@@ -70,9 +70,10 @@ public final class StoreImporter {
     /// @param isOfModule see [StoreSnapshot#isOfModule]
     /// @param index the log index of the imported state
     public void lease(Store.Lease lease, boolean isOfModule, long index) {
-        byte[] row = new MetaRows.LeaseRow(lease.id(), lease.ttl().toMillis(), index, isOfModule).encode(scratch);
+        byte[] row = new MetaRows.LeaseRow(lease.id(), lease.ttl().toMillis(), index, isOfModule, lease.owner())
+                .encode(scratch);
         put(Column.META, MetaRows.leaseKey(lease.id()), row);
-        hash.addLease(lease.id(), lease.ttl().toMillis());
+        hash.addLease(lease.id(), lease.ttl().toMillis(), lease.owner());
     }
 
     /// Sets users and roles. Once.

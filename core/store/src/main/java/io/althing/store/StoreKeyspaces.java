@@ -71,7 +71,8 @@ final class StoreKeyspaces {
                         versionReader,
                         now.leases(),
                         now.attachments(),
-                        now.applied().revision(), now.authState().tokenKey());
+                        now.applied().revision(),
+                        now.authState().tokenKey());
             }
         }
         throw new IllegalArgumentException("keyspace " + module + " is not one of a state machine module");

@@ -126,7 +126,7 @@ final class StoreLoader {
         try (var cursor = engine.scan(Column.META, MetaRows.leasesFrom(), MetaRows.leasesTo())) {
             while (cursor.next()) {
                 var row = MetaRows.LeaseRow.decode(cursor.key(), cursor.value());
-                leases.add(new LeaseEntry(row.id(), row.ttlMillis(), row.grantIndex(), row.isOfModule()));
+                leases.add(new LeaseEntry(row.id(), row.ttlMillis(), row.grantIndex(), row.isOfModule(), row.owner()));
             }
         }
         return leases.build();

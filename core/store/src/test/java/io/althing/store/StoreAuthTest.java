@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.RangePermission.Access;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -189,6 +190,30 @@ class StoreAuthTest {
         assertThat(as("ann", new Command.RevokeLease(8))).isNull();
         assertThat(storeFixture.store.authorizer().checkLeaseKeys(Caller.of("ann"), 7))
                 .isEqualTo(Failure.PERMISSION_DENIED);
+    }
+
+    @Test
+    void aLeaseBelongsToTheUserWhoGrantedIt() {
+        storeFixture.apply(new Command.RaiseFeatureLevel(FeatureLevel.BOUNDED_WORK));
+        enable();
+        allow("ann", Access.READ_WRITE, range("a", "b"));
+        allow("bob", Access.READ_WRITE, range("b", "c"));
+        allow("both", Access.READ_WRITE, range("a", "c"));
+        assertThat(as("ann", Command.GrantLease.ofSeconds(7, 60))).isNull();
+        var putB = new Command.Put(Bytes.utf8("b"), Bytes.EMPTY, 7, false, false, false);
+        assertThat(as("bob", putB)).isEqualTo(Failure.PERMISSION_DENIED);
+        assertThat(as("bob", new Command.RevokeLease(7))).isEqualTo(Failure.PERMISSION_DENIED);
+
+        assertThat(as("ann", new Command.Put(Bytes.utf8("a"), Bytes.EMPTY, 7, false, false, false)))
+                .isNull();
+        assertThat(as("both", putB))
+                .as("a user who could delete all of it may share it")
+                .isNull();
+        storeFixture.store.close();
+        storeFixture.store = Store.open(storeFixture.home.open());
+        var authorizer = storeFixture.store.authorizer();
+        assertThat(authorizer.checkLeaseRenewal(Caller.of("ann"), 7, null)).isNull();
+        assertThat(authorizer.checkLeaseRenewal(Caller.of("bob"), 7, null)).isEqualTo(Failure.PERMISSION_DENIED);
     }
 
     @Test

@@ -69,6 +69,7 @@ final class PageTokens {
 
     private static byte[] derive(String purpose, Bytes secret, Bytes input) throws GeneralSecurityException {
         var parts = new ByteWriter(BLOCK_BYTES).writeText(purpose).writeBytes(secret);
-        return MessageDigest.getInstance("SHA-256").digest(parts.writeBytes(input).toByteArray());
+        return MessageDigest.getInstance("SHA-256")
+                .digest(parts.writeBytes(input).toByteArray());
     }
 }

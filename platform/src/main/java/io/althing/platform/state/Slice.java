@@ -1,9 +1,9 @@
 package io.althing.platform.state;
 
-import io.althing.store.data.Limit;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
+import io.althing.store.data.Limit;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
@@ -63,9 +63,7 @@ public record Slice<K, V>(Table<K, V> table, KeyRange range) {
     /// @throws IllegalArgumentException if it is not a token of this table
     public Slice<K, V> afterToken(KeyspaceView keys, String token) {
         try {
-            return token.isEmpty()
-                    ? this
-                    : after(table.keyOf(PageTokens.keyOf(token, keys.secret())));
+            return token.isEmpty() ? this : after(table.keyOf(PageTokens.keyOf(token, keys.secret())));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "the page token is not from this list: send the one of the last page, or none", e);

@@ -1,9 +1,5 @@
 package io.althing.platform.state;
 
-import io.althing.store.data.Bytes;
-import java.util.stream.IntStream;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import static io.althing.platform.Notes.BY_AUTHOR;
 import static io.althing.platform.Notes.NOTES;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,14 +12,18 @@ import io.althing.platform.Notes.Write;
 import io.althing.store.Store;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.data.Bytes;
 import io.althing.store.engine.MemoryDirectory;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModules;
 import io.althing.store.module.Workspace;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class TableTest {
@@ -143,14 +143,17 @@ class TableTest {
     @Test
     void aPageEndsAmongRowsThatTheCallerMayNotReadAndItsTokenNamesNone() {
         for (int from = 0; from < 25_000; from += 500) {
-            var names = IntStream.range(from, from + 500).mapToObj("hidden-%05d"::formatted).toList();
+            var names = IntStream.range(from, from + 500)
+                    .mapToObj("hidden-%05d"::formatted)
+                    .toList();
             act(keys -> names.forEach(name -> NOTES.put(keys, name, new Note("bob", ""))));
         }
         act(keys -> NOTES.put(keys, "mine", new Note("ann", "")));
         Predicate<Row<String, Note>> mayRead = row -> row.key().equals("mine");
 
         String first = NOTES.all().page(keys(), 5, mayRead).token();
-        String second = NOTES.all().afterToken(keys(), first).page(keys(), 5, mayRead).token();
+        String second =
+                NOTES.all().afterToken(keys(), first).page(keys(), 5, mayRead).token();
         Page<String, Note> last = NOTES.all().afterToken(keys(), second).page(keys(), 5, mayRead);
 
         assertThat(last.rows()).extracting(Row::key).containsExactly("mine");

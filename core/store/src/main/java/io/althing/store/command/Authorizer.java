@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether a caller is allowed a request. All branches of a transaction count, also those
-/// that are not executed. Anything that is not allowed is denied. The rules are etcd's.
+/// that are not executed. Anything that is not allowed is denied. The rules are etcd's, except that leases have owners.
 public final class Authorizer {
     /// For authentication that is off.
     public static final Authorizer ALLOW_ALL = forReads(AuthState.OFF);
@@ -24,24 +24,34 @@ public final class Authorizer {
     /// Clients' keys that are attached to a lease.
     private final LongFunction<List<Bytes>> leaseKeys;
 
+    private final LongFunction<String> leaseOwners;
     private final ModulePermissions modulePermissions;
 
     /// @param leaseKeys returns clients' keys that are attached to a lease
-    public Authorizer(AuthState authState, LongFunction<List<Bytes>> leaseKeys, ModulePermissions modulePermissions) {
+    /// @param leaseOwners returns the user who granted a lease; empty if that is not known
+    public Authorizer(
+            AuthState authState,
+            LongFunction<List<Bytes>> leaseKeys,
+            LongFunction<String> leaseOwners,
+            ModulePermissions modulePermissions) {
         this.authState = authState;
         this.leaseKeys = leaseKeys;
+        this.leaseOwners = leaseOwners;
         this.modulePermissions = modulePermissions;
     }
 
     /// The same, or [#ALLOW_ALL] if authentication is off.
     public static Authorizer of(
-            AuthState authState, LongFunction<List<Bytes>> leaseKeys, ModulePermissions modulePermissions) {
-        return authState.isEnabled() ? new Authorizer(authState, leaseKeys, modulePermissions) : ALLOW_ALL;
+            AuthState authState,
+            LongFunction<List<Bytes>> leaseKeys,
+            LongFunction<String> leaseOwners,
+            ModulePermissions modulePermissions) {
+        return authState.isEnabled() ? new Authorizer(authState, leaseKeys, leaseOwners, modulePermissions) : ALLOW_ALL;
     }
 
     /// For reads of clients' keys: they depend on users and roles only.
     public static Authorizer forReads(AuthState authState) {
-        return new Authorizer(authState, _ -> List.of(), ModulePermissions.NONE);
+        return new Authorizer(authState, _ -> List.of(), _ -> "", ModulePermissions.NONE);
     }
 
     /// Returns why a caller may not read the whole range; null if it may. The other checks return
@@ -62,25 +72,27 @@ public final class Authorizer {
 
     /// Checks an operation on clients' keys.
     public @Nullable Failure check(Caller caller, KeyOperation keyOperation) {
-        return authorize(caller, userPermissions -> allows(userPermissions, keyOperation));
+        return authorize(caller, userPermissions -> allows(caller, userPermissions, keyOperation));
     }
 
-    /// Checks a request that ends a lease or attaches a key to it.
+    /// Checks a request that ends a lease or attaches something to it. Its owner may do that. Another user may
+    /// once something is attached, if it may write all of that: it could delete it anyway.
     public @Nullable Failure checkLease(Caller caller, long leaseId) {
-        return authorize(caller, userPermissions -> allowsLease(userPermissions, leaseId));
+        return authorize(caller, userPermissions -> allowsLease(caller, userPermissions, leaseId));
     }
 
     /// Checks the renewal of a lease. The owner may renew it; others need permission to write
     /// everything that is attached to it.
     ///
-    /// @param user the owner; null if it is not known
+    /// @param user the owner of a lease for which the store knows none; null if it is not known
     public @Nullable Failure checkLeaseRenewal(Caller caller, long leaseId, @Nullable String user) {
         boolean isOwn = user != null && user.equals(caller.user());
         return authorize(
                 caller,
                 userPermissions -> userPermissions.isRoot()
                         || isOwn
-                        || (user == null || !namesOf(leaseId).isEmpty()) && allowsLease(userPermissions, leaseId));
+                        || (user == null || !namesOf(leaseId).isEmpty())
+                                && allowsLease(caller, userPermissions, leaseId));
     }
 
     /// Checks a request for clients' keys that are attached to a lease.
@@ -180,11 +192,11 @@ public final class Authorizer {
         return isAllowed ? null : Failure.PERMISSION_DENIED;
     }
 
-    private boolean allows(UserPermissions userPermissions, KeyOperation keyOperation) {
+    private boolean allows(Caller caller, UserPermissions userPermissions, KeyOperation keyOperation) {
         return userPermissions.isRoot()
                 || switch (keyOperation) {
                     case RangeQuery query -> userPermissions.mayRead(query.range());
-                    case Command.Put put -> allowsPut(userPermissions, put);
+                    case Command.Put put -> allowsPut(caller, userPermissions, put);
                     case Command.DeleteRange delete ->
                         userPermissions.mayWrite(delete.range())
                                 && (!delete.returnPrevious() || userPermissions.mayRead(delete.range()));
@@ -192,22 +204,29 @@ public final class Authorizer {
                         transaction.keyConditions().stream()
                                         .map(KeyCondition::range)
                                         .allMatch(userPermissions::mayRead)
-                                && transaction.success().stream().allMatch(each -> allows(userPermissions, each))
-                                && transaction.failure().stream().allMatch(each -> allows(userPermissions, each));
+                                && transaction.success().stream()
+                                        .allMatch(each -> allows(caller, userPermissions, each))
+                                && transaction.failure().stream()
+                                        .allMatch(each -> allows(caller, userPermissions, each));
                 };
     }
 
     /// A caller that attaches a key to a lease is also allowed to end it, with all its keys.
-    private boolean allowsPut(UserPermissions userPermissions, Command.Put put) {
+    private boolean allowsPut(Caller caller, UserPermissions userPermissions, Command.Put put) {
         KeyRange key = KeyRange.single(put.key());
         return userPermissions.mayWrite(key)
                 && (!put.returnPrevious() || userPermissions.mayRead(key))
-                && (put.lease() == 0 || allowsLease(userPermissions, put.lease()));
+                && (put.lease() == 0 || allowsLease(caller, userPermissions, put.lease()));
     }
 
-    private boolean allowsLease(UserPermissions userPermissions, long leaseId) {
-        return userPermissions.isRoot()
-                || namesOf(leaseId).stream().allMatch(name -> userPermissions.mayWrite(KeyRange.single(name)));
+    private boolean allowsLease(Caller caller, UserPermissions userPermissions, long leaseId) {
+        String owner = leaseOwners.apply(leaseId);
+        if (userPermissions.isRoot() || owner.equals(caller.user())) {
+            return true;
+        }
+        List<Bytes> names = namesOf(leaseId);
+        return (owner.isEmpty() || !names.isEmpty())
+                && names.stream().allMatch(name -> userPermissions.mayWrite(KeyRange.single(name)));
     }
 
     /// Clients' keys that are attached to a lease, and the names that modules have for it.

@@ -54,18 +54,21 @@ public final class MetaRows {
 
     /// @param grantIndex log index of the entry that granted it
     /// @param isOfModule whether a state machine module granted it for itself
-    public record LeaseRow(long id, long ttlMillis, long grantIndex, boolean isOfModule) {
+    /// @param owner empty for none
+    public record LeaseRow(long id, long ttlMillis, long grantIndex, boolean isOfModule, String owner) {
         public byte[] encode(ByteWriter scratch) {
-            return scratch.clear()
-                    .writeVarint(ttlMillis)
-                    .writeVarint(grantIndex)
-                    .writeByte(Flags.of(isOfModule))
-                    .toByteArray();
+            scratch.clear().writeVarint(ttlMillis).writeVarint(grantIndex).writeByte(Flags.of(isOfModule));
+            return (owner.isEmpty() ? scratch : scratch.writeText(owner)).toByteArray();
         }
 
         public static LeaseRow decode(byte[] key, byte[] row) {
             var in = new ByteReader(row);
-            return new LeaseRow(idOf(key), in.readVarint(), in.readVarint(), Flags.has(in.readByte(), 0));
+            return new LeaseRow(
+                    idOf(key),
+                    in.readVarint(),
+                    in.readVarint(),
+                    Flags.has(in.readByte(), 0),
+                    in.remaining() > 0 ? in.readText() : "");
         }
     }
 

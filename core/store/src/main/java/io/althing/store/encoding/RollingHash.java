@@ -4,6 +4,7 @@ import io.althing.store.watch.KeyChange;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 
 /// A rolling 64-bit hash over all changes of the state: after any difference two members have
 /// different hashes, with high probability. Not a protection against forgery.
@@ -50,9 +51,12 @@ public final class RollingHash {
         add(keyspace);
     }
 
-    public void addLease(long id, long ttlMillis) {
+    public void addLease(long id, long ttlMillis, String owner) {
         add(id);
         add(ttlMillis);
+        if (!owner.isEmpty()) {
+            add(owner.getBytes(StandardCharsets.UTF_8));
+        }
     }
 
     public void add(KeyChange keyChange) {

@@ -14,12 +14,16 @@ public final class LeaseEntry extends TreeEntry {
     /// Whether a state machine module granted it for itself.
     public final boolean isOfModule;
 
-    public LeaseEntry(long id, long ttlMillis, long grantIndex, boolean isOfModule) {
+    /// The user who granted it; empty if it was granted without a user, or before feature level 2.
+    public final String owner;
+
+    public LeaseEntry(long id, long ttlMillis, long grantIndex, boolean isOfModule, String owner) {
         super(keyOf(id));
         this.id = id;
         this.ttlMillis = ttlMillis;
         this.grantIndex = grantIndex;
         this.isOfModule = isOfModule;
+        this.owner = owner;
     }
 
     public static byte[] keyOf(long id) {

@@ -60,8 +60,8 @@ public final class PendingLeases {
     }
 
     /// Grants a lease that a client has requested.
-    public void grant(long id, long ttlMillis, long index) {
-        grant(new LeaseEntry(id, ttlMillis, index, false), false);
+    public void grant(long id, long ttlMillis, long index, String owner) {
+        grant(new LeaseEntry(id, ttlMillis, index, false, owner), false);
     }
 
     /// Grants a lease in the course of a request to a state machine module.
@@ -107,9 +107,10 @@ public final class PendingLeases {
                 out.delete(Column.META, MetaRows.leaseKey(change.id));
                 hash.add(~change.id);
             } else {
-                var row = new MetaRows.LeaseRow(granted.id, granted.ttlMillis, granted.grantIndex, granted.isOfModule);
+                var row = new MetaRows.LeaseRow(
+                        granted.id, granted.ttlMillis, granted.grantIndex, granted.isOfModule, granted.owner);
                 out.put(Column.META, MetaRows.leaseKey(change.id), row.encode(scratch));
-                hash.addLease(change.id, granted.ttlMillis);
+                hash.addLease(change.id, granted.ttlMillis, granted.owner);
             }
             if (change.isByModule) {
                 changedByModules.add(change.id);

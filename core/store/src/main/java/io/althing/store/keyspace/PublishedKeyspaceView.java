@@ -16,7 +16,8 @@ public record PublishedKeyspaceView(
         VersionReader versionReader,
         Tree<LeaseEntry> leases,
         Tree<LeaseAttachment> attachments,
-        long revision, Bytes secret)
+        long revision,
+        Bytes secret)
         implements KeyspaceView {
     @Override
     public @Nullable KeyValue get(Bytes key) {

@@ -33,7 +33,8 @@ public interface KeyspaceView {
     boolean hasLease(long id);
 
     /// Whether this lease exists and requests may name it: for a lease that a module granted for
-    /// itself, such as a timer, they may not.
+    /// itself, such as a timer, they may not. At apply, they may not name another user's lease either: see
+    /// [io.althing.store.command.Authorizer#checkLease].
     boolean hasClientLease(long id);
 
     /// The keys of this keyspace that are attached to a lease, in order.

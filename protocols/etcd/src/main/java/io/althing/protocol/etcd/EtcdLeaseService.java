@@ -145,7 +145,11 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
                 GrpcErrors.throwIfFailed(store.authorizer().checkLeaseKeys(caller, lease.id()));
             }
             GrpcErrors.throwIfFailed(store.authorizer().checkAuthenticated(caller));
-            return NewerFields.leases(responses.header(store.revision()), store.leases());
+            var visible = store.leases().stream()
+                    .filter(lease -> !store.leaseKeys(lease.id()).isEmpty()
+                            || store.authorizer().checkLease(caller, lease.id()) == null)
+                    .toList();
+            return NewerFields.leases(responses.header(store.revision()), visible);
         });
     }
 }

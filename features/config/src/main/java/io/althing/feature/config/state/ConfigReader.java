@@ -280,7 +280,9 @@ public final class ConfigReader {
             List<String> names, String token, int limit, Predicate<NamespaceId> mayRead) {
         return names.size() > NAMES
                 ? new Page<>(List.of(), "")
-                : CURRENT.where(names.toArray()).afterToken(keys, token).page(keys, limit, row -> mayRead.test(row.key()));
+                : CURRENT.where(names.toArray())
+                        .afterToken(keys, token)
+                        .page(keys, limit, row -> mayRead.test(row.key()));
     }
 
     /// Returns a search for names in any case, for one thread.

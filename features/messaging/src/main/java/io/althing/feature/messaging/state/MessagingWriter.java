@@ -235,7 +235,8 @@ final class MessagingWriter {
     }
 
     private Taken take(Topic topic, Take take) {
-        if (take.lease() != 0 && !keys.hasClientLease(take.lease())) {
+        // The lease is that of the consumer's member, and no client chooses it.
+        if (take.lease() != 0 && !keys.hasLease(take.lease())) {
             throw MessagingRefusal.NO_SUCH_LEASE.because("the lease of the consumer has ended");
         }
         var group = topics.groupOrNew(take.group(), topic);

@@ -124,7 +124,7 @@ final class Registrations implements AutoCloseable {
             return CompletableFuture.completedFuture(null);
         }
         Registrant registrant = known == null ? begin(connection) : known;
-        return lease(registrant).thenCompose(lease -> replace(registrant, lease, caller, service, instances));
+        return lease(registrant, caller).thenCompose(lease -> replace(registrant, lease, caller, service, instances));
     }
 
     private CompletableFuture<Void> replace(
@@ -156,19 +156,19 @@ final class Registrations implements AutoCloseable {
     }
 
     /// The lease of a connection; another attempt if the last one failed.
-    private CompletableFuture<Long> lease(Registrant registrant) {
+    private CompletableFuture<Long> lease(Registrant registrant, Caller caller) {
         synchronized (registrant) {
             if (registrant.lease == null || registrant.lease.isCompletedExceptionally()) {
-                registrant.lease = grant();
+                registrant.lease = grant(caller);
             }
             return registrant.lease;
         }
     }
 
-    private CompletableFuture<Long> grant() {
+    private CompletableFuture<Long> grant(Caller caller) {
         var result = new CompletableFuture<Long>();
         Command.GrantLease grant = LeaseRules.grant(member, member.randomId(), TTL_SECONDS);
-        member.write(grant.onBehalfOf(RegistryWrites.MEMBER), outcome -> {
+        member.write(grant.onBehalfOf(caller), outcome -> {
             switch (outcome) {
                 case Outcome.Answered<CommandResult>(CommandResult.Failed(var _, var failure)) ->
                     result.completeExceptionally(GrpcErrors.of(failure));
