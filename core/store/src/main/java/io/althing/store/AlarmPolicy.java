@@ -60,7 +60,7 @@ final class AlarmPolicy {
         };
     }
 
-    private static boolean takesSpace(Command command) {
+    static boolean takesSpace(Command command) {
         return switch (command) {
             case Command.Put _, Command.GrantLease _ -> true;
             case Command.ModuleRequest moduleRequest -> moduleRequest.takesSpace();

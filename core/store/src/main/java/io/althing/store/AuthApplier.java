@@ -47,6 +47,18 @@ final class AuthApplier {
                 yield userRole == null ? Failure.ROLE_NOT_FOUND : done(authState.with(userRole.with(rangePermission)));
             }
             case AuthChange.RevokePermission revoke -> revokePermission(authState, revoke);
+            case AuthChange.LimitUser(var name, var change) -> {
+                User user = authState.user(name);
+                yield user == null
+                        ? Failure.USER_NOT_FOUND
+                        : done(authState.with(user.withLimits(user.limits().with(change))));
+            }
+            case AuthChange.LimitRole(var name, var change) -> {
+                UserRole role = authState.role(name);
+                yield role == null
+                        ? Failure.ROLE_NOT_FOUND
+                        : done(authState.with(role.withLimits(role.limits().with(change))));
+            }
         };
     }
 

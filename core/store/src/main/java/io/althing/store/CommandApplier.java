@@ -1,6 +1,8 @@
 package io.althing.store;
 
+import io.althing.store.account.StoredBytesLimit;
 import io.althing.store.cluster.AuditRecord;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -32,6 +34,7 @@ final class CommandApplier {
     private final ModuleApplier modules;
     private final BatchApplier batches;
     private final FailureContainment containment;
+    private final StoredBytesLimit storedBytes;
     private EntryResultBudget answers = new EntryResultBudget();
 
     CommandApplier(PendingState pendingState, StateMachineModules modules) {
@@ -40,6 +43,8 @@ final class CommandApplier {
         this.modules = new ModuleApplier(pendingState, modules, containment);
         this.batches = new BatchApplier(pendingState, this);
         this.transactions = new TransactionApplier(pendingState, this);
+        this.storedBytes =
+                new StoredBytesLimit(pendingState.accounts(), pendingState::savepoint, pendingState::liveBytes);
         this.auth = new AuthApplier(pendingState);
         this.members = new MembershipApplier(pendingState);
     }
@@ -61,7 +66,7 @@ final class CommandApplier {
             return failed(refusal);
         }
         answers.begin();
-        var commandResult = execute(command.unwrap());
+        var commandResult = execute(command);
         if (command instanceof Command.Audited audited && isDone(commandResult)) {
             recordAudit(audited);
         }
@@ -88,9 +93,21 @@ final class CommandApplier {
     }
 
     private CommandResult execute(Command command) {
-        var commandResult = change(command);
+        var commandResult = charged(command);
         pendingState.endCommand();
         return commandResult;
+    }
+
+    /// Applies a command whose keys are charged to its user, if it has one.
+    private CommandResult charged(Command command) {
+        if (!(command instanceof Command.Authenticated(var user, var _, var inner))
+                || !pendingState.auth().isEnabled()
+                || pendingState.membership().featureLevel() < FeatureLevel.BOUNDED_WORK) {
+            return command instanceof Command.Audited audited ? charged(audited.command()) : change(command.unwrap());
+        }
+        var result = storedBytes.apply(
+                pendingState.auth().permissions(user), AlarmPolicy.takesSpace(inner), () -> change(inner));
+        return result == null ? failed(Failure.STORED_BYTES_LIMIT) : result;
     }
 
     /// Applies a command, which may be one of a batch, without ending the revision.

@@ -137,7 +137,8 @@ final class IndexCheckpoint {
                 keys = keyspace.keys().ascending(0);
             }
             var entry = keys.entry();
-            return new IndexRecord(keyspace.number(), entry.withoutValue(), entry.valueBytes, entry.milestone);
+            return new IndexRecord(
+                    keyspace.number(), entry.withoutValue(), entry.valueBytes, entry.milestone, entry.account());
         }
     }
 }

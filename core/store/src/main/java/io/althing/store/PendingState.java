@@ -1,5 +1,6 @@
 package io.althing.store;
 
+import io.althing.store.account.PendingAccounts;
 import io.althing.store.auth.AuthState;
 import io.althing.store.cluster.AuditRecord;
 import io.althing.store.cluster.MemberAlarm;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingState {
     private final Engine engine;
     private final PendingLeases leases;
+    private final PendingAccounts accounts;
     private final PendingKeyspace clients;
     private final List<PendingKeyspace> modules;
     private final PendingSource source;
@@ -69,6 +71,7 @@ final class PendingState {
         var applied = start.applied();
         this.engine = engine;
         this.leases = new PendingLeases(start.leases(), start.attachments());
+        this.accounts = new PendingAccounts(start.accounts());
         this.clients = pending(start.clients(), versionReaders, applied.revision());
         this.modules = start.modules().stream()
                 .map(state -> pending(state, versionReaders, applied.revision()))
@@ -89,7 +92,7 @@ final class PendingState {
     }
 
     private PendingKeyspace pending(KeyspaceState start, IntFunction<VersionReader> versionReaders, long ofRevision) {
-        return new PendingKeyspace(start, versionReaders.apply(start.number()), leases, ofRevision);
+        return new PendingKeyspace(start, versionReaders.apply(start.number()), leases, accounts, ofRevision);
     }
 
     void beginEntry(long entryTerm, long entryIndex) {
@@ -152,6 +155,7 @@ final class PendingState {
     Runnable savepoint() {
         var savepoints = new ArrayList<Runnable>();
         savepoints.add(leases.savepoint());
+        savepoints.add(accounts.savepoint());
         savepoints.add(clients.savepoint());
         modules.forEach(module -> savepoints.add(module.savepoint()));
         return () -> savepoints.forEach(Runnable::run);
@@ -206,6 +210,16 @@ final class PendingState {
 
     long publishedRevision() {
         return clients.publishedRevision();
+    }
+
+    /// The bytes of current keys and values in all keyspaces.
+    long liveBytes() {
+        return clients.liveBytes()
+                + modules.stream().mapToLong(PendingKeyspace::liveBytes).sum();
+    }
+
+    PendingAccounts accounts() {
+        return accounts;
     }
 
     PendingLeases leases() {
@@ -328,6 +342,7 @@ final class PendingState {
                 publishedModules,
                 leases.publishLeases(),
                 leases.publishAttachments(),
+                accounts.publish(),
                 membershipState,
                 authState,
                 Collections.unmodifiableSortedSet(new TreeSet<>(memberAlarms)),

@@ -1,5 +1,6 @@
 package io.althing.store;
 
+import io.althing.store.account.AccountEntry;
 import io.althing.store.auth.AuthState;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.cluster.MembershipState;
@@ -21,6 +22,7 @@ record PublishedState(
         List<KeyspaceState> modules,
         Tree<LeaseEntry> leases,
         Tree<LeaseAttachment> attachments,
+        Tree<AccountEntry> accounts,
         MembershipState membershipState,
         AuthState authState,
         SortedSet<MemberAlarm> memberAlarms,

@@ -1,5 +1,6 @@
 package io.althing.store;
 
+import io.althing.store.account.AccountEntry;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.MemberAlarm;
@@ -26,7 +27,6 @@ import io.althing.store.keyspace.ResultSizeEstimator;
 import io.althing.store.module.ApplySupervisor;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModules;
-import io.althing.store.module.VersionCompactedException;
 import io.althing.store.watch.WatchHub;
 import java.time.Duration;
 import java.util.Collection;
@@ -327,13 +327,7 @@ public final class Store implements StoreView, AutoCloseable {
     /// Reads the keyspace of a state machine module that is not resident: reads a later state if
     /// compaction deletes a version meanwhile.
     public <T> T read(int module, Function<KeyspaceView, T> query) {
-        while (true) {
-            try {
-                return query.apply(keys(module));
-            } catch (VersionCompactedException _) {
-                // The next published state refers to later versions.
-            }
-        }
+        return keyspaces.read(module, query);
     }
 
     /// Leases that modules granted or ended since the last call; on the applying thread.
@@ -344,6 +338,11 @@ public final class Store implements StoreView, AutoCloseable {
     @Override
     public long liveBytes() {
         return publishedState.liveBytes();
+    }
+
+    @Override
+    public AccountEntry account(long account) {
+        return AccountEntry.find(publishedState.accounts(), account);
     }
 
     @Override

@@ -55,9 +55,14 @@ public final class StoreImporter {
 
     /// Adds a version in the keyspace of a state machine module, as for clients' keys.
     public void version(int keyspace, KeyValue pair, boolean isDelete) {
+        version(keyspace, pair, isDelete, 0);
+    }
+
+    /// Adds a version that is charged to a [io.althing.store.auth.User#account], or with 0 to none.
+    public void version(int keyspace, KeyValue pair, boolean isDelete, long account) {
         keyspaces
                 .computeIfAbsent(keyspace, number -> new KeyspaceImporter(number, hash, this::write))
-                .version(pair, isDelete);
+                .version(pair, isDelete, account);
     }
 
     private void write(int keyspace, KeyChange keyChange, int place, long milestone) {

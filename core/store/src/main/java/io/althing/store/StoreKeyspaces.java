@@ -10,9 +10,11 @@ import io.althing.store.keyspace.PublishedKeyspaceView;
 import io.althing.store.keyspace.VersionReader;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModules;
+import io.althing.store.module.VersionCompactedException;
 import io.althing.store.watch.WatchHub;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// The keyspaces of a store: clients' keys, and one for each state machine module.
@@ -103,5 +105,16 @@ final class StoreKeyspaces {
 
     void detachWatches() {
         all.values().forEach(keyspace -> keyspace.watches().detach(keyspace.history()));
+    }
+
+    /// See [Store#read(int, Function)].
+    <T> T read(int module, Function<KeyspaceView, T> query) {
+        while (true) {
+            try {
+                return query.apply(view(module));
+            } catch (VersionCompactedException _) {
+                // The next published state refers to later versions.
+            }
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.althing.store;
 
+import io.althing.store.account.PendingAccounts;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.data.ByteReader;
 import io.althing.store.data.StoreInvariant;
@@ -55,13 +56,15 @@ final class StoreLoader {
         removeDeleted(checkpoint);
         loadChanges(checkpoint + 1, state.revision());
         var attachments = new TreeEditor<LeaseAttachment>(Tree.empty());
+        var accounts = new PendingAccounts(Tree.empty());
         return new PublishedState(
-                clients.finish(attachments),
+                clients.finish(attachments, accounts),
                 modules.values().stream()
-                        .map(module -> module.finish(attachments))
+                        .map(module -> module.finish(attachments, accounts))
                         .toList(),
                 loadLeases(),
                 attachments.publish(),
+                accounts.publish(),
                 MembershipRows.load(engine),
                 AuthRows.load(engine),
                 loadAlarms(),

@@ -32,6 +32,11 @@ public final class StoreSnapshot implements AutoCloseable {
         void visit(KeyValue pair, boolean isDelete) throws IOException;
     }
 
+    /// Takes one version of a key with its [io.althing.store.auth.User#account], which is 0 for none.
+    public interface ChargedVisitor {
+        void visit(KeyValue pair, boolean isDelete, long account) throws IOException;
+    }
+
     /// Takes one record of the audit log.
     public interface AuditVisitor {
         /// @param record as [io.althing.store.cluster.AuditRecord#encode] gives it
@@ -138,6 +143,11 @@ public final class StoreSnapshot implements AutoCloseable {
 
     /// As before, for the keyspace of a state machine module.
     public void versions(int keyspace, Visitor visitor) throws IOException {
+        chargedVersions(keyspace, (pair, isDelete, _) -> visitor.visit(pair, isDelete));
+    }
+
+    /// As before, with the accounts that the versions are charged to.
+    public void chargedVersions(int keyspace, ChargedVisitor visitor) throws IOException {
         var rows = changes.get(keyspace);
         if (rows == null) {
             throw new IllegalArgumentException("there is no state machine module " + keyspace);
@@ -159,13 +169,15 @@ public final class StoreSnapshot implements AutoCloseable {
         show(visitor, revision, together);
     }
 
-    private static void show(Visitor visitor, long revision, TreeMap<Integer, byte[][]> together) throws IOException {
+    private static void show(ChargedVisitor visitor, long revision, TreeMap<Integer, byte[][]> together)
+            throws IOException {
         for (byte[][] change : together.values()) {
             var key = Bytes.wrap(change[0]);
             var head = ChangeRecord.decodeHead(change[1]);
             visitor.visit(
                     head.isDelete() ? head.withoutValue(key, revision) : head.pair(key, revision, change[1]),
-                    head.isDelete());
+                    head.isDelete(),
+                    head.account());
         }
         together.clear();
     }

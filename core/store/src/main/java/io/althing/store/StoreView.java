@@ -1,5 +1,6 @@
 package io.althing.store;
 
+import io.althing.store.account.AccountEntry;
 import io.althing.store.auth.AuthState;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.cluster.MembershipState;
@@ -40,6 +41,9 @@ public interface StoreView {
 
     /// The bytes of current keys and values in all keyspaces. Costs little.
     long liveBytes();
+
+    /// What is charged to the user with this [io.althing.store.auth.User#account].
+    AccountEntry account(long account);
 
     /// About how many bytes of keys and values the result of a write holds.
     long estimateResultBytes(KeyOperation keyOperation);

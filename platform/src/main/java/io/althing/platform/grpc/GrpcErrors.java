@@ -21,6 +21,9 @@ public final class GrpcErrors {
     /// The description of the error for a token that has expired, or that no member has issued.
     public static final String INVALID_TOKEN = "etcdserver: invalid auth token";
 
+    public static final String STORED_BYTES_LIMIT = "the user would store more than its limit stored-bytes: delete"
+            + " some of its data, or raise the limit with `ctl limit set`";
+
     public static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
 
     /// The description of [Failure#INTERNAL_ERROR].
@@ -125,6 +128,10 @@ public final class GrpcErrors {
             case FUTURE_REVISION ->
                 error(Status.OUT_OF_RANGE, "etcdserver: mvcc: required revision is a future revision");
             case NO_SPACE -> error(Status.RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded");
+            case STORED_BYTES_LIMIT ->
+                withReason(
+                        Status.RESOURCE_EXHAUSTED.withDescription(STORED_BYTES_LIMIT),
+                        Failure.STORED_BYTES_LIMIT.name());
             case CORRUPT -> error(Status.DATA_LOSS, "etcdserver: corrupt cluster");
             case UNAUTHENTICATED -> emptyUser();
             case PERMISSION_DENIED -> error(Status.PERMISSION_DENIED, "etcdserver: permission denied");

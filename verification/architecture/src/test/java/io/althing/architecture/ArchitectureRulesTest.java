@@ -52,6 +52,7 @@ class ArchitectureRulesTest {
         "io.althing.gossip",
         "io.althing.gossip.message..",
         "io.althing.store",
+        "io.althing.store.account..",
         "io.althing.store.auth..",
         "io.althing.store.cluster..",
         "io.althing.store.command..",

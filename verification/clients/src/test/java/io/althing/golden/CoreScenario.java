@@ -7,6 +7,8 @@ import io.althing.feature.consul.state.ConsulRequest;
 import io.althing.feature.consul.state.KvOperation;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.UserLimit;
+import io.althing.store.auth.UserLimits;
 import io.althing.store.cluster.AuditAction;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberAlarm;
@@ -107,6 +109,8 @@ record CoreScenario(Recording log) {
                         new AuthChange.GrantPermission("editor", permission(KeyRange.single(KEY))),
                         new AuthChange.RevokePermission("editor", KeyRange.single(KEY)),
                         new AuthChange.GrantRole("ada", "editor"),
+                        new AuthChange.LimitRole("editor", UserLimits.of(UserLimit.WATCHES, 100)),
+                        new AuthChange.LimitUser("ada", UserLimits.of(UserLimit.STORED_BYTES, 1 << 20)),
                         new AuthChange.AddUser("bob", ""),
                         new AuthChange.AddRole("guest"),
                         new AuthChange.GrantRole("bob", "guest"),

@@ -6,6 +6,7 @@ import io.althing.raft.RaftRole;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberRecord;
 import io.althing.store.cluster.MembershipState;
+import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.MembershipChange;
 import io.althing.store.command.ModuleRejection;
@@ -92,6 +93,11 @@ public final class FeatureGate {
                 }
                 yield refusal;
             }
+            case AuthChange.LimitUser _, AuthChange.LimitRole _
+            when membershipState.featureLevel() < FeatureLevel.BOUNDED_WORK ->
+                new ModuleRejection("limits need feature level " + FeatureLevel.BOUNDED_WORK + " and the cluster uses "
+                        + membershipState.featureLevel()
+                        + ": upgrade all members first, or raise their --feature-level-max");
             default -> null;
         };
     }

@@ -76,13 +76,19 @@ public final class AuthState {
 
     private UserPermissions gather(User user) {
         List<RangePermission> rangePermissions = new ArrayList<>();
+        UserLimits ofRoles = UserLimits.NONE;
         for (String each : user.roles()) {
             UserRole userRole = userRoles.get(each);
             if (userRole != null) {
                 rangePermissions.addAll(userRole.rangePermissions());
+                ofRoles = ofRoles.greatest(userRole.limits());
             }
         }
-        return new UserPermissions(user.roles().contains(UserRole.ROOT), rangePermissions);
+        return new UserPermissions(
+                user.roles().contains(UserRole.ROOT),
+                rangePermissions,
+                ofRoles.with(user.limits()),
+                User.account(user.name()));
     }
 
     public AuthState enabled(Bytes key) {

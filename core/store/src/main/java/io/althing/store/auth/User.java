@@ -1,5 +1,9 @@
 package io.althing.store.auth;
 
+import io.althing.store.data.ByteReader;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -7,12 +11,34 @@ import java.util.TreeSet;
 /// @param passwordHash empty for a user without a password, who authenticates by a certificate only
 /// @param passwordRevision the auth revision at which the password was set: tokens issued for an
 ///     earlier one are invalid
-public record User(String name, String passwordHash, long passwordRevision, SortedSet<String> roles) {
+/// @param limits its own, without those of its roles
+public record User(
+        String name, String passwordHash, long passwordRevision, SortedSet<String> roles, UserLimits limits) {
     /// The user that must exist before authentication can be enabled.
     public static final String ROOT = "root";
 
     public User {
         roles = Collections.unmodifiableSortedSet(new TreeSet<>(roles));
+    }
+
+    /// A user without limits of its own.
+    public User(String name, String passwordHash, long passwordRevision, SortedSet<String> roles) {
+        this(name, passwordHash, passwordRevision, roles, UserLimits.NONE);
+    }
+
+    /// Returns the number with which the store marks the keys that are charged to the user of this name;
+    /// never 0. It is a hash of the name, so it has a fixed length and needs no table.
+    public static long account(String name) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
+            return new ByteReader(digest).readLong() | 1;
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java has SHA-256", e);
+        }
+    }
+
+    public User withLimits(UserLimits next) {
+        return new User(name, passwordHash, passwordRevision, roles, next);
     }
 
     public boolean hasPassword() {
@@ -22,16 +48,16 @@ public record User(String name, String passwordHash, long passwordRevision, Sort
     public User withRole(String role) {
         TreeSet<String> more = new TreeSet<>(roles);
         more.add(role);
-        return new User(name, passwordHash, passwordRevision, more);
+        return new User(name, passwordHash, passwordRevision, more, limits);
     }
 
     public User withoutRole(String role) {
         TreeSet<String> fewer = new TreeSet<>(roles);
         fewer.remove(role);
-        return new User(name, passwordHash, passwordRevision, fewer);
+        return new User(name, passwordHash, passwordRevision, fewer, limits);
     }
 
     public User withPassword(String hash, long revision) {
-        return new User(name, hash, revision, roles);
+        return new User(name, hash, revision, roles, limits);
     }
 }

@@ -3,15 +3,19 @@ package io.althing.store.auth;
 import io.althing.store.data.KeyRange;
 import java.util.List;
 
-/// The permissions of one user, from all its roles.
+/// The permissions and limits of one user, from all its roles.
 public final class UserPermissions {
-    static final UserPermissions NONE = new UserPermissions(false, List.of());
+    static final UserPermissions NONE = new UserPermissions(false, List.of(), UserLimits.NONE, 0);
 
     private final boolean isRoot;
     private final KeyRangeSet reads;
     private final KeyRangeSet writes;
+    private final UserLimits limits;
+    private final long account;
 
-    UserPermissions(boolean isRoot, List<RangePermission> rangePermissions) {
+    UserPermissions(boolean isRoot, List<RangePermission> rangePermissions, UserLimits limits, long account) {
+        this.limits = isRoot ? UserLimits.NONE : limits;
+        this.account = isRoot ? 0 : account;
         this.isRoot = isRoot;
         this.reads = new KeyRangeSet(rangePermissions.stream()
                 .filter(each -> each.access().includesRead())
@@ -25,6 +29,17 @@ public final class UserPermissions {
 
     public boolean isRoot() {
         return isRoot;
+    }
+
+    /// The limits in force: the user's own value, else the greatest that one of its roles sets. A user
+    /// with the role root has none.
+    public UserLimits limits() {
+        return limits;
+    }
+
+    /// See [User#account]; 0 for a user with the role root, as which controllers act, too.
+    public long account() {
+        return account;
     }
 
     /// Whether everything that this permission covers is allowed.

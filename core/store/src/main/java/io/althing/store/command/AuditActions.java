@@ -1,11 +1,13 @@
 package io.althing.store.command;
 
 import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.UserLimits;
 import io.althing.store.cluster.AuditAction;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.data.KeyRange;
 import java.util.List;
 import java.util.Locale;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /// Descriptions of changes of the cluster itself, for the audit log. Passwords, their hashes and
@@ -55,7 +57,17 @@ final class AuditActions {
             case AuthChange.GrantPermission(var role, var rangePermission) ->
                 new AuditAction("role.grant", role, access(rangePermission) + " " + range(rangePermission.range()));
             case AuthChange.RevokePermission(var role, var range) -> new AuditAction("role.revoke", role, range(range));
+            case AuthChange.LimitUser(var name, var change) -> new AuditAction("user.limit", name, limits(change));
+            case AuthChange.LimitRole(var name, var change) -> new AuditAction("role.limit", name, limits(change));
         };
+    }
+
+    private static String limits(UserLimits change) {
+        var parts = new StringJoiner(", ");
+        change.values()
+                .forEach((limit, value) -> parts.add(limit.label() + " "
+                        + (value == 0 ? "removed" : value == UserLimits.UNLIMITED ? "unlimited" : value.toString())));
+        return parts.toString();
     }
 
     private static @Nullable AuditAction of(MembershipChange command) {

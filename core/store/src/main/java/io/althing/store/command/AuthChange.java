@@ -1,6 +1,7 @@
 package io.althing.store.command;
 
 import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.UserLimits;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 
@@ -30,4 +31,10 @@ public sealed interface AuthChange extends Command {
     record GrantPermission(String role, RangePermission rangePermission) implements AuthChange {}
 
     record RevokePermission(String role, KeyRange range) implements AuthChange {}
+
+    /// Changes some limits of a user. Needs [io.althing.store.cluster.FeatureLevel#BOUNDED_WORK].
+    record LimitUser(String name, UserLimits change) implements AuthChange {}
+
+    /// Changes some limits of a role. Needs [io.althing.store.cluster.FeatureLevel#BOUNDED_WORK].
+    record LimitRole(String name, UserLimits change) implements AuthChange {}
 }

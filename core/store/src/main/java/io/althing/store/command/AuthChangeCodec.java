@@ -1,5 +1,6 @@
 package io.althing.store.command;
 
+import io.althing.store.auth.UserLimits;
 import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
 
@@ -16,6 +17,8 @@ final class AuthChangeCodec {
     private static final int DELETE_ROLE = 28;
     private static final int GRANT_PERMISSION = 29;
     private static final int REVOKE_PERMISSION = 30;
+    private static final int LIMIT_USER = 38;
+    private static final int LIMIT_ROLE = 39;
 
     private AuthChangeCodec() {}
 
@@ -38,6 +41,10 @@ final class AuthChangeCodec {
                 CommandFields.write(out.writeByte(GRANT_PERMISSION).writeText(role), rangePermission);
             case AuthChange.RevokePermission(var role, var range) ->
                 CommandFields.write(out.writeByte(REVOKE_PERMISSION).writeText(role), range);
+            case AuthChange.LimitUser(var name, var change) ->
+                change.write(out.writeByte(LIMIT_USER).writeText(name));
+            case AuthChange.LimitRole(var name, var change) ->
+                change.write(out.writeByte(LIMIT_ROLE).writeText(name));
         }
     }
 
@@ -54,6 +61,8 @@ final class AuthChangeCodec {
             case DELETE_ROLE -> new AuthChange.DeleteRole(in.readText());
             case GRANT_PERMISSION -> new AuthChange.GrantPermission(in.readText(), CommandFields.readPermission(in));
             case REVOKE_PERMISSION -> new AuthChange.RevokePermission(in.readText(), CommandFields.readRange(in));
+            case LIMIT_USER -> new AuthChange.LimitUser(in.readText(), UserLimits.read(in));
+            case LIMIT_ROLE -> new AuthChange.LimitRole(in.readText(), UserLimits.read(in));
             default -> throw new IllegalArgumentException("unknown kind of command: " + kind);
         };
     }

@@ -68,6 +68,8 @@ public sealed interface CommandResult {
         COMPACTED,
         FUTURE_REVISION,
         NO_SPACE,
+        /// The user would store more than its limit.
+        STORED_BYTES_LIMIT,
         CORRUPT,
         /// Authentication is on and the request has no user.
         UNAUTHENTICATED,

@@ -3,6 +3,7 @@ package io.althing.store.encoding;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
+import io.althing.store.auth.UserLimits;
 import io.althing.store.auth.UserRole;
 import io.althing.store.command.CommandFields;
 import io.althing.store.data.ByteReader;
@@ -99,7 +100,18 @@ public final class AuthRows {
         var out = new ByteWriter(128).writeText(user.passwordHash()).writeVarint(user.passwordRevision());
         out.writeVarint(user.roles().size());
         user.roles().forEach(out::writeText);
-        return out.toByteArray();
+        return withLimits(out, user.limits());
+    }
+
+    /// A row without limits is the same as at the first feature level.
+    private static byte[] withLimits(ByteWriter out, UserLimits limits) {
+        return (limits.isEmpty() ? out : limits.write(out)).toByteArray();
+    }
+
+    private static UserLimits limitsAtEnd(ByteReader in) {
+        var limits = in.remaining() == 0 ? UserLimits.NONE : UserLimits.read(in);
+        in.requireEnd();
+        return limits;
     }
 
     private static User decodeUser(String name, ByteReader in) {
@@ -110,8 +122,7 @@ public final class AuthRows {
         for (int i = 0; i < count; i++) {
             roles.add(in.readText());
         }
-        in.requireEnd();
-        return new User(name, hash, revision, roles);
+        return new User(name, hash, revision, roles, limitsAtEnd(in));
     }
 
     private static byte[] encode(UserRole userRole) {
@@ -119,7 +130,7 @@ public final class AuthRows {
         for (RangePermission rangePermission : userRole.rangePermissions()) {
             CommandFields.write(out, rangePermission);
         }
-        return out.toByteArray();
+        return withLimits(out, userRole.limits());
     }
 
     private static UserRole decodeRole(String name, ByteReader in) {
@@ -128,7 +139,6 @@ public final class AuthRows {
         for (int i = 0; i < count; i++) {
             rangePermissions.add(CommandFields.readPermission(in));
         }
-        in.requireEnd();
-        return new UserRole(name, rangePermissions);
+        return new UserRole(name, rangePermissions, limitsAtEnd(in));
     }
 }

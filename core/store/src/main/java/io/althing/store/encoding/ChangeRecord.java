@@ -5,6 +5,7 @@ import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
 import io.althing.store.data.UnreadableDataException;
+import io.althing.store.watch.KeyChange;
 import java.util.Arrays;
 
 /// A record of the changes column: one change of a key. First its place and references to other
@@ -16,6 +17,7 @@ import java.util.Arrays;
 /// @param previousRevision the key's version that this change superseded; 0 if there was none
 /// @param milestone the milestone before this one; 0 for none, and for versions that are no
 ///     milestones
+/// @param account the [io.althing.store.auth.User#account] that the pair is charged to; 0 for none
 /// @param stateBytes offset of the part that does not depend on compaction
 /// @param headBytes offset of the value
 public record ChangeRecord(
@@ -23,17 +25,19 @@ public record ChangeRecord(
         int subRevision,
         long previousRevision,
         long milestone,
+        long account,
         long createRevision,
         long version,
         long lease,
         int valueBytes,
         int stateBytes,
         int headBytes) {
-    /// No head is longer: a flag byte, two varints for sizes and six for longer numbers.
-    public static final int MAX_HEAD_BYTES = 1 + 2 * 5 + 6 * 10;
+    /// No head is longer: a flag byte, an account, two varints for sizes and six for longer numbers.
+    public static final int MAX_HEAD_BYTES = 1 + Long.BYTES + 2 * 5 + 6 * 10;
 
     private static final int PUT = 0;
     private static final int DELETE = 1;
+    private static final int CHARGED_PUT = 2;
 
     public static byte[] deletion(int place, long previousRevision, ByteWriter scratch) {
         return scratch.clear()
@@ -44,11 +48,15 @@ public record ChangeRecord(
     }
 
     /// Encodes a pair, with the caller's scratch buffer.
-    public static byte[] put(KeyValue pair, int place, long previousRevision, long milestone, ByteWriter scratch) {
-        return scratch.clear()
-                .writeByte(PUT)
-                .writeVarint(place)
-                .writeVarint(previousRevision)
+    public static byte[] put(KeyChange change, int place, long milestone, ByteWriter scratch) {
+        KeyValue pair = change.pair();
+        if (change.account() == 0) {
+            scratch.clear().writeByte(PUT);
+        } else {
+            scratch.clear().writeByte(CHARGED_PUT).writeLong(change.account());
+        }
+        return scratch.writeVarint(place)
+                .writeVarint(change.previousRevision())
                 .writeVarint(milestone)
                 .writeVarint(pair.createRevision())
                 .writeVarint(pair.version())
@@ -62,13 +70,14 @@ public record ChangeRecord(
     public static ChangeRecord decodeHead(byte[] record) {
         var in = new ByteReader(record);
         int kind = in.readByte();
-        if (kind != PUT && kind != DELETE) {
+        if (kind != PUT && kind != DELETE && kind != CHARGED_PUT) {
             throw new UnreadableDataException("unknown kind of change: " + kind);
         }
+        long account = kind == CHARGED_PUT ? in.readLong() : 0;
         int place = (int) in.readVarint();
         long previous = in.readVarint();
         if (kind == DELETE) {
-            return new ChangeRecord(true, place, previous, 0, 0, 0, 0, 0, in.position(), in.position());
+            return new ChangeRecord(true, place, previous, 0, 0, 0, 0, 0, 0, in.position(), in.position());
         }
         long milestone = in.readVarint();
         int stateBytes = in.position();
@@ -77,7 +86,17 @@ public record ChangeRecord(
         long lease = in.readVarint();
         int valueBytes = (int) in.readVarint();
         return new ChangeRecord(
-                false, place, previous, milestone, create, version, lease, valueBytes, stateBytes, in.position());
+                false,
+                place,
+                previous,
+                milestone,
+                account,
+                create,
+                version,
+                lease,
+                valueBytes,
+                stateBytes,
+                in.position());
     }
 
     /// The pair without its value.

@@ -22,7 +22,7 @@ public final class ChangeRows {
         long previous = keyChange.previousRevision();
         byte[] record = keyChange.isDelete()
                 ? ChangeRecord.deletion(place, previous, scratch)
-                : ChangeRecord.put(pair, place, previous, milestone, scratch);
+                : ChangeRecord.put(keyChange, place, milestone, scratch);
         out.put(Column.CHANGES, ChangeKey.of(keyspace, key, pair.modRevision()), record);
         if (keyspace == KeyspaceId.CLIENTS
                 && endsLife(keyChange.isDelete(), pair.createRevision(), pair.modRevision(), previous)) {

@@ -10,9 +10,13 @@ import java.util.Arrays;
 ///
 /// @param pair the pair without its value
 /// @param milestone the last milestone before this version
-public record IndexRecord(int keyspace, KeyValue pair, int valueBytes, long milestone) {
+/// @param account the [io.althing.store.auth.User#account] that the key is charged to; 0 for none
+public record IndexRecord(int keyspace, KeyValue pair, int valueBytes, long milestone, long account) {
     private static final int PAGE = 0;
     private static final int GONE = 1;
+
+    /// Precedes an account, in the place of the revision of creation, which is never 0.
+    private static final long CHARGED = 0;
 
     /// Returns the first possible key of the pages of a checkpoint.
     public static byte[] pagesFrom(long revision) {
@@ -48,9 +52,11 @@ public record IndexRecord(int keyspace, KeyValue pair, int valueBytes, long mile
     }
 
     public void write(ByteWriter out) {
-        out.writeByte(keyspace)
-                .writeBytes(pair.key())
-                .writeVarint(pair.createRevision())
+        out.writeByte(keyspace).writeBytes(pair.key());
+        if (account != 0) {
+            out.writeVarint(CHARGED).writeLong(account);
+        }
+        out.writeVarint(pair.createRevision())
                 .writeVarint(pair.modRevision())
                 .writeVarint(pair.version())
                 .writeVarint(pair.lease())
@@ -62,11 +68,20 @@ public record IndexRecord(int keyspace, KeyValue pair, int valueBytes, long mile
         int keyspace = in.readByte();
         var key = in.readBytes();
         long create = in.readVarint();
+        long account = 0;
+        if (create == CHARGED) {
+            account = in.readLong();
+            create = in.readVarint();
+        }
         long mod = in.readVarint();
         long version = in.readVarint();
         long lease = in.readVarint();
         int valueBytes = (int) in.readVarint();
         return new IndexRecord(
-                keyspace, new KeyValue(key, create, mod, version, Bytes.EMPTY, lease), valueBytes, in.readVarint());
+                keyspace,
+                new KeyValue(key, create, mod, version, Bytes.EMPTY, lease),
+                valueBytes,
+                in.readVarint(),
+                account);
     }
 }

@@ -67,5 +67,8 @@ public final class RollingHash {
         add(pair.createRevision());
         add(pair.version());
         add(pair.lease());
+        if (keyChange.account() != 0) {
+            add(keyChange.account());
+        }
     }
 }

@@ -25,7 +25,11 @@ public final class ChangeDeduplicator {
             var keyChange = all.get(i);
             var key = keyChange.pair().key();
             if (lastPosition.getOrDefault(key, -1) == i) {
-                kept.add(new KeyChange(keyChange.isDelete(), keyChange.pair(), firstPrevious.getOrDefault(key, 0L)));
+                kept.add(new KeyChange(
+                        keyChange.isDelete(),
+                        keyChange.pair(),
+                        firstPrevious.getOrDefault(key, 0L),
+                        keyChange.account()));
             }
         }
         return kept;

@@ -6,7 +6,7 @@ import io.althing.store.tree.TreeEntry;
 import org.jspecify.annotations.Nullable;
 
 /// A current key in the index of a keyspace: everything but its value, which is on disk.
-public sealed class KeyEntry extends TreeEntry permits ResidentKeyEntry {
+public sealed class KeyEntry extends TreeEntry permits KeyEntry.Charged, ResidentKeyEntry {
     /// One version in so many is a milestone, and each milestone knows the one before: a search for
     /// an old version of a key that is written all the time goes from one to the next.
     private static final int MILESTONE_EVERY = 64;
@@ -29,6 +29,20 @@ public sealed class KeyEntry extends TreeEntry permits ResidentKeyEntry {
         this.lease = bare.lease();
         this.valueBytes = valueBytes;
         this.milestone = milestone;
+    }
+
+    /// Returns an entry without its value.
+    ///
+    /// @param account see [#account]
+    static KeyEntry of(byte[] key, KeyValue bare, int valueBytes, long milestone, long account) {
+        return account == 0
+                ? new KeyEntry(key, bare, valueBytes, milestone)
+                : new Charged(key, bare, valueBytes, milestone, account);
+    }
+
+    /// The [io.althing.store.auth.User#account] that this key is charged to; 0 for none.
+    public long account() {
+        return 0;
     }
 
     /// Returns the last milestone before a version that follows `old` at a revision.
@@ -56,5 +70,21 @@ public sealed class KeyEntry extends TreeEntry permits ResidentKeyEntry {
     /// Returns the pair as far as it is in memory: with its value if the keyspace is resident.
     public KeyValue pairInMemory() {
         return withoutValue();
+    }
+
+    /// A current key that is charged to a user. A class of its own, so that other keys need no memory for
+    /// the account.
+    private static final class Charged extends KeyEntry {
+        private final long account;
+
+        Charged(byte[] key, KeyValue bare, int valueBytes, long milestone, long account) {
+            super(key, bare, valueBytes, milestone);
+            this.account = account;
+        }
+
+        @Override
+        public long account() {
+            return account;
+        }
     }
 }

@@ -42,7 +42,8 @@ public final class KeyspaceImporter {
     /// Adds a version; its revision is not below the one before.
     ///
     /// @param pair for a deletion the key and the revision only
-    public void version(KeyValue pair, boolean isDelete) {
+    /// @param account see [KeyEntry#account]
+    public void version(KeyValue pair, boolean isDelete, long account) {
         long at = pair.modRevision();
         StoreInvariant.check(at >= revision && at > 0, "versions come in the order of their revisions");
         if (at > revision) {
@@ -53,7 +54,7 @@ public final class KeyspaceImporter {
         var old = keys.get(key.array());
         var before = keyChanges.remove(key);
         long previous = before != null ? before.previousRevision() : old == null ? 0 : old.modRevision;
-        var keyChange = isDelete ? KeyChange.delete(key, at, previous) : new KeyChange(false, pair, previous);
+        var keyChange = isDelete ? KeyChange.delete(key, at, previous) : new KeyChange(false, pair, previous, account);
         keyChanges.put(key, keyChange);
         if (isDelete) {
             keys.remove(key.array());

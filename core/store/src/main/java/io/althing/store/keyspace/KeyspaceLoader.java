@@ -1,5 +1,6 @@
 package io.althing.store.keyspace;
 
+import io.althing.store.account.PendingAccounts;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
 import io.althing.store.encoding.ChangeRecord;
@@ -32,9 +33,10 @@ public final class KeyspaceLoader {
         if (isResident) {
             var pair = ChangeRows.pair(engine, number, bare.key(), bare.modRevision());
             // Compaction may have deleted a version that was superseded since: a later change follows.
-            checkpoint.add(new ResidentKeyEntry(pair == null ? bare : pair, copied.milestone()));
+            checkpoint.add(new ResidentKeyEntry(pair == null ? bare : pair, copied.milestone(), copied.account()));
         } else {
-            checkpoint.add(new KeyEntry(bare.key().array(), bare, copied.valueBytes(), copied.milestone()));
+            checkpoint.add(
+                    KeyEntry.of(bare.key().array(), bare, copied.valueBytes(), copied.milestone(), copied.account()));
         }
     }
 
@@ -65,21 +67,24 @@ public final class KeyspaceLoader {
         var old = change.createRevision() == revision ? null : keys().get(key);
         long milestone = KeyEntry.milestoneAfter(old, revision);
         if (isResident) {
-            keys().put(new ResidentKeyEntry(change.pair(Bytes.wrap(key), revision, record), milestone));
+            keys().put(new ResidentKeyEntry(
+                    change.pair(Bytes.wrap(key), revision, record), milestone, change.account()));
         } else {
             byte[] known = old == null ? key : old.key();
             KeyValue bare = change.withoutValue(Bytes.wrap(known), revision);
-            keys().put(new KeyEntry(known, bare, change.valueBytes(), milestone));
+            keys().put(KeyEntry.of(known, bare, change.valueBytes(), milestone, change.account()));
         }
     }
 
     /// @param attachments takes the keys that are attached to leases
-    public KeyspaceState finish(TreeEditor<LeaseAttachment> attachments) {
+    /// @param accounts takes the bytes of keys that are charged to users
+    public KeyspaceState finish(TreeEditor<LeaseAttachment> attachments, PendingAccounts accounts) {
         long liveBytes = 0;
         var cursor = keys().current().ascending(0);
         while (cursor.next()) {
             var entry = cursor.entry();
             liveBytes += entry.sizeBytes();
+            accounts.charge(entry.account(), entry.sizeBytes());
             if (entry.lease != 0) {
                 attachments.put(new LeaseAttachment(entry.lease, number, Bytes.wrap(entry.key())));
             }

@@ -1,5 +1,6 @@
 package io.althing.store.keyspace;
 
+import io.althing.store.account.PendingAccounts;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -28,6 +29,7 @@ public final class PendingKeyspace {
     private final boolean isResident;
     private final VersionReader versionReader;
     private final PendingLeases leases;
+    private final PendingAccounts accounts;
     private final TreeEditor<KeyEntry> keys;
 
     private KeyspaceState published;
@@ -40,11 +42,17 @@ public final class PendingKeyspace {
     private boolean hasDeletes;
 
     /// @param revision that `start` is of
-    public PendingKeyspace(KeyspaceState start, VersionReader versionReader, PendingLeases leases, long revision) {
+    public PendingKeyspace(
+            KeyspaceState start,
+            VersionReader versionReader,
+            PendingLeases leases,
+            PendingAccounts accounts,
+            long revision) {
         this.number = start.number();
         this.isResident = start.isResident();
         this.versionReader = versionReader;
         this.leases = leases;
+        this.accounts = accounts;
         this.keys = new TreeEditor<>(start.keys());
         this.published = start;
         this.publishedRevision = revision;
@@ -76,11 +84,15 @@ public final class PendingKeyspace {
         var pair = new KeyValue(key, create, at, versionAfter(old, at), value, lease);
         var entry = newEntry(old, pair);
         place.put(entry);
+        if (old != null) {
+            accounts.charge(old.account(), -old.sizeBytes());
+        }
+        accounts.charge(entry.account(), entry.sizeBytes());
         isPublished = false;
         liveBytes += entry.sizeBytes() - (old == null ? 0 : old.sizeBytes());
         moveLease(key, old == null ? 0 : old.lease, lease);
         hasRepeats |= old == null ? hasDeletes : old.modRevision == at;
-        current.add(new KeyChange(false, pair, old == null ? 0 : old.modRevision));
+        current.add(new KeyChange(false, pair, old == null ? 0 : old.modRevision, entry.account()));
     }
 
     /// etcd counts each put of a transaction; a module makes one version in one revision.
@@ -93,17 +105,19 @@ public final class PendingKeyspace {
 
     private KeyEntry newEntry(@Nullable KeyEntry old, KeyValue pair) {
         long milestone = KeyEntry.milestoneAfter(old, pair.modRevision());
+        long account = accounts.accountAfter(old == null ? 0 : old.account());
         if (isResident) {
-            return new ResidentKeyEntry(pair, milestone);
+            return new ResidentKeyEntry(pair, milestone, account);
         }
         byte[] key = old == null ? pair.key().array() : old.key();
-        return new KeyEntry(key, pair, pair.value().length(), milestone);
+        return KeyEntry.of(key, pair, pair.value().length(), milestone, account);
     }
 
     /// Deletes a key that exists.
     public void delete(KeyEntry old, long at) {
         var key = Bytes.wrap(old.key());
         keys.remove(old.key());
+        accounts.charge(old.account(), -old.sizeBytes());
         isPublished = false;
         liveBytes -= old.sizeBytes();
         moveLease(key, old.lease, 0);

@@ -9,11 +9,18 @@ import org.jspecify.annotations.Nullable;
 public final class KeyChange {
     private final KeyEvent plain;
     private final long previousRevision;
+    private final long account;
     private volatile @Nullable KeyEvent withPrevious;
 
     /// @param previousRevision the key's version that this change superseded; 0 if the key did not
     ///     exist
     public KeyChange(boolean isDelete, KeyValue pair, long previousRevision) {
+        this(isDelete, pair, previousRevision, 0);
+    }
+
+    /// @param account the [io.althing.store.auth.User#account] that the pair is charged to; 0 for none
+    public KeyChange(boolean isDelete, KeyValue pair, long previousRevision, long account) {
+        this.account = account;
         this.plain = new KeyEvent(isDelete, pair, null);
         this.previousRevision = previousRevision;
     }
@@ -33,6 +40,10 @@ public final class KeyChange {
 
     public long previousRevision() {
         return previousRevision;
+    }
+
+    public long account() {
+        return account;
     }
 
     KeyEvent event() {

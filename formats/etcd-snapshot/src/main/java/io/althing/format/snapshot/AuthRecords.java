@@ -8,7 +8,10 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.RangePermission.Access;
 import io.althing.store.auth.User;
+import io.althing.store.auth.UserLimits;
 import io.althing.store.auth.UserRole;
+import io.althing.store.data.ByteReader;
+import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import java.util.ArrayList;
@@ -19,6 +22,10 @@ import java.util.TreeSet;
 final class AuthRecords {
     private static final int USER_OPTIONS = 4;
     private static final int OPTIONS_NO_PASSWORD = 1;
+
+    // Only in Althing's snapshots: the first of a user or a role, the second of a pair. etcd ignores them.
+    private static final int LIMITS = 1001;
+    private static final int ACCOUNT = 1001;
 
     /// End of a range that reaches up to the last key.
     private static final ByteString UP_TO_THE_LAST = ByteString.copyFrom(new byte[1]);
@@ -36,7 +43,7 @@ final class AuthRecords {
                     OPTIONS_NO_PASSWORD, Field.newBuilder().addVarint(1).build());
         }
         var field = Field.newBuilder().addLengthDelimited(options.build().toByteString());
-        return out.setUnknownFields(UnknownFieldSet.newBuilder()
+        return out.setUnknownFields(fields(user.limits())
                         .addField(USER_OPTIONS, field.build())
                         .build())
                 .build()
@@ -50,7 +57,8 @@ final class AuthRecords {
                 user.getName().toStringUtf8(),
                 user.getPassword().toStringUtf8(),
                 authRevision,
-                new TreeSet<>(user.getRolesList()));
+                new TreeSet<>(user.getRolesList()),
+                limits(user.getUnknownFields()));
     }
 
     static byte[] encode(UserRole userRole) {
@@ -58,7 +66,41 @@ final class AuthRecords {
         for (RangePermission rangePermission : userRole.rangePermissions()) {
             out.addKeyPermission(encode(rangePermission));
         }
-        return out.build().toByteArray();
+        return out.setUnknownFields(fields(userRole.limits()).build()).build().toByteArray();
+    }
+
+    private static UnknownFieldSet.Builder fields(UserLimits limits) {
+        var fields = UnknownFieldSet.newBuilder();
+        if (!limits.isEmpty()) {
+            var encoded = ByteString.copyFrom(limits.write(new ByteWriter(64)).toByteArray());
+            fields.addField(
+                    LIMITS, Field.newBuilder().addLengthDelimited(encoded).build());
+        }
+        return fields;
+    }
+
+    private static UserLimits limits(UnknownFieldSet fields) throws InvalidProtocolBufferException {
+        var encoded = fields.getField(LIMITS).getLengthDelimitedList();
+        try {
+            return encoded.isEmpty()
+                    ? UserLimits.NONE
+                    : UserLimits.read(new ByteReader(encoded.getLast().toByteArray()));
+        } catch (IllegalArgumentException e) {
+            throw new InvalidProtocolBufferException("the limits of a user or role cannot be read", e);
+        }
+    }
+
+    /// Returns the field of a pair that is charged to a [User#account].
+    static UnknownFieldSet account(long account) {
+        return UnknownFieldSet.newBuilder()
+                .addField(ACCOUNT, Field.newBuilder().addFixed64(account).build())
+                .build();
+    }
+
+    /// Returns 0 for a pair that is charged to no user.
+    static long account(io.etcd.jetcd.api.KeyValue pair) {
+        var accounts = pair.getUnknownFields().getField(ACCOUNT).getFixed64List();
+        return accounts.isEmpty() ? 0 : accounts.getLast();
     }
 
     private static io.etcd.jetcd.api.Permission encode(RangePermission rangePermission) {
@@ -83,7 +125,7 @@ final class AuthRecords {
         for (var each : role.getKeyPermissionList()) {
             rangePermissions.add(permission(each));
         }
-        var sorted = new UserRole(role.getName().toStringUtf8(), List.of());
+        var sorted = new UserRole(role.getName().toStringUtf8(), List.of(), limits(role.getUnknownFields()));
         for (RangePermission rangePermission : rangePermissions) {
             sorted = sorted.with(rangePermission);
         }

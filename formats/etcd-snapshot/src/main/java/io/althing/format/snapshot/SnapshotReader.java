@@ -13,6 +13,7 @@ import io.althing.store.auth.UserRole;
 import io.althing.store.cluster.AuditRecord;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
+import io.althing.store.encoding.KeyspaceId;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -124,7 +125,7 @@ public final class SnapshotReader {
             lastRevision = Math.max(lastRevision, at.revision());
             // A restore with a bumped revision leaves an empty record.
             if (!record.getKey().isEmpty()) {
-                target.version(pair(at, record), at.isDelete());
+                target.version(KeyspaceId.CLIENTS, pair(at, record), at.isDelete(), AuthRecords.account(record));
             }
         }
     }
@@ -162,7 +163,7 @@ public final class SnapshotReader {
         while (boltCursor.next()) {
             var at = revisionKey(path, boltCursor.key());
             var record = io.etcd.jetcd.api.KeyValue.parseFrom(boltCursor.value());
-            target.version(number, pair(at, record), at.isDelete());
+            target.version(number, pair(at, record), at.isDelete(), AuthRecords.account(record));
         }
     }
 

@@ -7,6 +7,7 @@ import io.althing.store.auth.User;
 import io.althing.store.auth.UserRole;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.data.KeyValue;
+import io.althing.store.encoding.KeyspaceId;
 import io.etcd.jetcd.api.AlarmMember;
 import io.etcd.jetcd.api.AlarmType;
 import java.io.IOException;
@@ -73,7 +74,7 @@ public final class SnapshotWriter {
         }
     }
 
-    private static byte[] record(KeyValue pair) {
+    private static byte[] record(KeyValue pair, long account) {
         var record = io.etcd.jetcd.api.KeyValue.newBuilder().setKey(AuthRecords.bytes(pair.key()));
         if (pair.version() > 0) {
             record.setCreateRevision(pair.createRevision())
@@ -82,12 +83,15 @@ public final class SnapshotWriter {
                     .setValue(AuthRecords.bytes(pair.value()))
                     .setLease(pair.lease());
         }
+        if (account != 0) {
+            record.setUnknownFields(AuthRecords.account(account));
+        }
         return record.build().toByteArray();
     }
 
     /// Changes of one revision are numbered in the order in which they were made.
     private void keys() throws IOException {
-        storeSnapshot.versions(this::version);
+        storeSnapshot.chargedVersions(KeyspaceId.CLIENTS, this::version);
         // Readers take the revision from the last record. If no key of clients has it, an empty record
         // carries it, as after a restore with etcd's `--bump-revision`.
         long present = storeSnapshot.applied().revision();
@@ -96,11 +100,11 @@ public final class SnapshotWriter {
         }
     }
 
-    private void version(KeyValue pair, boolean isDelete) throws IOException {
+    private void version(KeyValue pair, boolean isDelete, long account) throws IOException {
         refuseIfCancelled();
         place = pair.modRevision() == revision ? place + 1 : 0;
         revision = pair.modRevision();
-        out.put(new RevisionKey(revision, place, isDelete).encode(), record(pair));
+        out.put(new RevisionKey(revision, place, isDelete).encode(), record(pair, account));
     }
 
     private void alarms() throws IOException {
@@ -141,7 +145,7 @@ public final class SnapshotWriter {
                 out.bucket(BucketNames.module(module));
                 out.put(BucketNames.FORMAT, BucketNames.number(BucketNames.MODULE_FORMAT));
                 revision = 0;
-                storeSnapshot.versions(module, this::version);
+                storeSnapshot.chargedVersions(module, this::version);
             }
         }
         revision = 0;

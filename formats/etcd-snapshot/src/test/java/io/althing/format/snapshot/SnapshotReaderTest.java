@@ -14,6 +14,10 @@ import io.althing.platform.feature.Features;
 import io.althing.store.Store;
 import io.althing.store.StoreImporter;
 import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.User;
+import io.althing.store.auth.UserLimit;
+import io.althing.store.auth.UserLimits;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
@@ -30,6 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
@@ -105,6 +110,29 @@ class SnapshotReaderTest {
                 new byte[] {1},
                 SnapshotReader.ReadProgress.NONE);
         return Store.open(engine, modules);
+    }
+
+    @Test
+    void limitsAndStoredBytesOfUsersAreRestored() throws IOException {
+        try (Store original = store()) {
+            apply(original, new Command.RaiseFeatureLevel(FeatureLevel.BOUNDED_WORK));
+            apply(original, new Command.ClearAlarm(new MemberAlarm(7, MemberAlarm.Kind.NO_SPACE)));
+            for (Command each : List.of(
+                    new AuthChange.GrantRole("certificate", "r"),
+                    new AuthChange.LimitRole("r", UserLimits.of(UserLimit.WATCHES, 7)),
+                    new AuthChange.LimitUser("certificate", UserLimits.of(UserLimit.STORED_BYTES, 99)))) {
+                apply(original, new Command.Authenticated("root", each));
+            }
+            apply(original, new Command.Authenticated("certificate", put("mine", "123", 0)));
+            original.publish();
+
+            try (Store copy = read(write(original))) {
+                assertThat(copy.auth().permissions("certificate").limits().values())
+                        .isEqualTo(Map.of(UserLimit.WATCHES, 7L, UserLimit.STORED_BYTES, 99L));
+                assertThat(copy.account(User.account("certificate")).storedBytes)
+                        .isEqualTo(7);
+            }
+        }
     }
 
     @Test

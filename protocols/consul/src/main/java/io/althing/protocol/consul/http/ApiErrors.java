@@ -55,6 +55,7 @@ final class ApiErrors {
     static ApiException of(Failure failure) {
         return switch (failure) {
             case UNAUTHENTICATED, PERMISSION_DENIED -> ApiException.permissionDenied();
+            case STORED_BYTES_LIMIT -> new ApiException(429, GrpcErrors.STORED_BYTES_LIMIT);
             case NO_SPACE -> new ApiException(500, "the database is full: delete data, or raise its quota");
             case INTERNAL_ERROR -> new ApiException(500, GrpcErrors.APPLY_FAILED);
             default -> new ApiException(500, "refused: " + failure);

@@ -93,8 +93,8 @@ final class WriteGroup {
 
     private static ZooKeeperError errorOf(CommandResult.Failure failure) {
         return switch (failure) {
-            case NO_SPACE -> ZooKeeperError.QUOTA_EXCEEDED;
             case INTERNAL_ERROR -> ZooKeeperError.SYSTEM_ERROR;
+            case NO_SPACE, STORED_BYTES_LIMIT -> ZooKeeperError.QUOTA_EXCEEDED;
             default -> ZooKeeperError.NO_AUTH;
         };
     }
