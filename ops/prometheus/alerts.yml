@@ -24,6 +24,18 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no leader"
           runbook: "Its log shows the requested votes, the refusals and their reasons. If only this member has no leader, it is isolated: see althing_peer_connected."
+      - alert: AlthingApplyStuck
+        expr: althing_apply_stuck{job=~"althing.*"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} is stuck and applies no writes"
+          runbook: "event=apply_stuck in its log names the command and the next step. If only this member is stuck, restart it."
+      - alert: AlthingCommandFailed
+        expr: increase(althing_apply_failures_total{job=~"althing.*"}[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }}: a command has failed because of a defect"
+          runbook: "Its changes were taken back, and the members have compared their states. Report the line event=apply_failed of the log."
       - alert: AlthingManyLeaderChanges
         expr: increase(etcd_server_leader_changes_seen_total{job=~"althing.*"}[15m]) > 3
         labels: {severity: warning}

@@ -56,6 +56,8 @@ function Alarms(props: { figures: Figures }) {
   const [selected, setSelected] = useState('');
   const up = (props.figures.get('althing_alarms') ?? []).filter((sample) => sample.value > 0);
   const plaintext = props.figures.get('althing_plaintext_listener') ?? [];
+  const failures = figure(props.figures, 'althing_apply_failures_total');
+  const failedIndex = figure(props.figures, 'althing_apply_last_failure_index');
   const quota = figure(props.figures, 'etcd_server_quota_backend_bytes');
   const used = figure(props.figures, 'etcd_mvcc_db_total_size_in_use_in_bytes');
   return (
@@ -77,6 +79,10 @@ function Alarms(props: { figures: Figures }) {
         <span class={used / quota > 0.8 ? 'warn' : 'quiet'}>
           {' '}{t('health.quota', { used: size(used), quota: size(quota), percent: ((100 * used) / quota).toFixed(1) })}
         </span>
+      )}
+      {figure(props.figures, 'althing_apply_stuck') > 0 && <p class="bad">{t('health.applyStuck')}</p>}
+      {failures > 0 && (
+        <p class="warn">{t('health.applyFailed', { count: count(failures), index: String(failedIndex) })}</p>
       )}
       {plaintext.length > 0 && (
         <p class="warn">{t('health.plaintext', { urls: plaintext.map(({ labels }) => labels['url']).join(', ') })}</p>

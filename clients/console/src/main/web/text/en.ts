@@ -203,6 +203,8 @@ export const en = {
   'health.state': 'State',
   'health.noAlarms': 'No alarms.',
   'health.alarm': 'Alarm {kind}.',
+  'health.applyStuck': 'This member is stuck and applies no writes. See event=apply_stuck in its log.',
+  'health.applyFailed': 'Failed or skipped commands: {count}, the last at index {index}. Report event=apply_failed.',
   'health.noSpace': 'The data exceeds its quota, so writes are refused. Delete keys, then disarm.',
   'health.corrupt': 'The data of a member differs from the others: replace the member, then disarm.',
   'disarm.title': 'Disarm {kind}?',

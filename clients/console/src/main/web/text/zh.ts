@@ -199,6 +199,8 @@ export const zh: Record<keyof typeof en, string> = {
   'health.state': '状态',
   'health.noAlarms': '没有告警。',
   'health.alarm': '告警 {kind}。',
+  'health.applyStuck': '该成员已卡住，不再应用写入。请查看其日志中的 event=apply_stuck。',
+  'health.applyFailed': '失败或被跳过的命令：{count} 条，最近一条位于索引 {index}。请报告日志中的 event=apply_failed。',
   'health.noSpace': '数据超出配额：拒绝写入。请先删除键，再解除告警。',
   'health.corrupt': '有成员与其他成员不一致：请先替换它，再解除告警。',
   'disarm.title': '解除告警 {kind}？',

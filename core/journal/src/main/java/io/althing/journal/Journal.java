@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A member's durable log. One thread appends, syncs, compacts and resets; [#read] may be called
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// older segments can be deleted whole.
 public final class Journal implements AutoCloseable {
     private final Disk disk;
+    private volatile UnaryOperator<LogEntry> readFilter = UnaryOperator.identity();
     private final Path directory;
     private final JournalOptions options;
     private final JournalState state;
@@ -181,6 +183,11 @@ public final class Journal implements AutoCloseable {
         }
     }
 
+    /// Lets [#read] pass each entry through a function from now on. The files do not change.
+    public void readThrough(UnaryOperator<LogEntry> filter) {
+        readFilter = filter;
+    }
+
     /// Reads entries from `fromIndex` on: at least one if there is one, then up to `maxBytes`.
     /// Empty if `fromIndex` is compacted or past the end. Safe from any thread; may miss what was
     /// appended after the call began.
@@ -215,7 +222,7 @@ public final class Journal implements AutoCloseable {
                 throw JournalRecovery.damaged(
                         location.journalSegment().path(), location.offset(), "an entry that was written is unreadable");
             }
-            entries.add(JournalState.entry(record));
+            entries.add(readFilter.apply(JournalState.entry(record)));
         }
         return entries;
     }

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param stateCheckInterval how often the members' states are compared; zero for never
 /// @param featureLevelMax the highest feature level that this member supports; see
 ///     [io.althing.store.cluster.FeatureLevel]
+/// @param skippedSteps what the operator has given up because it stops every member
 /// @param connectedMin how long a majority must have been connected before members are added or
 ///     removed; null to skip this check
 public record MemberOptions(
@@ -47,6 +48,7 @@ public record MemberOptions(
         StorageQuota storageQuota,
         Duration stateCheckInterval,
         int featureLevelMax,
+        List<ApplyStep> skippedSteps,
         @Nullable Duration connectedMin) {
     public MemberOptions {
         clientUrls = List.copyOf(clientUrls);

@@ -166,6 +166,7 @@ public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo boot
                 config.storageQuota(),
                 config.stateCheck(),
                 config.featureLevelMax(),
+                config.skippedSteps(),
                 config.isReconfigurationStrict() ? CONNECTED_MIN : null);
     }
 }

@@ -1,7 +1,10 @@
 package io.althing.server.config;
 
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Errors in the settings of a member, collected so that an operator sees all of them at once.
@@ -41,5 +44,20 @@ final class ConfigErrors {
         if (!all.isEmpty()) {
             throw new UsageException(String.join("\n", all));
         }
+    }
+
+    /// Parses the values of a setting, and leaves out those that are not valid.
+    ///
+    /// @param parser throws an [IllegalArgumentException] that says what is wrong
+    <T> List<T> parseEach(Setting setting, List<String> values, Function<String, T> parser) {
+        var parsed = new ArrayList<T>();
+        for (String value : values) {
+            try {
+                parsed.add(parser.apply(value));
+            } catch (IllegalArgumentException e) {
+                add("--" + setting.flag + ": " + e.getMessage());
+            }
+        }
+        return parsed;
     }
 }

@@ -1,5 +1,6 @@
 package io.althing.server.config;
 
+import io.althing.node.ApplyStep;
 import io.althing.node.StorageQuota;
 import io.althing.node.maintenance.CompactionPolicy;
 import io.althing.platform.authentication.JwtOptions;
@@ -52,6 +53,7 @@ public record ServerConfig(
         Duration slowApply,
         Duration stateCheck,
         int featureLevelMax,
+        List<ApplyStep> skippedSteps,
         Duration tokenLife,
         int bcryptCost,
         ClientListenerOptions clients,

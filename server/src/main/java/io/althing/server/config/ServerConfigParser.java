@@ -1,5 +1,6 @@
 package io.althing.server.config;
 
+import io.althing.node.ApplyStep;
 import io.althing.node.StorageQuota;
 import io.althing.node.environment.Peer;
 import io.althing.node.maintenance.CompactionPolicy;
@@ -98,6 +99,7 @@ public final class ServerConfigParser {
                 duration(Setting.WARNING_APPLY_DURATION, Duration.ZERO),
                 duration(Setting.CORRUPT_CHECK_TIME, Duration.ZERO),
                 (int) number(Setting.FEATURE_LEVEL_MAX, FeatureLevel.FIRST, FeatureLevel.NEWEST),
+                configErrors.parseEach(Setting.SKIP_COMMAND, list(Setting.SKIP_COMMAND), ApplyStep::parse),
                 Duration.ofSeconds(number(Setting.AUTH_TOKEN_TTL, 1, 1L << 31)),
                 (int) number(Setting.BCRYPT_COST, 4, 31),
                 clients(),

@@ -106,7 +106,7 @@ final class HttpPages {
         if (alarm.isPresent()) {
             reply.accept(healthPage("ALARM " + alarm.get()));
         } else if (has(request, "serializable", "true")) {
-            afterLocalRead(() -> reply.accept(healthPage("")));
+            afterLocalRead(() -> reply.accept(healthPage(applyFailure())));
         } else if (member.status().leaderId() == 0) {
             reply.accept(healthPage("RAFT NO LEADER"));
         } else {
@@ -174,7 +174,9 @@ final class HttpPages {
                     case "linearizable_read" -> readFailure;
                     // A restart does not help a member that waits for a quorum.
                     case "serializable_read" ->
-                        root.equals(LIVE) || member.isCaughtUp() ? "" : "this member has not caught up since its start";
+                        root.equals(LIVE) || member.isCaughtUp()
+                                ? applyFailure()
+                                : "this member has not caught up since its start";
                     case "data_corruption" ->
                         member.store().alarms().stream()
                                 .filter(memberAlarm -> memberAlarm.kind() == MemberAlarm.Kind.CORRUPT)
@@ -185,6 +187,11 @@ final class HttpPages {
                     case "non_learner" -> member.status().isLearner() ? "this member is a learner" : "";
                     default -> "";
                 });
+    }
+
+    /// A member whose apply thread is stuck still serves reads, of a state that grows old.
+    private String applyFailure() {
+        return member.metrics().applyHealth.isStuck ? "the apply thread is stuck: see event=apply_stuck" : "";
     }
 
     /// Continues once the member has responded to a read, so that the probe of a member that hangs

@@ -2,6 +2,7 @@ package io.althing.server.telemetry;
 
 import io.althing.node.Member;
 import io.althing.node.maintenance.DiskSpaceMonitor;
+import io.althing.node.metrics.ApplyHealth;
 import io.althing.node.metrics.ElectionMetrics;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.node.metrics.PeerTransferMetrics;
@@ -54,6 +55,7 @@ public final class AlthingMetrics implements MetricsSource {
     public void writeMetrics(PrometheusText out) {
         NodeMetrics nodeMetrics = member.metrics();
         member(out, member.status(), member.store());
+        apply(out, nodeMetrics.applyHealth);
         queues(out, nodeMetrics);
         budgets(out, nodeMetrics);
         writes(out, nodeMetrics);
@@ -62,6 +64,15 @@ public final class AlthingMetrics implements MetricsSource {
         copies(out, nodeMetrics.snapshotTransfers);
         watches(out, member.watches());
         process(out);
+    }
+
+    private static void apply(PrometheusText out, ApplyHealth health) {
+        out.counter("althing_apply_failures_total", "Commands that failed with an exception or were skipped.")
+                .sample(health.failures.get());
+        out.gauge("althing_apply_last_failure_index", "Log index of the last of them; 0 for none.")
+                .sample(health.lastFailureIndex);
+        out.gauge("althing_apply_stuck", "1 while the apply thread does not finish one step.")
+                .sample(health.isStuck ? 1 : 0);
     }
 
     private void member(PrometheusText out, Member.MemberStatus status, StoreView store) {

@@ -5,6 +5,7 @@ import io.althing.testkit.FreePorts;
 import io.althing.testkit.process.ClusterStart;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.process.ServerProgram;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,9 @@ public final class ProcessCluster implements Cluster {
 
     /// Additional JVM options of members, which override the default ones.
     public final List<String> jvmOptions = new ArrayList<>();
+
+    /// Additional entries of the class path of members.
+    public final List<String> plugins = new ArrayList<>();
 
     /// Additional environment variables of members.
     public final Map<String, String> environment = new HashMap<>();
@@ -114,6 +118,13 @@ public final class ProcessCluster implements Cluster {
         ProcessBuilder builder =
                 ServerProgram.shortLived(ServerProgram.ofProperty().serve(log(i), flags(i)));
         builder.command().addAll(builder.command().indexOf("-jar"), jvmOptions);
+        if (!plugins.isEmpty()) {
+            int at = builder.command().indexOf("-jar");
+            String jar = builder.command().get(at + 1);
+            builder.command().subList(at, at + 2).clear();
+            String classPath = jar + File.pathSeparator + String.join(File.pathSeparator, plugins);
+            builder.command().addAll(at, List.of("-cp", classPath, "io.althing.server.Main"));
+        }
         builder.environment().putAll(environment);
         processes[i] = builder.start();
     }

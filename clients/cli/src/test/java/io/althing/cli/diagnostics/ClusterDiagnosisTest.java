@@ -74,6 +74,14 @@ class ClusterDiagnosisTest {
     }
 
     @Test
+    void aCommandThatFailedOrHangsIsReported() {
+        String lag = "althing_apply_lag_entries 3";
+        String failed = "althing_apply_failures_total 2\nalthing_apply_last_failure_index 70";
+        assertOnly(Finding.Grade.WARNING, "apply", "2, the last at index 70", withMetrics(lag, failed));
+        assertOnly(Finding.Grade.FAILED, "apply", "stuck", withMetrics(lag, "althing_apply_stuck 1"));
+    }
+
+    @Test
     void aHealthyClusterHasNoFindings() {
         assertThat(findings(report(1), report(2), report(3))).allMatch(each -> each.grade() == Finding.Grade.OK);
     }

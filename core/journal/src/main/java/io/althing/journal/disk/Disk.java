@@ -1,6 +1,7 @@
 package io.althing.journal.disk;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -18,6 +19,12 @@ public interface Disk {
     }
 
     DiskFile open(Path file, Open how) throws IOException;
+
+    /// Maps a small file into memory, and creates it with zeros if needed. Changes outlive the process
+    /// without a system call, but not the machine. By default they are not kept at all.
+    default ByteBuffer map(Path file, int bytes) throws IOException {
+        return ByteBuffer.allocate(bytes);
+    }
 
     /// Creates the directory and its parents, readable by the owner only; durable when this
     /// returns. Does nothing if it exists.

@@ -65,6 +65,20 @@ public final class LocalDisk implements Disk {
     }
 
     @Override
+    public ByteBuffer map(Path file, int bytes) throws IOException {
+        if (!exists(file) || Files.size(file) < bytes) {
+            // A full disk must fail here, and not at the first change of the memory.
+            Files.deleteIfExists(file);
+            try (DiskFile zeros = open(file, Open.CREATE)) {
+                zeros.write(ByteBuffer.allocate(bytes), 0);
+            }
+        }
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            return channel.map(FileChannel.MapMode.READ_WRITE, 0, bytes);
+        }
+    }
+
+    @Override
     public void createDirectories(Path directory) throws IOException {
         if (Files.isDirectory(directory)) {
             rejectWorldWritable(directory);

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
@@ -24,6 +25,7 @@ import java.util.random.RandomGenerator;
 /// - `identity`: the ids of cluster, member and directory, and how the member joined the cluster
 /// - `journal/`: the log, unless it is in another expected
 /// - `store/`: the engine's files
+/// - `skipped-commands`, `applying`: see [SkippedCommands] and [ReplayTrail]
 /// - `damaged`: exists if the data must not be used any more, and says why; see [Quarantine]
 ///
 /// @param isNew whether the directory was initialized by this start
@@ -190,19 +192,24 @@ public record DataDirectory(
                     .append(String.join(" ", initialMember.peerUrls()))
                     .append('\n');
         }
-        Path temporary = root.resolve("identity.new");
+        replace(disk, root.resolve("identity"), text.toString());
+    }
+
+    /// Writes a file atomically and durably.
+    static void replace(Disk disk, Path file, String text) throws IOException {
+        Path temporary = file.resolveSibling(file.getFileName() + ".new");
         if (disk.exists(temporary)) {
             disk.delete(temporary);
         }
         try (DiskFile out = disk.open(temporary, Disk.Open.CREATE)) {
-            out.write(ByteBuffer.wrap(text.toString().getBytes(StandardCharsets.UTF_8)), 0);
+            out.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0);
             out.sync();
         }
-        disk.rename(temporary, root.resolve("identity"));
-        disk.syncDirectory(root);
+        disk.rename(temporary, file);
+        disk.syncDirectory(Objects.requireNonNull(file.getParent()));
     }
 
-    private static String read(Disk disk, Path file) throws IOException {
+    static String read(Disk disk, Path file) throws IOException {
         try (DiskFile in = disk.open(file, Disk.Open.READ)) {
             ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(in.size(), IDENTITY_BYTES_MAX));
             in.read(bytes, 0);

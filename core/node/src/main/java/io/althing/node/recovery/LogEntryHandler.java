@@ -6,7 +6,6 @@ import io.althing.raft.log.LogEntry;
 import io.althing.raft.membership.Configuration;
 import io.althing.store.Store;
 import io.althing.store.command.Command;
-import io.althing.store.command.CommandCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +17,7 @@ public final class LogEntryHandler {
     public static List<Command> decodeCommands(CommandBatch batch) {
         List<Command> commands = new ArrayList<>(batch.commands().size());
         for (ByteBuffer encoded : batch.commands()) {
-            commands.add(CommandCodec.decode(encoded));
+            commands.add(SkipMarks.decode(encoded));
         }
         return commands;
     }

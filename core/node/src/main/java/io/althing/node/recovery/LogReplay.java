@@ -6,6 +6,8 @@ import io.althing.store.Store;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.engine.Engine;
+import io.althing.store.module.ApplySupervisor;
+import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.StateMachineModules;
 import java.util.List;
 
@@ -36,7 +38,7 @@ public final class LogReplay implements AutoCloseable {
             case CONFIGURATION -> LogEntryHandler.applyConfiguration(store, logEntry);
             case COMMAND -> {
                 var batch = CommandBatch.decode(logEntry.payload());
-                apply(logEntry, batch.timeMillis(), LogEntryHandler.decodeCommands(batch));
+                apply(logEntry, batch, LogEntryHandler.decodeCommands(batch));
             }
         }
         unpublishedBytes += logEntry.sizeBytes();
@@ -45,9 +47,33 @@ public final class LogReplay implements AutoCloseable {
         }
     }
 
-    private List<CommandResult> apply(LogEntry logEntry, long timeMillis, List<Command> commands) {
-        // The members have reported these failures.
-        return store.apply(logEntry.term(), logEntry.index(), timeMillis, commands, (_, _) -> {});
+    private List<CommandResult> apply(LogEntry logEntry, CommandBatch batch, List<Command> commands) {
+        return store.apply(logEntry.term(), logEntry.index(), batch.timeMillis(), commands, new AsMembers(batch));
+    }
+
+    /// Skips what the members have skipped, and goes on after the failures that they have reported.
+    private static final class AsMembers implements ApplySupervisor {
+        private final CommandBatch batch;
+        private int position;
+
+        AsMembers(CommandBatch batch) {
+            this.batch = batch;
+        }
+
+        @Override
+        public void commandBegins(int next) {
+            position = next;
+        }
+
+        @Override
+        public void leaseEnds(StateMachineModule module, long lease, Runnable handler) {
+            if (!SkipMarks.has(batch.commands().get(position), module.number(), lease)) {
+                handler.run();
+            }
+        }
+
+        @Override
+        public void failed(String step, RuntimeException failure) {}
     }
 
     /// Applies the commands of the next entry up to the one that reaches `revision`; if one command
@@ -61,7 +87,7 @@ public final class LogReplay implements AutoCloseable {
             case COMMAND -> {
                 var batch = CommandBatch.decode(logEntry.payload());
                 List<Command> commands = LogEntryHandler.decodeCommands(batch);
-                List<CommandResult> commandResults = apply(logEntry, batch.timeMillis(), commands);
+                List<CommandResult> commandResults = apply(logEntry, batch, commands);
                 int reached = 0;
                 while (reached < commandResults.size()
                         && commandResults.get(reached).revision() < revision) {
@@ -71,7 +97,7 @@ public final class LogReplay implements AutoCloseable {
                     int wanted = commandResults.get(reached).revision() == revision ? reached + 1 : reached;
                     // Nothing of it is published yet, so a newly opened store does not have it.
                     store = Store.open(engine, modules);
-                    apply(logEntry, batch.timeMillis(), commands.subList(0, wanted));
+                    apply(logEntry, batch, commands.subList(0, wanted));
                     publish();
                     return true;
                 }

@@ -43,6 +43,11 @@ public final class QuorumLossRecovery implements AutoCloseable {
             logReplay = new LogReplay(engines.open(), modules);
             QuorumLossRecovery quorumLossRecovery = new QuorumLossRecovery(
                     directory, StartupRecovery.openJournal(disk, directory, options, logReplay.store()), logReplay);
+            SkippedCommands.open(
+                    disk,
+                    options,
+                    quorumLossRecovery.journal,
+                    logReplay.store().applied().index());
             quorumLossRecovery.replayJournal();
             return quorumLossRecovery;
         } catch (MemberStartException e) {

@@ -37,6 +37,22 @@ public record CommandBatch(long timeMillis, long origin, long incarnation, long 
         return out.array();
     }
 
+    /// Returns this batch with another command at a position.
+    public byte[] encodeWith(int position, ByteBuffer command) {
+        List<byte[]> all = new ArrayList<>();
+        for (int i = 0; i < commands.size(); i++) {
+            ByteBuffer each = i == position ? command : commands.get(i);
+            all.add(new byte[each.limit()]);
+            each.get(0, all.getLast());
+        }
+        return withTime(encode(origin, incarnation, batchId, all), timeMillis);
+    }
+
+    /// Tells this batch from others at the same index, in other terms or clusters.
+    public int check() {
+        return Long.hashCode(incarnation + batchId + timeMillis);
+    }
+
     /// Returns a copy of an encoded batch that has a time. The original stays as it is: the log may have it,
     /// from an earlier term.
     static byte[] withTime(byte[] payload, long millis) {

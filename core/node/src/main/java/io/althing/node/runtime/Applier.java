@@ -8,6 +8,8 @@ import io.althing.node.metrics.ApplyEvent;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.node.metrics.WriteLatencyMetrics;
 import io.althing.node.recovery.LogEntryHandler;
+import io.althing.node.recovery.SkipMarks;
+import io.althing.node.recovery.SkippedCommands;
 import io.althing.node.request.CommandBatch;
 import io.althing.node.request.OperationCounter;
 import io.althing.node.request.PendingBatch;
@@ -20,6 +22,7 @@ import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.MembershipChange;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import jdk.jfr.FlightRecorder;
@@ -69,6 +72,7 @@ final class Applier {
     private final NodeMetrics nodeMetrics;
     private final JournalSyncTimes syncs;
     private final ApplyMonitor monitor;
+    private final SkippedCommands skipped;
     private final BatchingQueue<Committed> batchingQueue;
     private final Runnable maintain = this::maintain;
     private final List<Reply> replies = new ArrayList<>();
@@ -81,7 +85,14 @@ final class Applier {
     private int unpublished;
     private boolean isMaintenanceScheduled;
 
-    Applier(Store store, WriteQueue writeQueue, Environment environment, JournalSyncTimes syncs, Listener listener) {
+    Applier(
+            Store store,
+            WriteQueue writeQueue,
+            Environment environment,
+            JournalSyncTimes syncs,
+            ApplyMonitor monitor,
+            SkippedCommands skipped,
+            Listener listener) {
         this.store = store;
         this.writeQueue = writeQueue;
         this.scheduler = environment.apply();
@@ -89,7 +100,8 @@ final class Applier {
         this.nodeMetrics = environment.metrics();
         this.listener = listener;
         this.syncs = syncs;
-        this.monitor = new ApplyMonitor(environment);
+        this.monitor = monitor;
+        this.skipped = skipped;
         this.batchingQueue = new BatchingQueue<>("apply", scheduler, environment, this::apply, this::publish);
         this.term = store.applied().term();
         this.index = store.applied().index();
@@ -118,7 +130,7 @@ final class Applier {
                 Configuration configuration = LogEntryHandler.applyConfiguration(store, logEntry);
                 notifications.add(() -> listener.configurationApplied(logEntry.index(), configuration));
             }
-            case COMMAND -> applyCommands(logEntry, committedNanos);
+            case COMMAND -> applyCommands(skipped.mark(logEntry), committedNanos);
         }
         nodeMetrics.applied(clock.nanoTime() - beganNanos);
         if (event != null) {
@@ -145,10 +157,8 @@ final class Applier {
 
     private void applyCommands(LogEntry logEntry, long committedNanos) {
         CommandBatch batch = CommandBatch.decode(logEntry.payload());
-        List<Command> commands = LogEntryHandler.decodeCommands(batch);
-        monitor.entryBegins(logEntry.index());
-        List<CommandResult> commandResults =
-                store.apply(logEntry.term(), logEntry.index(), batch.timeMillis(), commands, monitor);
+        List<Command> commands = new ArrayList<>(batch.commands().size());
+        List<CommandResult> commandResults = decodeAndApply(logEntry, batch, commands);
         listener.timeApplied(batch.timeMillis());
         for (int i = 0; i < commands.size(); i++) {
             notifyOf(logEntry, commands.get(i).unwrap(), commandResults.get(i));
@@ -161,6 +171,31 @@ final class Applier {
         if (own != null) {
             replies.add(new Reply(own, logEntry.index(), committedNanos, commandResults));
         }
+    }
+
+    /// @param commands receives the decoded commands
+    private List<CommandResult> decodeAndApply(LogEntry logEntry, CommandBatch batch, List<Command> commands) {
+        monitor.entryBegins(logEntry.index(), batch);
+        List<CommandResult> results;
+        try {
+            for (ByteBuffer encoded : batch.commands()) {
+                monitor.commandBegins(commands.size());
+                commands.add(SkipMarks.decode(encoded));
+            }
+            results = store.apply(logEntry.term(), logEntry.index(), batch.timeMillis(), commands, monitor);
+        } catch (RuntimeException | Error e) {
+            monitor.halts(e);
+            throw e;
+        }
+        monitor.workEnded();
+        for (int i = 0; i < results.size(); i++) {
+            if (SkipMarks.isCommandSkipped(batch.commands().get(i))) {
+                monitor.commandSkipped(i);
+                results.set(
+                        i, new CommandResult.Failed(results.get(i).revision(), CommandResult.Failure.INTERNAL_ERROR));
+            }
+        }
+        return results;
     }
 
     private void notifyOf(LogEntry logEntry, Command command, CommandResult commandResult) {
@@ -216,11 +251,13 @@ final class Applier {
             return;
         }
         long beganNanos = clock.nanoTime();
+        monitor.otherWorkBegins();
         store.publish();
         nodeMetrics.publish.observe(clock.nanoTime() - beganNanos);
         replies.forEach(this::answer);
         notifications.forEach(Runnable::run);
         listener.applied(term, index, replies.size(), unpublishedBytes);
+        monitor.workEnded();
         replies.clear();
         notifications.clear();
         unpublished = 0;
@@ -254,9 +291,11 @@ final class Applier {
 
     private void maintain() {
         isMaintenanceScheduled = false;
+        monitor.otherWorkBegins();
         if (unpublished == 0 && (store.compactStep() || store.isIndexCheckpointDue() && store.checkpointIndex())) {
             startMaintenance();
         }
+        monitor.workEnded();
     }
 
     /// Continues with another store at a later index; queued entries up to that index are skipped.

@@ -1,51 +1,149 @@
 package io.althing.node.runtime;
 
+import io.althing.node.ApplyStep;
 import io.althing.node.environment.Environment;
 import io.althing.node.metrics.ApplyHealth;
 import io.althing.node.metrics.LogThrottle;
+import io.althing.node.recovery.ReplayTrail;
+import io.althing.node.recovery.SkipMarks;
+import io.althing.node.request.CommandBatch;
 import io.althing.store.module.ApplySupervisor;
+import io.althing.store.module.StateMachineModule;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/// Knows which command the apply thread is at, and reports its failures.
+/// Knows which step the apply thread is at, and tells the operator about one that fails, stops the
+/// member or does not end. [#tick] runs on the core thread, and all else on the apply thread.
 final class ApplyMonitor implements ApplySupervisor {
     private static final System.Logger LOG = System.getLogger(ApplyMonitor.class.getName());
     private static final int FRAMES_MAX = 12;
 
+    /// A pause of the whole process counts as no longer than this.
+    private static final long TICK_NANOS_MAX = 1_000_000_000L;
+
     private final Environment environment;
     private final ApplyHealth health;
+    private final ReplayTrail trail;
+    private final long stuckAfterNanos;
     private final LogThrottle throttle = new LogThrottle();
-    private long index;
-    private int position;
 
-    ApplyMonitor(Environment environment) {
+    /// A new object for each command and for each other piece of work; null while there is none.
+    private final AtomicReference<@Nullable Object> work = new AtomicReference<>();
+
+    private volatile @Nullable ApplyStep endOfLease;
+    private ApplyStep command = new ApplyStep(0, 0, 0, 0, 0);
+    private List<ByteBuffer> encoded = List.of();
+    private @Nullable Throwable thrown;
+    private ApplyStep thrownIn = command;
+
+    // Of the last tick.
+    private @Nullable Object seenWork;
+    private @Nullable ApplyStep seenEndOfLease;
+    private long seenAtNanos;
+    private long busyNanos;
+
+    ApplyMonitor(Environment environment, ReplayTrail trail, long stuckAfterNanos) {
         this.environment = environment;
         this.health = environment.metrics().applyHealth;
+        this.trail = trail;
+        this.stuckAfterNanos = stuckAfterNanos;
+        if (trail.unfinished() instanceof ApplyStep step) {
+            advise("apply_interrupted", step, "the last run ended while it applied this command");
+            trail.ended();
+        }
     }
 
-    void entryBegins(long entryIndex) {
-        index = entryIndex;
+    void entryBegins(long index, CommandBatch batch) {
+        command = new ApplyStep(index, 0, batch.check(), 0, 0);
+        encoded = batch.commands();
     }
 
     @Override
-    public void commandBegins(int commandPosition) {
-        position = commandPosition;
+    public void commandBegins(int position) {
+        command = new ApplyStep(command.index(), position, command.check(), 0, 0);
+        work.setRelease(command);
+        trail.begins(command);
+    }
+
+    @Override
+    public void leaseEnds(StateMachineModule module, long lease, Runnable handler) {
+        ApplyStep step = command.endOfLease(module.number(), lease);
+        if (SkipMarks.has(encoded.get(step.position()), step.module(), lease)) {
+            skipped(step);
+            return;
+        }
+        ApplyStep outer = endOfLease;
+        endOfLease = step;
+        trail.begins(step);
+        try {
+            handler.run();
+        } catch (RuntimeException | Error e) {
+            thrownIn(step, e);
+            throw e;
+        } finally {
+            endOfLease = outer;
+            trail.begins(outer == null ? command : outer);
+        }
+    }
+
+    void commandSkipped(int position) {
+        skipped(new ApplyStep(command.index(), position, command.check(), 0, 0));
+    }
+
+    private void skipped(ApplyStep step) {
+        count();
+        LOG.log(Level.WARNING, "event=command_skipped " + placeOf(step) + " command=" + step);
+    }
+
+    /// Work begins that belongs to no command.
+    void otherWorkBegins() {
+        work.setRelease(new Object());
+    }
+
+    void workEnded() {
+        work.setRelease(null);
+        encoded = List.of();
+        trail.ended();
+    }
+
+    /// The entry ends with an exception, which stops the member.
+    void halts(Throwable failure) {
+        thrownIn(command, failure);
+        advise("apply_halted", thrownIn, "this command stops the member");
+        workEnded();
+    }
+
+    /// Remembers the innermost step that an exception has left.
+    private void thrownIn(ApplyStep step, Throwable failure) {
+        if (!failure.equals(thrown)) {
+            thrown = failure;
+            thrownIn = step;
+        }
     }
 
     @Override
     public void failed(String step, RuntimeException failure) {
-        health.lastFailureIndex = index;
-        health.failures.incrementAndGet();
+        count();
         String trace = traceOf(failure);
         int leftOut = throttle.admit(step + trace, environment.monotonicClock().nanoTime());
         if (leftOut >= 0) {
             LOG.log(
-                    System.Logger.Level.ERROR,
-                    "event=apply_failed index=" + index + " position=" + position + " step=\"" + step + "\" left_out="
-                            + leftOut + " exception=\"" + trace + "\" note=\"a defect in Althing or a plug-in; the"
-                            + " changes of this step were taken back, and the member goes on; report this line\"");
+                    Level.ERROR,
+                    "event=apply_failed " + placeOf(command) + " step=\"" + step + "\" left_out=" + leftOut
+                            + " exception=\"" + trace + "\" note=\"a defect in Althing or a plug-in; the changes of"
+                            + " this step were taken back, and the member goes on; report this line\"");
         }
-        environment.fatalErrorHandler().contained(step + " failed at index " + index, failure);
+        environment.fatalErrorHandler().contained(step + " failed at index " + command.index(), failure);
+    }
+
+    private void count() {
+        health.lastFailureIndex = command.index();
+        health.failures.incrementAndGet();
     }
 
     /// Leaves out the messages of exceptions, which may quote keys, values or passwords.
@@ -55,5 +153,43 @@ final class ApplyMonitor implements ApplySupervisor {
                 .map(frame -> " at " + frame)
                 .collect(Collectors.joining("", failure.getClass().getName(), ""));
         return failure.getCause() == null ? own : own + " caused by " + traceOf(failure.getCause());
+    }
+
+    void tick(long nowNanos) {
+        Object current = work.get();
+        ApplyStep lease = endOfLease;
+        busyNanos = current != null && current.equals(seenWork)
+                ? busyNanos + Math.min(nowNanos - seenAtNanos, TICK_NANOS_MAX)
+                : 0;
+        boolean isStuck = busyNanos >= stuckAfterNanos;
+        if (isStuck && !health.isStuck) {
+            if (current instanceof ApplyStep step) {
+                advise(
+                        "apply_stuck",
+                        lease != null && lease.equals(seenEndOfLease) ? lease : step,
+                        "this command does not end");
+            } else {
+                LOG.log(Level.ERROR, "event=apply_stuck note=\"a write to the store does not end; check the disk\"");
+            }
+        } else if (!isStuck && health.isStuck) {
+            LOG.log(Level.WARNING, "event=apply_continues note=\"do not skip the command\"");
+        }
+        health.isStuck = isStuck;
+        seenWork = current;
+        seenEndOfLease = lease;
+        seenAtNanos = nowNanos;
+    }
+
+    private static void advise(String event, ApplyStep step, String what) {
+        LOG.log(
+                Level.ERROR,
+                "event=" + event + " " + placeOf(step) + " note=\"" + what + "; if all members report the same after a"
+                        + " restart, kill them and start each with --skip-command=" + step + " which loses only "
+                        + (step.module() == 0 ? "this command" : "what one feature does at the end of one lease")
+                        + " (docs/operations.md)\"");
+    }
+
+    private static String placeOf(ApplyStep step) {
+        return "index=" + step.index() + " position=" + step.position();
     }
 }

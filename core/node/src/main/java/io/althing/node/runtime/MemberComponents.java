@@ -12,6 +12,8 @@ import io.althing.node.lease.LeaseManager;
 import io.althing.node.membership.ClusterMembership;
 import io.althing.node.membership.MemberReplacements;
 import io.althing.node.recovery.DataDirectory;
+import io.althing.node.recovery.ReplayTrail;
+import io.althing.node.recovery.SkippedCommands;
 import io.althing.node.recovery.StartupRecovery;
 import io.althing.node.request.ClusterClock;
 import io.althing.node.request.PendingBatch;
@@ -35,6 +37,7 @@ final class MemberComponents {
     private final Journal journal;
     private final JournalWriter journalWriter;
     private final Applier applier;
+    private final ApplyMonitor applyMonitor;
     private final SnapshotManager snapshotManager;
     private final RemovalShutdown removalShutdown;
     private final ElectionLogger elections;
@@ -68,6 +71,9 @@ final class MemberComponents {
         this.elections =
                 new ElectionLogger(options.name(), environment.monotonicClock(), environment.metrics().elections);
         long incarnation = environment.random().nextLong();
+        var skipped = SkippedCommands.open(
+                environment.disk(), options, journal, store.applied().index());
+        this.applyMonitor = newApplyMonitor();
         Raft raft = newRaft();
         WriteQueue writeQueue = newWriteQueue(incarnation);
         ReadIndexQueue readIndexQueue = new ReadIndexQueue(
@@ -98,7 +104,8 @@ final class MemberComponents {
                 environment, clusterMembership, options.electionTimeout().toNanos());
         this.periodicTasks =
                 new PeriodicTasks(raft, core, clusterMembership, member, journalWriter, environment, options);
-        this.applier = new Applier(store, writeQueue, environment, syncs, newAppliedEntryListener(storeFlusher));
+        this.applier = new Applier(
+                store, writeQueue, environment, syncs, applyMonitor, skipped, newAppliedEntryListener(storeFlusher));
         this.snapshotManager = newSnapshotManager(storeFlusher, incarnation);
         this.memberReplacements = new MemberReplacements(
                 this::store,
@@ -116,6 +123,11 @@ final class MemberComponents {
                 environment.random(),
                 StartupRecovery.recovered(journal, store),
                 environment.monotonicClock().nanoTime());
+    }
+
+    private ApplyMonitor newApplyMonitor() throws MemberStartException {
+        var trail = new ReplayTrail(environment.disk(), options.directory(), journal.lastIndex());
+        return new ApplyMonitor(environment, trail, options.requestTimeoutNanos());
     }
 
     private WriteQueue newWriteQueue(long incarnation) {
@@ -310,6 +322,7 @@ final class MemberComponents {
         @Override
         public void tick(long nowNanos) {
             periodicTasks.tick(nowNanos);
+            applyMonitor.tick(nowNanos);
         }
     }
 }

@@ -80,6 +80,7 @@ class ClusterMembershipTest {
                 StorageQuota.NONE,
                 Duration.ofSeconds(10),
                 FeatureLevel.NEWEST,
+                List.of(),
                 null);
         return new ClusterMembership(options, bootstrapInfo, new UUID(0, 1), network, refusal -> {});
     }

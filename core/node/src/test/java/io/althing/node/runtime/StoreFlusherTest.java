@@ -87,6 +87,7 @@ class StoreFlusherTest {
                 StorageQuota.NONE,
                 Duration.ZERO,
                 FeatureLevel.NEWEST,
+                List.of(),
                 null);
     }
 

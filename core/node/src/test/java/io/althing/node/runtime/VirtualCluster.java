@@ -2,6 +2,7 @@ package io.althing.node.runtime;
 
 import io.althing.journal.JournalOptions;
 import io.althing.journal.disk.LocalDisk;
+import io.althing.node.ApplyStep;
 import io.althing.node.BootstrapInfo;
 import io.althing.node.CorruptDataException;
 import io.althing.node.MemberOptions;
@@ -13,6 +14,7 @@ import io.althing.node.environment.FatalErrorHandler;
 import io.althing.node.environment.SerialScheduler;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.raft.membership.MemberId;
+import io.althing.store.Store;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -56,6 +58,12 @@ final class VirtualCluster {
     /// Of members that start from now on.
     StateMachineModules modules = StateMachineModules.NONE;
 
+    /// Of members that start from now on.
+    List<ApplyStep> skippedSteps = List.of();
+
+    /// Whether the test expects commands to fail with an exception.
+    boolean isFailureExpected;
+
     VirtualCluster(Path root, long seed, int members, long flushEntries) {
         this(root, seed, members, flushEntries, FeatureLevel.NEWEST);
     }
@@ -76,6 +84,11 @@ final class VirtualCluster {
     /// Starts an initial member, or restarts any member.
     void start(MemberId id) {
         start(id, BootstrapInfo.forNewCluster(initialMembers));
+    }
+
+    /// Gives an empty store the state that the initial members begin with.
+    void initialize(Store store) {
+        BootstrapInfo.forNewCluster(initialMembers).initializeStore(store);
     }
 
     /// Starts a member that was added.
@@ -127,6 +140,7 @@ final class VirtualCluster {
                 StorageQuota.NONE,
                 Duration.ofSeconds(10),
                 featureLevelMax,
+                skippedSteps,
                 connectedMin);
         try {
             running.put(id, new Running(MemberStartup.start(options, environment), memberRun));
@@ -167,6 +181,13 @@ final class VirtualCluster {
                 throw new AssertionError(reason, cause);
             }
             rejectedByPeers(reason);
+        }
+
+        @Override
+        public void contained(String reason, RuntimeException cause) {
+            if (!isFailureExpected) {
+                throw new AssertionError(reason, cause);
+            }
         }
 
         @Override

@@ -80,6 +80,7 @@ public final class SimCluster {
                 StorageQuota.NONE,
                 Duration.ofSeconds(5),
                 featureLevel,
+                List.of(),
                 // Connections break so often here that a longer delay would prevent most changes.
                 Duration.ZERO);
     }

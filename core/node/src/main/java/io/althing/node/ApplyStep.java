@@ -1,0 +1,46 @@
+package io.althing.node;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Names a command in the log, or what one state machine does when that command ends a lease. Its text
+/// is the value of `--skip-command`.
+///
+/// @param position of the command in its entry, from 0
+/// @param check derived from the entry, so that a mistyped step, or a step of another cluster, names
+///     nothing
+/// @param module the number of the state machine that handles the end of the lease; 0 for the whole
+///     command
+/// @param lease 0 for the whole command
+public record ApplyStep(long index, int position, int check, int module, long lease) {
+    private static final Pattern TEXT =
+            Pattern.compile("(\\d{1,18}):(\\d{1,9}):(\\p{XDigit}{1,8})(?::(\\d{1,3}):(\\p{XDigit}{1,16}))?");
+
+    /// @throws IllegalArgumentException if [#toString] does not return such a text
+    public static ApplyStep parse(String text) {
+        Matcher parts = TEXT.matcher(text);
+        if (!parts.matches()) {
+            throw new IllegalArgumentException(
+                    "\"" + text + "\" does not name a command: copy the value from the log of a member");
+        }
+        var command = new ApplyStep(
+                Long.parseLong(parts.group(1)),
+                Integer.parseInt(parts.group(2)),
+                Integer.parseUnsignedInt(parts.group(3), 16),
+                0,
+                0);
+        return parts.group(4) == null
+                ? command
+                : command.endOfLease(Integer.parseInt(parts.group(4)), Long.parseUnsignedLong(parts.group(5), 16));
+    }
+
+    public ApplyStep endOfLease(int inModule, long id) {
+        return new ApplyStep(index, position, check, inModule, id);
+    }
+
+    @Override
+    public String toString() {
+        String command = index + ":" + position + ":" + Integer.toHexString(check);
+        return module == 0 ? command : command + ":" + module + ":" + Long.toHexString(lease);
+    }
+}

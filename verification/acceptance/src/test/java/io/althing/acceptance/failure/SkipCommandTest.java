@@ -1,0 +1,123 @@
+package io.althing.acceptance.failure;
+
+import static io.althing.acceptance.failure.CrashTest.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.acceptance.ProcessCluster;
+import io.althing.platform.feature.Feature;
+import io.etcd.jetcd.Client;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The steps of `docs/operations.md` for a command that stops all members, with [HaltingFeature].
+class SkipCommandTest {
+    private static final int HALTED = 70;
+
+    @TempDir
+    Path root;
+
+    private ProcessCluster cluster(int members) throws Exception {
+        Path services = Files.createDirectories(root.resolve("plugin/META-INF/services"));
+        Files.writeString(services.resolve(Feature.class.getName()), HaltingFeature.class.getName());
+        URI classes = HaltingFeature.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI();
+        var cluster = new ProcessCluster(root, members);
+        cluster.plugins.addAll(
+                List.of(root.resolve("plugin").toString(), Path.of(classes).toString()));
+        cluster.jvmOptions.add("-D" + HaltingFeature.TRIGGER + "=" + root.resolve("trigger"));
+        return cluster;
+    }
+
+    /// Returns the value of the flag in the first line of this event.
+    private static Optional<String> advice(ProcessCluster cluster, int member, String event) {
+        try {
+            return Files.readAllLines(cluster.log(member)).stream()
+                    .filter(line -> line.contains("event=" + event + " index="))
+                    .map(line -> line.replaceFirst(".*--skip-command=(\\S+).*", "$1"))
+                    .findFirst();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void grantAndRevoke(ProcessCluster cluster, HttpClient http, long lease) throws Exception {
+        var body = HttpRequest.BodyPublishers.ofString("{\"ID\":" + lease + ",\"TTL\":600}");
+        var request = HttpRequest.newBuilder().POST(body);
+        String calls = cluster.endpoint(0) + "/v3/lease/";
+        var discard = HttpResponse.BodyHandlers.discarding();
+        assertThat(http.send(request.uri(URI.create(calls + "grant")).build(), discard)
+                        .statusCode())
+                .isEqualTo(200);
+        request.POST(HttpRequest.BodyPublishers.ofString("{\"ID\":" + lease + "}"));
+        var _ = http.sendAsync(request.uri(URI.create(calls + "revoke")).build(), discard);
+    }
+
+    @Test
+    void threeMembersGoOnWithoutTheCommandThatOverflowsTheirStacks() throws Exception {
+        try (ProcessCluster cluster = cluster(3).startAll()) {
+            int leader = cluster.leader();
+            Files.createFile(root.resolve("trigger"));
+            assertThat(ProcessCluster.awaitEnd(cluster.process(leader))).isEqualTo(HALTED);
+
+            cluster.environment.put(
+                    "ALTHING_SKIP_COMMAND",
+                    advice(cluster, leader, "apply_halted").orElseThrow());
+            IntStream.range(0, 3).forEach(cluster::kill);
+            cluster.startAll();
+
+            cluster.awaitEqualStates();
+            try (Client client = Client.builder().endpoints(cluster.endpoint(0)).build()) {
+                assertThat(client.getKVClient().get(bytes("before")).get().getCount())
+                        .isOne();
+                assertThat(client.getKVClient().get(bytes("after")).get().getCount())
+                        .isOne();
+            }
+        }
+    }
+
+    @Test
+    void aMemberNamesTheStepThatFailsExhaustsItsMemoryOrHangs() throws Exception {
+        try (ProcessCluster cluster = cluster(1).startAll();
+                HttpClient http = HttpClient.newHttpClient()) {
+            grantAndRevoke(cluster, http, HaltingFeature.THROWS);
+            ProcessCluster.await("a counted failure", () -> cluster.metric(0, "althing_apply_failures_total") == 1);
+
+            grantAndRevoke(cluster, http, HaltingFeature.EXHAUSTS_MEMORY);
+            ProcessCluster.awaitEnd(cluster.process(0));
+            for (int restart = 0; restart < 2; restart++) {
+                cluster.start(0);
+                ProcessCluster.awaitEnd(cluster.process(0));
+            }
+            cluster.environment.put(
+                    "ALTHING_SKIP_COMMAND",
+                    advice(cluster, 0, "apply_interrupted").orElseThrow());
+            cluster.startAll();
+            assertThat(cluster.metric(0, "althing_leases")).isZero();
+
+            var live = HttpRequest.newBuilder(URI.create(cluster.endpoint(0) + "/livez"))
+                    .build();
+            assertThat(http.send(live, HttpResponse.BodyHandlers.ofString()).statusCode())
+                    .isEqualTo(200);
+            grantAndRevoke(cluster, http, HaltingFeature.HANGS);
+            ProcessCluster.await("a stuck member", () -> cluster.metric(0, "althing_apply_stuck") == 1);
+            assertThat(http.send(live, HttpResponse.BodyHandlers.ofString()).statusCode())
+                    .isEqualTo(503);
+            assertThat(advice(cluster, 0, "apply_stuck").orElseThrow()).endsWith(":200:d");
+            http.shutdownNow();
+        }
+    }
+}
