@@ -62,7 +62,7 @@ public final class Notes extends TypedStateMachine<Notes.Operation> {
                     throw Refusal.Kind.ABORTED.because("the text asks for it");
                 }
             }
-            case Expire() -> Timer.takeDue(EXPIRIES, keys, 2).forEach(each -> NOTES.delete(keys, each.name));
+            case Expire() -> Timer.runDue(EXPIRIES, keys, 2, each -> NOTES.delete(keys, each.name));
             case Act() -> action.accept(keys);
         }
         return new Done();

@@ -1,6 +1,7 @@
 package io.althing.store;
 
 import io.althing.store.account.StoredBytesLimit;
+import io.althing.store.auth.User;
 import io.althing.store.cluster.AuditRecord;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.AuthChange;
@@ -14,6 +15,7 @@ import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
 import io.althing.store.data.StoreInvariant;
+import io.althing.store.data.WorkBudget;
 import io.althing.store.keyspace.IndexRanges;
 import io.althing.store.keyspace.KeyEntry;
 import io.althing.store.keyspace.PendingKeyspace;
@@ -28,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// everything before it changes anything.
 final class CommandApplier {
     private final PendingState pendingState;
+    private final WorkBudget budget;
     private final TransactionApplier transactions;
     private final AuthApplier auth;
     private final MembershipApplier members;
@@ -41,6 +44,7 @@ final class CommandApplier {
         this.pendingState = pendingState;
         this.containment = new FailureContainment(pendingState, modules);
         this.modules = new ModuleApplier(pendingState, modules, containment);
+        this.budget = pendingState.budget();
         this.batches = new BatchApplier(pendingState, this);
         this.transactions = new TransactionApplier(pendingState, this);
         this.storedBytes =
@@ -51,15 +55,49 @@ final class CommandApplier {
 
     List<CommandResult> applyEntry(List<Command> commands, ApplySupervisor supervisor) {
         answers = new EntryResultBudget();
+        budget.beginEntry();
         return containment.applyAll(commands, supervisor, this::apply);
     }
 
-    /// The bytes that the results of the entry under way hold.
-    long resultBytes() {
-        return answers.bytes();
+    /// The bytes that the results and the changes of the entry under way hold.
+    long heldBytes() {
+        return answers.bytes() + budget.entryBytes();
     }
 
-    CommandResult apply(Command command) {
+    /// @param undo takes back the changes of the command
+    private CommandResult apply(Command command, Runnable undo) {
+        String user = userOf(command);
+        Command plain = command.unwrap();
+        budget.begin(user, requestBytes(plain), pendingState.membership().featureLevel() >= FeatureLevel.BOUNDED_WORK);
+        try {
+            return checkAndExecute(command);
+        } catch (WorkBudget.Exceeded e) {
+            undo.run();
+            budget.lift();
+            boolean isOfController = user.equals(User.ROOT)
+                    && plain instanceof Command.ModuleRequest request
+                    && modules.isOfController(request);
+            return isOfController ? checkAndExecute(command) : failed(Failure.of(e.excess()));
+        } finally {
+            budget.end();
+        }
+    }
+
+    private static String userOf(Command command) {
+        Command asked = command instanceof Command.Audited audited ? audited.command() : command;
+        return asked instanceof Command.Authenticated authenticated ? authenticated.user() : "";
+    }
+
+    private static long requestBytes(Command command) {
+        if (command instanceof Command.Batch(var commands)) {
+            return commands.stream().mapToLong(CommandApplier::requestBytes).sum();
+        }
+        return command instanceof Command.ModuleRequest moduleRequest
+                ? moduleRequest.request().length()
+                : 0;
+    }
+
+    private CommandResult checkAndExecute(Command command) {
         modules.beginCommand(command);
         var refusal = refusal(command);
         if (refusal != null) {
@@ -81,8 +119,7 @@ final class CommandApplier {
     }
 
     private void recordAudit(Command.Audited audited) {
-        String user = audited.command() instanceof Command.Authenticated authenticated ? authenticated.user() : "";
-        pendingState.recordAudit(new AuditRecord(user, audited.origin(), audited.action()));
+        pendingState.recordAudit(new AuditRecord(userOf(audited), audited.origin(), audited.action()));
     }
 
     private @Nullable Failure refusal(Command command) {
@@ -94,6 +131,9 @@ final class CommandApplier {
 
     private CommandResult execute(Command command) {
         var commandResult = charged(command);
+        if (budget.isEnforced() && budget.excess() instanceof WorkBudget.Excess caught) {
+            throw budget.exceeded(caught);
+        }
         pendingState.endCommand();
         return commandResult;
     }
@@ -194,11 +234,14 @@ final class CommandApplier {
                 : null;
         Bytes value = put.keepValue() && before != null ? before.value() : put.value();
         long lease = put.keepLease() && old != null ? old.lease : put.lease();
+        budget.write(put.keepValue() ? value.length() : 0);
         clients().put(put.key(), value, lease, pendingState.nextRevision());
         return new CommandResult.Put(pendingState.readRevision(), put.returnPrevious() ? before : null);
     }
 
     CommandResult delete(Command.DeleteRange delete) {
+        budget.delete(
+                delete.range().isSingle() ? 1 : IndexRanges.count(clients().keys(), delete.range()));
         var entries = IndexRanges.entries(clients().keys(), delete.range());
         var previous = new ArrayList<KeyValue>();
         for (KeyEntry entry : entries) {
@@ -250,11 +293,16 @@ final class CommandApplier {
     private CommandResult expire(Command.ExpireLeases expire) {
         // A later leader gives each lease its full time again.
         List<Long> ids = expire.leaderTerm() < pendingState.term() ? List.of() : expire.ids();
+        budget.lift();
         for (long id : ids) {
             var lease = pendingState.lease(id);
             if (lease != null && lease.grantIndex <= expire.asOfIndex()) {
                 modules.endLease(id, true);
                 pendingState.endCommand();
+                if (budget.isSpent()) {
+                    // The leader proposes the other leases again.
+                    break;
+                }
             }
         }
         return new CommandResult.Done(pendingState.revision());

@@ -3,6 +3,7 @@ package io.althing.store;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.UnreadableDataException;
+import io.althing.store.data.WorkBudget;
 import io.althing.store.engine.EngineClosedException;
 import io.althing.store.module.ApplySupervisor;
 import io.althing.store.module.StateMachineModule;
@@ -10,7 +11,7 @@ import io.althing.store.module.StateMachineModules;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /// Turns an exception at apply into a refusal. Apply is deterministic, so all members meet the same
 /// exception; if they stopped, they would stop again at each restart.
@@ -31,7 +32,7 @@ final class FailureContainment {
     }
 
     List<CommandResult> applyAll(
-            List<Command> commands, ApplySupervisor ofEntry, Function<Command, CommandResult> applier) {
+            List<Command> commands, ApplySupervisor ofEntry, BiFunction<Command, Runnable, CommandResult> applier) {
         supervisor = ofEntry;
         var results = new ArrayList<CommandResult>(commands.size());
         for (Command command : commands) {
@@ -41,12 +42,12 @@ final class FailureContainment {
         return results;
     }
 
-    private CommandResult apply(Command command, Function<Command, CommandResult> applier) {
+    private CommandResult apply(Command command, BiFunction<Command, Runnable, CommandResult> applier) {
         // After a savepoint the index copies each node that it changes. A put changes one key, last.
         Runnable undo = command.unwrap() instanceof Command.Put ? () -> {} : pendingState.savepoint();
         long writes = pendingState.engineWrites();
         try {
-            return applier.apply(command);
+            return applier.apply(command, undo);
         } catch (RuntimeException e) {
             undo.run();
             if (!isDeterministic(e) || pendingState.engineWrites() != writes || pendingState.hasChanges()) {
@@ -64,7 +65,7 @@ final class FailureContainment {
             try {
                 handler.run();
             } catch (RuntimeException e) {
-                if (!isDeterministic(e)) {
+                if (!isDeterministic(e) || e instanceof WorkBudget.Exceeded) {
                     throw e;
                 }
                 undo.run();

@@ -91,6 +91,11 @@ final class ModuleApplier implements ModulePermissions {
         return new CommandResult.ModuleResult(pendingState.readRevision(), response);
     }
 
+    boolean isOfController(Command.ModuleRequest moduleRequest) {
+        var workspace = workspace(moduleRequest.module());
+        return workspace.module.isOfController(moduleRequest, workspace);
+    }
+
     void endLease(long id, boolean isExpiry) {
         endLease(id, isExpiry, null);
     }
@@ -100,13 +105,16 @@ final class ModuleApplier implements ModulePermissions {
     /// @param by the module that ends it, which is not notified; null if it expired or a client
     ///     revoked it
     void endLease(long id, boolean isExpiry, @Nullable ModuleWorkspace by) {
-        pendingState.endLease(id, by != null);
-        for (ModuleWorkspace workspace : workspaces) {
-            if (workspace != by) {
-                containment.leaseEnds(workspace.module, id, () -> workspace.module.leaseEnded(id, isExpiry, workspace));
+        pendingState.budget().withoutLimit(() -> {
+            pendingState.endLease(id, by != null);
+            for (ModuleWorkspace workspace : workspaces) {
+                if (workspace != by) {
+                    containment.leaseEnds(
+                            workspace.module, id, () -> workspace.module.leaseEnded(id, isExpiry, workspace));
+                }
+                workspace.deleteAttached(id);
             }
-            workspace.deleteAttached(id);
-        }
+        });
     }
 
     Authorizer authorizer() {
@@ -134,6 +142,7 @@ final class ModuleApplier implements ModulePermissions {
 
     @Override
     public boolean isGranted(int module, RangePermission needed, UserPermissions granted) {
+        pendingState.budget().lookUp(needed.range().from().length());
         return workspace(module).module.isGranted(needed, granted);
     }
 }

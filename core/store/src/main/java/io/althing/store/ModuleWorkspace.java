@@ -3,6 +3,7 @@ package io.althing.store;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
+import io.althing.store.data.WorkBudget;
 import io.althing.store.keyspace.LeaseEntry;
 import io.althing.store.keyspace.PendingKeyspace;
 import io.althing.store.module.StateMachineModule;
@@ -66,6 +67,11 @@ final class ModuleWorkspace implements Workspace {
     }
 
     @Override
+    public WorkBudget budget() {
+        return pendingState.budget();
+    }
+
+    @Override
     public long revision() {
         return pendingState.readRevision();
     }
@@ -91,6 +97,7 @@ final class ModuleWorkspace implements Workspace {
             throw new IllegalStateException("state machine module " + module.name() + " attaches key " + key
                     + " to lease " + Long.toHexString(lease) + ", which does not exist");
         }
+        budget().write((long) key.length() + value.length());
         pendingState.moduleChanges();
         keyspace.put(key, value, lease, nextRevision());
     }
@@ -99,6 +106,7 @@ final class ModuleWorkspace implements Workspace {
     public void delete(Bytes key) {
         var entry = keyspace.entry(key);
         if (entry != null) {
+            budget().delete(1);
             pendingState.moduleChanges();
             keyspace.delete(entry, nextRevision());
         }

@@ -7,6 +7,7 @@ import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.cluster.MembershipState;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.StoreInvariant;
+import io.althing.store.data.WorkBudget;
 import io.althing.store.encoding.AuthRows;
 import io.althing.store.encoding.MembershipRows;
 import io.althing.store.encoding.MetaRows;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// revisions gather in one engine batch until [#publish].
 final class PendingState {
     private final Engine engine;
+    private final WorkBudget budget = new WorkBudget();
     private final PendingLeases leases;
     private final PendingAccounts accounts;
     private final PendingKeyspace clients;
@@ -70,8 +72,8 @@ final class PendingState {
     PendingState(Engine engine, IntFunction<VersionReader> versionReaders, PublishedState start) {
         var applied = start.applied();
         this.engine = engine;
-        this.leases = new PendingLeases(start.leases(), start.attachments());
         this.accounts = new PendingAccounts(start.accounts());
+        this.leases = new PendingLeases(start.leases(), start.attachments(), budget);
         this.clients = pending(start.clients(), versionReaders, applied.revision());
         this.modules = start.modules().stream()
                 .map(state -> pending(state, versionReaders, applied.revision()))
@@ -92,7 +94,7 @@ final class PendingState {
     }
 
     private PendingKeyspace pending(KeyspaceState start, IntFunction<VersionReader> versionReaders, long ofRevision) {
-        return new PendingKeyspace(start, versionReaders.apply(start.number()), leases, accounts, ofRevision);
+        return new PendingKeyspace(start, versionReaders.apply(start.number()), leases, accounts, budget, ofRevision);
     }
 
     void beginEntry(long entryTerm, long entryIndex) {
@@ -109,6 +111,11 @@ final class PendingState {
             timeMillis = millis;
             hash.add(millis);
         }
+    }
+
+    /// The budget of the command under way.
+    WorkBudget budget() {
+        return budget;
     }
 
     long timeMillis() {

@@ -9,6 +9,7 @@ import io.althing.store.command.MemoryBudget;
 import io.althing.store.command.RangePageQuery;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.StoreInvariant;
+import io.althing.store.data.WorkBudget;
 import io.althing.store.engine.Engine;
 import io.althing.store.keyspace.PastIndexCache;
 import io.althing.store.keyspace.PastVersionReader;
@@ -36,7 +37,7 @@ final class PublishedReads {
 
     PublishedSource source(PublishedState of) {
         return new PublishedSource(
-                of.keys(), of.applied().revision(), versionReader, pastVersionReader, pastIndexCache);
+                of.keys(), of.applied().revision(), versionReader, pastVersionReader, pastIndexCache, WorkBudget.NONE);
     }
 
     CommandResult range(Caller caller, RangeQuery query, MemoryBudget memoryBudget) {
@@ -60,7 +61,7 @@ final class PublishedReads {
         return execute(
                 caller,
                 transaction,
-                source -> ReadPlan.of(source, transaction),
+                source -> ReadPlan.of(source.charging(WorkBudget.forRead()), transaction),
                 planned -> planned.transactionResult(memoryBudget));
     }
 
@@ -89,6 +90,8 @@ final class PublishedReads {
                 return late == null ? answer : late;
             } catch (MemoryBudget.Refused e) {
                 return new CommandResult.Failed(before.applied().revision(), e.failure());
+            } catch (WorkBudget.Exceeded e) {
+                return new CommandResult.Failed(before.applied().revision(), CommandResult.Failure.of(e.excess()));
             } catch (VersionCompactedException _) {
                 StoreInvariant.check(
                         view.get().applied().index() > before.applied().index(),

@@ -116,9 +116,9 @@ public final class Store implements StoreView, AutoCloseable {
         return commandApplier.applyEntry(commands, supervisor);
     }
 
-    /// The bytes that the results of the last entry take.
-    public long lastResultBytes() {
-        return commandApplier.resultBytes();
+    /// The bytes that the results and the changes of the last entry hold until it is published.
+    public long lastHeldBytes() {
+        return commandApplier.heldBytes();
     }
 
     /// Initializes an empty store at a fixed log position, as each initial member does by itself.

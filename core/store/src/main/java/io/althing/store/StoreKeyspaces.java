@@ -1,5 +1,6 @@
 package io.althing.store;
 
+import io.althing.store.data.WorkBudget;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.engine.Engine;
 import io.althing.store.keyspace.Keyspace;
@@ -74,7 +75,8 @@ final class StoreKeyspaces {
                         now.leases(),
                         now.attachments(),
                         now.applied().revision(),
-                        now.authState().tokenKey());
+                        now.authState().tokenKey(),
+                        WorkBudget.NONE);
             }
         }
         throw new IllegalArgumentException("keyspace " + module + " is not one of a state machine module");

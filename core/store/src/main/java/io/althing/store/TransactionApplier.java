@@ -82,6 +82,7 @@ final class TransactionApplier {
     /// Whether the key will exist before operation `position`: decided by the last earlier
     /// operation on the key, else by the state before.
     private boolean exists(Bytes key, Path path, int position) {
+        pendingState.budget().step(position);
         for (int i = position - 1; i >= 0; i--) {
             var keyOperation = path.keyOperations.get(i);
             if (keyOperation instanceof Command.Put put && put.key().equals(key)) {

@@ -7,6 +7,8 @@ import java.util.List;
 
 /// A [Lazy] list: the count, then each element after its length.
 record LazyListShape(Shape element) implements Shape {
+    private static final int SKIPPED_PER_STEP = 8;
+
     @Override
     public void write(Object value, Encoder out) {
         List<?> elements = (List<?>) value;
@@ -23,14 +25,17 @@ record LazyListShape(Shape element) implements Shape {
     @Override
     public Object read(ByteReader in) {
         int[] positions = new int[in.readCount()];
+        int[] lengths = new int[positions.length];
+        in.budget().step(positions.length / SKIPPED_PER_STEP);
         for (int i = 0; i < positions.length; i++) {
-            int length = in.readCount();
+            lengths[i] = in.readCount();
             positions[i] = in.position();
-            in.skip(length);
+            in.skip(lengths[i]);
         }
         return new AbstractList<>() {
             @Override
             public Object get(int index) {
+                in.budget().read(lengths[index]);
                 return element.read(in.at(positions[index]));
             }
 

@@ -23,6 +23,7 @@ record ListShape(Shape element, boolean isSet) implements Shape {
     @Override
     public Object read(ByteReader in) {
         Object[] elements = new Object[in.readCount()];
+        in.budget().step(elements.length);
         for (int i = 0; i < elements.length; i++) {
             elements[i] = element.read(in);
         }

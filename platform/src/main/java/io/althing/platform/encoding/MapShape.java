@@ -32,6 +32,7 @@ record MapShape(Shape key, Shape value, boolean isSorted) implements Shape {
 
     private <M extends Map<Object, Object>> M fill(M map, ByteReader in) {
         for (int left = in.readCount(); left > 0; left--) {
+            in.budget().step(2);
             map.put(key.read(in), value.read(in));
         }
         return map;

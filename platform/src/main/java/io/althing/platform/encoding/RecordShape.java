@@ -74,6 +74,7 @@ final class RecordShape implements Shape {
     /// @param isLast whether the record ends with the bytes, rather than with a zero
     Object readFields(ByteReader in, boolean isLast) {
         var values = new @Nullable Object[components.size()];
+        in.budget().step(values.length);
         long tag = nextTag(in, isLast);
         for (int i = 0; i < values.length; i++) {
             Component component = components.get(i);

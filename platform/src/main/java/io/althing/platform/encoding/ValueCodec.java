@@ -2,6 +2,7 @@ package io.althing.platform.encoding;
 
 import io.althing.store.data.ByteReader;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.WorkBudget;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes the values of one class. Any thread.
@@ -44,7 +45,12 @@ public final class ValueCodec<T> {
 
     /// @throws IllegalArgumentException if the bytes are not a value that this build knows
     public T decode(Bytes bytes) {
-        return read(new ByteReader(bytes.array()));
+        return decode(bytes, WorkBudget.NONE);
+    }
+
+    /// Charges a step for each field and element, also for those of a [Lazy] list when they are read.
+    public T decode(Bytes bytes, WorkBudget budget) {
+        return read(new ByteReader(bytes.array(), 0, bytes.length(), budget));
     }
 
     /// Checks each [Validated] record in the value, and returns its feature level and then its bytes.
@@ -57,7 +63,11 @@ public final class ValueCodec<T> {
     }
 
     public T decodeRequest(Bytes request) {
-        return read(new ByteReader(request.array(), 1, request.length()));
+        return decodeRequest(request, WorkBudget.NONE);
+    }
+
+    public T decodeRequest(Bytes request, WorkBudget budget) {
+        return read(new ByteReader(request.array(), 1, request.length(), budget));
     }
 
     /// Returns the number of bytes in which a record is stored, for a limit in [Validated#validate].

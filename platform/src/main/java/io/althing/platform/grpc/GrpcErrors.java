@@ -5,6 +5,7 @@ import io.althing.node.metrics.LogThrottle;
 import io.althing.platform.state.Refusal;
 import io.althing.platform.state.RefusalException;
 import io.althing.store.command.CommandResult.Failure;
+import io.althing.store.data.WorkBudget;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -73,6 +74,7 @@ public final class GrpcErrors {
             case StatusRuntimeException known -> known;
             case RefusalException refused -> of(refused.refusal());
             case IllegalArgumentException invalid -> error(Status.INVALID_ARGUMENT, "althing: " + invalid.getMessage());
+            case WorkBudget.Exceeded exceeded -> of(Failure.of(exceeded.excess()));
             case CancellationException _ -> of(Failure.CANCELLED);
             default -> defect(failure);
         };
@@ -156,6 +158,11 @@ public final class GrpcErrors {
                         "the responses in progress use all memory reserved for them (--max-ranges-bytes): try again");
             case INTERNAL_ERROR -> withReason(Status.INTERNAL.withDescription(APPLY_FAILED), failure.name());
             case CANCELLED -> error(Status.CANCELLED, "althing: the client cancelled the request");
+            case STEP_LIMIT, READ_LIMIT, WRITE_LIMIT ->
+                withReason(Status.INVALID_ARGUMENT.withDescription(failure.budgetText()), failure.name());
+            case LEASE_FULL ->
+                withReason(Status.FAILED_PRECONDITION.withDescription(failure.budgetText()), failure.name());
+            case ENTRY_FULL -> of(new Outcome.Unavailable<>(Outcome.Reason.OVERLOADED, true));
             case APPLIED_WITHOUT_RESPONSE ->
                 responseTooLarge("the request was executed, but its response would be too large");
         };

@@ -11,6 +11,7 @@ import io.althing.store.auth.User;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.KeyRange;
+import io.althing.store.data.WorkBudget;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.watch.KeyEvent;
 import io.grpc.StatusRuntimeException;
@@ -86,7 +87,7 @@ public final class StateAccess<O> {
         Runnable task = () -> {
             try {
                 require(caller, permission);
-                result.complete(readNow(read));
+                result.complete(readNow(keys -> read.apply(keys.charging(WorkBudget.forRead()))));
             } catch (RuntimeException e) {
                 result.completeExceptionally(GrpcErrors.of(e));
             }
@@ -214,7 +215,13 @@ public final class StateAccess<O> {
             Function<KeyspaceView, Observed<T>> read,
             Observer<T> observer) {
         var subscription = new Subscription(readers, caller, permission, observer::ended);
-        var observation = new RepeatedRead<>(readers, stateMachine.number(), isLong, subscription, read, observer);
+        var observation = new RepeatedRead<>(
+                readers,
+                stateMachine.number(),
+                isLong,
+                subscription,
+                keys -> read.apply(keys.charging(WorkBudget.forRead())),
+                observer);
         subscription.onResume(observation::wake);
         // A member that has not caught up could judge by permissions that are out of date.
         await(

@@ -1,6 +1,7 @@
 package io.althing.platform.state;
 
 import io.althing.store.data.KeyValue;
+import io.althing.store.data.WorkBudget;
 import io.althing.store.module.KeyspaceView;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -10,13 +11,16 @@ public final class Row<K, V> {
     private final Table<K, V> table;
     private final KeyValue pair;
 
-    /// From where the value is loaded; null if the pair has it.
+    private final WorkBudget budget;
+
+    /// The state in which the pair was listed without reading its value; null if the value was read.
     private final @Nullable KeyspaceView source;
 
     private @Nullable K key;
     private @Nullable V value;
 
-    Row(Table<K, V> table, KeyValue pair, @Nullable KeyspaceView source) {
+    Row(Table<K, V> table, KeyValue pair, WorkBudget budget, @Nullable KeyspaceView source) {
+        this.budget = budget;
         this.table = table;
         this.pair = pair;
         this.source = source;
@@ -31,8 +35,13 @@ public final class Row<K, V> {
 
     public V value() {
         if (value == null) {
-            KeyValue whole = source == null ? pair : Objects.requireNonNull(source.get(pair.key()));
-            value = table.valueOf(whole.value());
+            KeyValue whole = pair;
+            if (source != null && pair.value().isEmpty()) {
+                whole = Objects.requireNonNull(source.get(pair.key()));
+            } else if (source != null) {
+                budget.read(pair.value().length());
+            }
+            value = table.valueOf(whole.value(), budget);
         }
         return value;
     }

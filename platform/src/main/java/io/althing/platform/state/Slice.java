@@ -90,7 +90,9 @@ public record Slice<K, V>(Table<K, V> table, KeyRange range) {
 
     /// Returns the first rows, with their values.
     public List<Row<K, V>> rows(KeyspaceView keys, int limit) {
-        return range.isEmpty() ? List.of() : map(keys.range(range, limit), table::rowOf);
+        return range.isEmpty()
+                ? List.of()
+                : map(keys.range(range, limit), pair -> new Row<>(table, pair, keys.budget(), null));
     }
 
     public List<V> values(KeyspaceView keys, int limit) {
@@ -166,7 +168,7 @@ public record Slice<K, V>(Table<K, V> table, KeyRange range) {
     }
 
     private Row<K, V> lazy(KeyspaceView keys, KeyValue pair) {
-        return new Row<>(table, pair, pair.value().isEmpty() ? keys : null);
+        return new Row<>(table, pair, keys.budget(), keys);
     }
 
     private Iterator<Row<K, V>> iterator(KeyspaceView keys) {

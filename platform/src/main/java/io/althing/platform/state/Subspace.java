@@ -3,6 +3,7 @@ package io.althing.platform.state;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
+import io.althing.store.data.WorkBudget;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import io.althing.store.watch.KeyEvent;
@@ -63,6 +64,11 @@ public final class Subspace {
 
         View(KeyspaceView keys) {
             this.keys = keys;
+        }
+
+        @Override
+        public WorkBudget budget() {
+            return keys.budget();
         }
 
         @Override

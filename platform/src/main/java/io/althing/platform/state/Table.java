@@ -8,6 +8,7 @@ import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
+import io.althing.store.data.WorkBudget;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
@@ -86,13 +87,13 @@ public final class Table<K, V> {
 
     public @Nullable V get(KeyspaceView keys, K key) {
         KeyValue pair = keys.get(bytesOf(key));
-        return pair == null ? null : valueOf(pair.value());
+        return pair == null ? null : valueOf(pair.value(), keys.budget());
     }
 
     /// Returns the value with its revisions and its lease; null if there is no such row.
     public @Nullable Row<K, V> row(KeyspaceView keys, K key) {
         KeyValue pair = keys.get(bytesOf(key));
-        return pair == null ? null : rowOf(pair);
+        return pair == null ? null : new Row<>(this, pair, keys.budget(), null);
     }
 
     /// Reads nothing from the disk.
@@ -102,7 +103,7 @@ public final class Table<K, V> {
 
     /// Puts a key into a table without values.
     public void add(Workspace keys, K key) {
-        put(keys, key, valueOf(Bytes.EMPTY));
+        put(keys, key, valueOf(Bytes.EMPTY, keys.budget()));
     }
 
     public void put(Workspace keys, K key, V value) {
@@ -138,6 +139,7 @@ public final class Table<K, V> {
         for (Index<K, V, ?> index : indexes) {
             List<Bytes> before = index.entries(key, old == null ? null : old.value());
             List<Bytes> after = index.entries(key, value);
+            keys.budget().step((long) before.size() * after.size());
             before.stream().filter(each -> !after.contains(each)).forEach(keys::delete);
             after.stream()
                     .filter(each -> old == null || old.lease() != lease || !before.contains(each))
@@ -171,7 +173,7 @@ public final class Table<K, V> {
 
     /// Returns the row of a pair of this table, such as that of an event. A deletion has no value.
     public Row<K, V> rowOf(KeyValue pair) {
-        return new Row<>(this, pair, null);
+        return new Row<>(this, pair, WorkBudget.NONE, null);
     }
 
     public K keyOf(Bytes key) {
@@ -182,9 +184,9 @@ public final class Table<K, V> {
         return keyCodec.encode(key).bytes();
     }
 
-    V valueOf(Bytes value) {
+    V valueOf(Bytes value, WorkBudget budget) {
         try {
-            return valueCodec.decode(value);
+            return valueCodec.decode(value, budget);
         } catch (IllegalArgumentException e) {
             // No client has caused this.
             throw new IllegalStateException("a row of " + name + " cannot be read: " + e.getMessage(), e);

@@ -59,6 +59,12 @@ public abstract class TypedStateMachine<O> implements StateMachineModule {
     /// @param keys the state before the operation
     protected abstract List<RangePermission> permissionsOf(O operation, KeyspaceView keys);
 
+    /// Returns whether controllers send this operation, so that it must not be refused for its budget: see
+    /// [StateMachineModule#isOfController]. By default these are the operations that only they may send.
+    protected boolean isOfController(O operation, KeyspaceView keys) {
+        return permissionsOf(operation, keys).containsAll(ONLY_CONTROLLERS);
+    }
+
     /// Returns whether the operation is refused while the store is full. One that frees space must not be.
     protected boolean takesSpace(O operation) {
         return true;
@@ -124,7 +130,7 @@ public abstract class TypedStateMachine<O> implements StateMachineModule {
 
     @Override
     public final ModuleResponse apply(Command.ModuleRequest request, Workspace keys) {
-        O operation = operationOf(request);
+        O operation = operations.decodeRequest(request.request(), keys.budget());
         Runnable undo = keys.savepoint();
         ModuleResponse response;
         try {
@@ -140,7 +146,12 @@ public abstract class TypedStateMachine<O> implements StateMachineModule {
 
     @Override
     public final List<RangePermission> permissions(Command.ModuleRequest request, KeyspaceView keys) {
-        return permissionsOf(operationOf(request), keys);
+        return permissionsOf(operations.decodeRequest(request.request(), keys.budget()), keys);
+    }
+
+    @Override
+    public final boolean isOfController(Command.ModuleRequest request, KeyspaceView keys) {
+        return isOfController(operationOf(request), keys);
     }
 
     @Override

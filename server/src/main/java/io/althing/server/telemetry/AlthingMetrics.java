@@ -110,6 +110,8 @@ public final class AlthingMetrics implements MetricsSource {
                 .forEach((name, budget) -> out.sample(budget.heldBytes().getAsLong(), "budget", name));
         out.gauge("althing_budget_max_bytes", "Most memory that can be reserved, by budget.");
         nodeMetrics.budgets().forEach((name, budget) -> out.sample(budget.bytesMax(), "budget", name));
+        out.counter("althing_apply_refused_total", "Commands refused because they exceeded a limit of their work.");
+        nodeMetrics.budgetRefusals.forEach((limit, count) -> out.sample(count.sum(), "limit", limit.name()));
         out.gauge("althing_answer_bytes", "Memory of responses in flight; --max-ranges-bytes limits it.")
                 .sample(nodeMetrics.answerBytes.get());
         out.counter(

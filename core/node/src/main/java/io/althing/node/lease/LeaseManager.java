@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -196,6 +198,14 @@ public final class LeaseManager {
         environment.leases().execute(() -> timers.revoked(id));
     }
 
+    /// Proposes the expiry of a lease again soon, if it was proposed.
+    public void expiryPostponed(long id) {
+        environment.leases().execute(() -> {
+            timers.postponed(id, now());
+            scheduleExpiry();
+        });
+    }
+
     public void keepAlive(List<Long> leaseIds, Consumer<Outcome<List<Long>>> reply) {
         retrying(now() + timeoutNanos, attempt -> tryKeepAlive(leaseIds, attempt), reply);
     }
@@ -278,20 +288,12 @@ public final class LeaseManager {
         });
     }
 
-    private interface QueryFactory {
-        PeerMessage withId(long requestId);
-    }
-
-    private interface ReplyReader<A, T> {
-        /// Returns empty if the other member does not lead.
-        Optional<T> read(A answer);
-    }
-
+    /// @param replyReader returns empty if the other member does not lead
     private <A extends PeerMessage, T> void ask(
             LeaderInfo leaderInfo,
-            QueryFactory queryFactory,
+            LongFunction<PeerMessage> queryFactory,
             Class<A> type,
-            ReplyReader<A, T> replyReader,
+            Function<A, Optional<T>> replyReader,
             Consumer<Outcome<T>> reply) {
         MemberId leader = leaderInfo.leader();
         if (leader == null) {
@@ -305,7 +307,7 @@ public final class LeaseManager {
                 case Outcome.Answered<PeerMessage>(var answer) -> {
                     @Nullable
                     T value = type.isInstance(answer)
-                            ? replyReader.read(type.cast(answer)).orElse(null)
+                            ? replyReader.apply(type.cast(answer)).orElse(null)
                             : null;
                     reply.accept(
                             value == null
@@ -321,7 +323,7 @@ public final class LeaseManager {
             }
             long requestId = ++lastRequestId;
             waiting.put(requestId, new Waiting(now() + timeoutNanos, leaderInfo.term(), receive));
-            dependencies.send(leader, queryFactory.withId(requestId));
+            dependencies.send(leader, queryFactory.apply(requestId));
         });
     }
 

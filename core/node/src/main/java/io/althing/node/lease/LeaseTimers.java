@@ -158,6 +158,15 @@ final class LeaseTimers {
         }
     }
 
+    /// Makes a proposed expiry due again at once, if there is one for this lease.
+    void postponed(long id, long nowNanos) {
+        LeaseTimer leaseTimer = proposed.get(id);
+        if (leaseTimer != null) {
+            leaseTimer.fromNanos = nowNanos - PROPOSE_AGAIN_NANOS;
+            proposed.putFirst(id, leaseTimer);
+        }
+    }
+
     /// Renews a lease. Returns its TTL in seconds, rounded up, or 0 if there is no such lease, its
     /// expiry is proposed already, or this member does not lead.
     long renew(long id, long nowNanos) {

@@ -1,6 +1,7 @@
 package io.althing.node.metrics;
 
 import io.althing.raft.membership.MemberId;
+import io.althing.store.command.CommandResult.Failure;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -9,6 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// All metrics of one member. The bucket bounds are etcd's, so that dashboards for etcd work.
 public final class NodeMetrics {
@@ -79,6 +82,11 @@ public final class NodeMetrics {
     public final LongAdder leasesRevoked = new LongAdder();
     public final LongAdder leasesRenewed = new LongAdder();
     public final LongAdder leasesExpired = new LongAdder();
+
+    /// Commands that were refused for their budget, by the limit.
+    public final Map<Failure, LongAdder> budgetRefusals = Stream.of(Failure.values())
+            .filter(failure -> !failure.budgetText().isEmpty())
+            .collect(Collectors.toMap(failure -> failure, _ -> new LongAdder(), (first, _) -> first, TreeMap::new));
 
     public final LongAdder sentEvents = new LongAdder();
     public final AtomicInteger watchStreams = new AtomicInteger();

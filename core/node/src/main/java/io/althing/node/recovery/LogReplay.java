@@ -19,7 +19,7 @@ public final class LogReplay implements AutoCloseable {
     private final Engine engine;
     private final StateMachineModules modules;
     private Store store;
-    private int unpublishedBytes;
+    private long unpublishedBytes;
 
     /// @param engine closed with this
     /// @param modules those of the members that wrote the entries
@@ -41,7 +41,7 @@ public final class LogReplay implements AutoCloseable {
                 apply(logEntry, batch, LogEntryHandler.decodeCommands(batch));
             }
         }
-        unpublishedBytes += logEntry.sizeBytes();
+        unpublishedBytes += logEntry.sizeBytes() + store.lastHeldBytes();
         if (unpublishedBytes >= PUBLISH_BYTES_MAX) {
             publish();
         }

@@ -12,6 +12,10 @@ public final class OperationCounter {
 
     public static void count(CommandResult commandResult, NodeMetrics nodeMetrics) {
         operations(commandResult, nodeMetrics);
+        if (commandResult instanceof CommandResult.Failed(var _, var failure)
+                && nodeMetrics.budgetRefusals.get(failure) instanceof LongAdder refusals) {
+            refusals.increment();
+        }
     }
 
     private static int operations(CommandResult commandResult, NodeMetrics nodeMetrics) {

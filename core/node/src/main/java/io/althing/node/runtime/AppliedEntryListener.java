@@ -68,6 +68,12 @@ final class AppliedEntryListener implements Applier.Listener {
     }
 
     @Override
+    public void expiryPostponed(long id) {
+        environment.metrics().leasesRevoked.increment();
+        leases.expiryPostponed(id);
+    }
+
+    @Override
     public void leaseRevoked(long id) {
         environment.metrics().leasesRevoked.increment();
         leases.revoked(id);

@@ -48,6 +48,9 @@ final class Applier {
 
         void leaseRevoked(long id);
 
+        /// A command that was to end this lease has left it.
+        void expiryPostponed(long id);
+
         void membershipChanged();
 
         /// The members compare the hashes of their states right after this entry.
@@ -81,7 +84,7 @@ final class Applier {
     private long term;
     private long index;
     private int unpublishedBytes;
-    private long unpublishedAnswerBytes;
+    private long unpublishedHeldBytes;
     private int unpublished;
     private boolean isMaintenanceScheduled;
 
@@ -140,8 +143,8 @@ final class Applier {
         index = logEntry.index();
         unpublished++;
         unpublishedBytes += logEntry.sizeBytes();
-        unpublishedAnswerBytes += store.lastResultBytes();
-        if (unpublishedBytes >= PUBLISH_BYTES_MAX || unpublishedAnswerBytes >= PUBLISH_BYTES_MAX) {
+        unpublishedHeldBytes += store.lastHeldBytes();
+        if (unpublishedBytes >= PUBLISH_BYTES_MAX || unpublishedHeldBytes >= PUBLISH_BYTES_MAX) {
             publish();
         }
     }
@@ -239,10 +242,12 @@ final class Applier {
         }
     }
 
-    /// An expiry of an earlier term removes no lease.
+    /// An expiry of an earlier term removes no lease, and one that has spent its budget only some.
     private void notifyIfRevoked(long leaseId) {
         if (store.lease(leaseId) == null) {
             listener.leaseRevoked(leaseId);
+        } else {
+            listener.expiryPostponed(leaseId);
         }
     }
 
@@ -262,7 +267,7 @@ final class Applier {
         notifications.clear();
         unpublished = 0;
         unpublishedBytes = 0;
-        unpublishedAnswerBytes = 0;
+        unpublishedHeldBytes = 0;
         if (store.isIndexCheckpointDue()) {
             startMaintenance();
         }

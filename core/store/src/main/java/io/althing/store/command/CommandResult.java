@@ -2,6 +2,7 @@ package io.althing.store.command;
 
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.data.KeyValue;
+import io.althing.store.data.WorkBudget;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -98,8 +99,49 @@ public sealed interface CommandResult {
         INTERNAL_ERROR,
         /// The client has cancelled the request.
         CANCELLED,
+        /// The request needs more steps than its [WorkBudget] has.
+        STEP_LIMIT,
+        /// The request reads more than its budget allows.
+        READ_LIMIT,
+        /// The request writes more than its budget allows.
+        WRITE_LIMIT,
+        /// No more can be attached to a lease.
+        LEASE_FULL,
+        /// Other large requests have used the budget of the log entry. The request can be repeated.
+        ENTRY_FULL,
         /// Applied, but the result would be too large: the only failure after which something has
         /// changed.
-        APPLIED_WITHOUT_RESPONSE
+        APPLIED_WITHOUT_RESPONSE;
+
+        public static Failure of(WorkBudget.Excess excess) {
+            return switch (excess) {
+                case STEPS -> STEP_LIMIT;
+                case READ_BYTES -> READ_LIMIT;
+                case WRITTEN_BYTES -> WRITE_LIMIT;
+                case LEASE -> LEASE_FULL;
+                case ENTRY -> ENTRY_FULL;
+            };
+        }
+
+        /// Returns the limit and the next step if this is a refusal for a budget; else an empty text.
+        public String budgetText() {
+            String next = ", and has changed nothing: divide it into smaller requests, such as ranges with fewer keys";
+            return switch (this) {
+                case STEP_LIMIT ->
+                    "the request needs more than the limit of " + WorkBudget.STEPS_MAX
+                            + " steps of a write, or four times as many of a read" + next;
+                case READ_LIMIT ->
+                    "the request reads more than the limit of " + (WorkBudget.READ_BYTES_MAX >> 20)
+                            + " MiB of a write, or four times as much of a read" + next;
+                case WRITE_LIMIT ->
+                    "the request writes more than the limit of " + (WorkBudget.WRITTEN_BYTES_MAX >> 20) + " MiB" + next;
+                case LEASE_FULL ->
+                    "the lease or session has reached its limit of " + WorkBudget.LEASE_KEYS_MAX + " keys or "
+                            + (WorkBudget.LEASE_BYTES_MAX >> 20) + " MiB: delete some of its keys, or use another one";
+                case ENTRY_FULL ->
+                    "too many large requests arrived at once, and this one has changed nothing: try again later";
+                default -> "";
+            };
+        }
     }
 }

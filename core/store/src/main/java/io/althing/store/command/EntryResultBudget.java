@@ -1,6 +1,7 @@
 package io.althing.store.command;
 
 import io.althing.store.command.CommandResult.Failure;
+import io.althing.store.data.Limit;
 
 /// Bounds the size of the results of one log entry. Every member builds these results, so one that
 /// is too large would fail all members, and again after a restart.
@@ -8,7 +9,14 @@ import io.althing.store.command.CommandResult.Failure;
 /// A command whose result does not fit is applied like any other: the state must not depend on the
 /// size of results.
 public final class EntryResultBudget implements MemoryBudget {
+    @Limit(
+            of = "results of the writes in one log entry",
+            unit = Limit.Unit.BYTES,
+            beyond = "the write is applied, and the client gets an error in place of its result")
     public static final long BYTES_MAX = 32L << 20;
+
+    /// A result of this size always fits, whatever the other commands of its entry return.
+    private static final long SMALL_BYTES = 16 << 10;
 
     private long left = BYTES_MAX;
     private long leftAtBegin = BYTES_MAX;
@@ -30,7 +38,7 @@ public final class EntryResultBudget implements MemoryBudget {
     }
 
     public boolean tryReserve(long bytes) {
-        isExceeded |= bytes > left;
+        isExceeded |= bytes > left && leftAtBegin - left + bytes > SMALL_BYTES;
         // The bytes of a dropped result are available to the next one.
         left = isExceeded ? leftAtBegin : left - bytes;
         return !isExceeded;

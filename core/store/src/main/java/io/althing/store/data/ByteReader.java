@@ -7,6 +7,7 @@ import java.util.Arrays;
 public final class ByteReader {
     private final byte[] array;
     private final int end;
+    private final WorkBudget budget;
     private int position;
 
     public ByteReader(byte[] array) {
@@ -14,9 +15,19 @@ public final class ByteReader {
     }
 
     public ByteReader(byte[] array, int from, int to) {
+        this(array, from, to, WorkBudget.NONE);
+    }
+
+    public ByteReader(byte[] array, int from, int to, WorkBudget budget) {
+        this.budget = budget;
         this.array = array;
         this.position = from;
         this.end = to;
+    }
+
+    /// Returns the budget to which a decoder charges what it builds from these bytes.
+    public WorkBudget budget() {
+        return budget;
     }
 
     public int remaining() {
@@ -29,7 +40,7 @@ public final class ByteReader {
 
     /// Returns another reader of the same bytes, which begins at a [#position].
     public ByteReader at(int from) {
-        return new ByteReader(array, from, end);
+        return new ByteReader(array, from, end, budget);
     }
 
     public int readByte() {

@@ -28,6 +28,8 @@ public final class ConditionEvaluator {
     }
 
     private boolean holds(KeyCondition keyCondition) {
+        source.budget()
+                .step(keyCondition.range().isSingle() ? 1 : IndexRanges.count(source.keys(), keyCondition.range()));
         var entries = IndexRanges.entries(source.keys(), keyCondition.range());
         if (entries.isEmpty()) {
             // Numbers of a missing key compare as zero, but it has no value to compare, not even
@@ -59,6 +61,7 @@ public final class ConditionEvaluator {
     }
 
     private Bytes value(KeyEntry entry) {
+        source.budget().load(entry.valueBytes, true);
         return source.withValues(List.of(entry.withoutValue()), MemoryBudget.UNBOUNDED)
                 .getFirst()
                 .value();

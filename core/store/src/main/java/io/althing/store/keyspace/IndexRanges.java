@@ -2,6 +2,7 @@ package io.althing.store.keyspace;
 
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
+import io.althing.store.data.WorkBudget;
 import io.althing.store.tree.Tree;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,10 +36,14 @@ public final class IndexRanges {
     }
 
     /// Returns at most `limit` pairs of a range, in key order.
-    static List<KeyValue> pairs(Tree<KeyEntry> keys, KeyRange range, int limit, Function<KeyEntry, KeyValue> pair) {
+    static List<KeyValue> pairs(
+            Tree<KeyEntry> keys, KeyRange range, int limit, WorkBudget budget, Function<KeyEntry, KeyValue> pair) {
+        budget.lookUp(range.from().length());
         int left = Math.min(limit, count(keys, range));
+        budget.step(left);
         var pairs = new ArrayList<KeyValue>(left);
         for (var cursor = keys.ascending(firstRank(keys, range)); left > 0 && cursor.next(); left--) {
+            budget.lookUp(cursor.entry().key().length);
             pairs.add(pair.apply(cursor.entry()));
         }
         return pairs;

@@ -27,6 +27,12 @@ public final class LeaseAttachment extends TreeEntry {
                 .toByteArray();
     }
 
+    /// Returns how many keys of all keyspaces are attached to a lease.
+    static int count(Tree<LeaseAttachment> attachments, long lease) {
+        int end = lease == -1 ? attachments.size() : attachments.rank(keyOf(lease + 1, 0, Bytes.EMPTY));
+        return end - attachments.rank(keyOf(lease, 0, Bytes.EMPTY));
+    }
+
     /// Returns the keys of one keyspace that are attached to a lease, in order.
     public static List<Bytes> keysOf(Tree<LeaseAttachment> attachments, long lease, int keyspace) {
         var keys = new ArrayList<Bytes>();

@@ -6,6 +6,7 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.data.StoreInvariant;
+import io.althing.store.data.WorkBudget;
 import io.althing.store.encoding.ChangeRows;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.encoding.RollingHash;
@@ -17,6 +18,7 @@ import io.althing.store.watch.RevisionChanges;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The pending state of a keyspace: the last published one and everything since. Belongs to the
@@ -25,11 +27,16 @@ import org.jspecify.annotations.Nullable;
 /// Changes of one command are collected in `current` and become one revision when the command ends;
 /// revisions are collected in `pending` until [#publish].
 public final class PendingKeyspace {
+    /// Smaller rows are not measured when they are attached to a lease: their number is limited.
+    private static final int SMALL_ROW_BYTES = 1 << 10;
+
     private final int number;
     private final boolean isResident;
     private final VersionReader versionReader;
     private final PendingLeases leases;
     private final PendingAccounts accounts;
+    private final PendingPairs pendingPairs = new PendingPairs();
+    private final WorkBudget budget;
     private final TreeEditor<KeyEntry> keys;
 
     private KeyspaceState published;
@@ -47,7 +54,9 @@ public final class PendingKeyspace {
             VersionReader versionReader,
             PendingLeases leases,
             PendingAccounts accounts,
+            WorkBudget budget,
             long revision) {
+        this.budget = budget;
         this.number = start.number();
         this.isResident = start.isResident();
         this.versionReader = versionReader;
@@ -68,7 +77,12 @@ public final class PendingKeyspace {
     }
 
     public @Nullable KeyEntry entry(Bytes key) {
+        budget.lookUp(key.length());
         return keys.get(key.array());
+    }
+
+    public WorkBudget budget() {
+        return budget;
     }
 
     /// The bytes of current keys and values.
@@ -78,8 +92,12 @@ public final class PendingKeyspace {
 
     /// @param at the revision that the command under way makes
     public void put(Bytes key, Bytes value, long lease, long at) {
+        budget.put();
         var place = keys.place(key.array());
         KeyEntry old = place.entry();
+        if (lease != 0 && budget.isEnforced()) {
+            checkLeaseSize(lease, old, (long) key.length() + value.length());
+        }
         long create = old == null ? at : old.createRevision;
         var pair = new KeyValue(key, create, at, versionAfter(old, at), value, lease);
         var entry = newEntry(old, pair);
@@ -93,6 +111,27 @@ public final class PendingKeyspace {
         moveLease(key, old == null ? 0 : old.lease, lease);
         hasRepeats |= old == null ? hasDeletes : old.modRevision == at;
         current.add(new KeyChange(false, pair, old == null ? 0 : old.modRevision, entry.account()));
+    }
+
+    /// The end of a lease is one revision and cannot be refused, so its work is limited here. It reads no
+    /// values of clients' keys.
+    private void checkLeaseSize(long lease, @Nullable KeyEntry old, long rowBytes) {
+        boolean isAttached = old != null && old.lease == lease;
+        long addedBytes = rowBytes - (old != null && isAttached ? old.sizeBytes() : 0);
+        boolean mayBeTooLarge = number != KeyspaceId.CLIENTS
+                && rowBytes > SMALL_ROW_BYTES
+                && addedBytes > 0
+                && liveBytes + rowBytes > WorkBudget.LEASE_BYTES_MAX;
+        if ((!isAttached && leases.isFull(lease))
+                || (mayBeTooLarge && attachedBytes(lease) + addedBytes > WorkBudget.LEASE_BYTES_MAX)) {
+            throw budget.exceeded(WorkBudget.Excess.LEASE);
+        }
+    }
+
+    private long attachedBytes(long lease) {
+        return leases.keysOf(lease, number).stream()
+                .mapToLong(key -> Objects.requireNonNull(entry(key)).sizeBytes())
+                .sum();
     }
 
     /// etcd counts each put of a transaction; a module makes one version in one revision.
@@ -134,14 +173,15 @@ public final class PendingKeyspace {
 
     /// Returns at most `limit` pairs of a range, in key order.
     public List<KeyValue> range(KeyRange range, int limit) {
-        return IndexRanges.pairs(keys(), range, limit, this::pair);
+        return IndexRanges.pairs(keys(), range, limit, budget, this::pair);
     }
 
     public List<KeyValue> rangeWithoutValues(KeyRange range, int limit) {
-        return IndexRanges.pairs(keys(), range, limit, KeyEntry::pairInMemory);
+        return IndexRanges.pairs(keys(), range, limit, budget, KeyEntry::pairInMemory);
     }
 
     public int count(KeyRange range) {
+        budget.lookUp(range.from().length());
         return IndexRanges.count(keys(), range);
     }
 
@@ -152,16 +192,18 @@ public final class PendingKeyspace {
             if (entry == null) {
                 throw new StoreInvariant.Violation("key " + key + " attached to lease " + lease + " exists");
             }
+            budget.delete(1);
             delete(entry, at);
         }
     }
 
     /// Reads a current pair with its value, published or not.
     public KeyValue pair(KeyEntry entry) {
+        budget.load(entry.valueBytes, !isResident);
         return isResident ? entry.pairInMemory() : pair(Bytes.wrap(entry.key()), entry.modRevision);
     }
 
-    /// Reads a version that exists and is no deletion.
+    /// Reads a version that exists and is no deletion. The caller charges it.
     public KeyValue pair(Bytes key, long modRevision) {
         if (modRevision > publishedRevision) {
             return pendingPair(key, modRevision);
@@ -175,13 +217,12 @@ public final class PendingKeyspace {
     }
 
     private KeyValue pendingPair(Bytes key, long modRevision) {
-        var keyChanges = changesOf(modRevision);
-        for (int i = keyChanges.size() - 1; i >= 0; i--) {
-            if (keyChanges.get(i).pair().key().equals(key)) {
-                return keyChanges.get(i).pair();
-            }
+        KeyValue pair = pendingPairs.find(changesOf(modRevision), modRevision, key);
+        if (pair == null) {
+            throw new StoreInvariant.Violation(
+                    "the pending version of key " + key + " at " + modRevision + " is known");
         }
-        throw new StoreInvariant.Violation("the pending version of key " + key + " at " + modRevision + " is known");
+        return pair;
     }
 
     /// `pending` has every revision for clients' keys, but only some for a module.
@@ -215,6 +256,7 @@ public final class PendingKeyspace {
         if (number != KeyspaceId.CLIENTS) {
             keyChanges.sort(Comparator.comparing(keyChange -> keyChange.pair().key()));
         }
+        pendingPairs.forget(revision);
         hash.addRevision(number, revision);
         int place = 0;
         for (KeyChange keyChange : keyChanges) {
@@ -229,7 +271,9 @@ public final class PendingKeyspace {
 
     private long milestoneBefore(KeyChange keyChange) {
         var pair = keyChange.pair();
-        KeyEntry entry = !keyChange.isDelete() && KeyEntry.isMilestone(pair.version()) ? entry(pair.key()) : null;
+        KeyEntry entry = !keyChange.isDelete() && KeyEntry.isMilestone(pair.version())
+                ? keys.get(pair.key().array())
+                : null;
         return entry == null ? 0 : entry.milestone;
     }
 
@@ -267,6 +311,7 @@ public final class PendingKeyspace {
 
     /// Everything up to this revision is in the engine now.
     public KeyspaceState publish(long revision) {
+        pendingPairs.clear();
         publishedRevision = revision;
         if (!isPublished) {
             published = new KeyspaceState(number, isResident, keys.publish(), liveBytes);

@@ -2,6 +2,7 @@ package io.althing.store.keyspace;
 
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.WorkBudget;
 import io.althing.store.encoding.MetaRows;
 import io.althing.store.encoding.RollingHash;
 import io.althing.store.engine.Column;
@@ -22,13 +23,15 @@ public final class PendingLeases {
 
     private final TreeEditor<LeaseEntry> leases;
     private final TreeEditor<LeaseAttachment> attachments;
+    private final WorkBudget budget;
 
     /// Of the command under way.
     private List<Change> current = new ArrayList<>();
 
     private List<Long> changedByModules = new ArrayList<>();
 
-    public PendingLeases(Tree<LeaseEntry> leases, Tree<LeaseAttachment> attachments) {
+    public PendingLeases(Tree<LeaseEntry> leases, Tree<LeaseAttachment> attachments, WorkBudget budget) {
+        this.budget = budget;
         this.leases = new TreeEditor<>(leases);
         this.attachments = new TreeEditor<>(attachments);
     }
@@ -70,6 +73,7 @@ public final class PendingLeases {
     }
 
     private void grant(LeaseEntry lease, boolean isByModule) {
+        budget.put();
         leases.put(lease);
         current.add(new Change(lease.id, lease, isByModule));
     }
@@ -81,7 +85,16 @@ public final class PendingLeases {
     }
 
     public List<Bytes> keysOf(long lease, int keyspace) {
-        return LeaseAttachment.keysOf(attachments.current(), lease, keyspace);
+        var keys = LeaseAttachment.keysOf(attachments.current(), lease, keyspace);
+        budget.step(1L + keys.size());
+        return keys;
+    }
+
+    /// Returns whether no further key may be attached to a lease.
+    boolean isFull(long lease) {
+        var all = attachments.current();
+        return all.size() >= WorkBudget.LEASE_KEYS_MAX
+                && LeaseAttachment.count(all, lease) >= WorkBudget.LEASE_KEYS_MAX;
     }
 
     /// @param from the lease that the key was attached to, or 0

@@ -4,6 +4,7 @@ import io.althing.store.command.MemoryBudget;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
+import io.althing.store.data.WorkBudget;
 import io.althing.store.tree.Tree;
 import io.althing.store.watch.KeyChange;
 import io.althing.store.watch.RevisionChanges;
@@ -22,6 +23,11 @@ public record PendingSource(PendingKeyspace keyspace, PastVersionReader pastVers
     @Override
     public long revision() {
         return present.getAsLong();
+    }
+
+    @Override
+    public WorkBudget budget() {
+        return keyspace.budget();
     }
 
     @Override
@@ -102,6 +108,7 @@ public record PendingSource(PendingKeyspace keyspace, PastVersionReader pastVers
         var pairs = new ArrayList<KeyValue>(bare.size());
         for (KeyValue each : bare) {
             var pair = keyspace.pair(each.key(), each.modRevision());
+            budget().load(pair.value().length(), true);
             memoryBudget.reserve(pair.value().length());
             pairs.add(pair);
         }

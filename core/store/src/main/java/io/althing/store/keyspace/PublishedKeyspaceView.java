@@ -4,6 +4,7 @@ import io.althing.store.command.MemoryBudget;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
+import io.althing.store.data.WorkBudget;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.VersionCompactedException;
 import io.althing.store.tree.Tree;
@@ -17,14 +18,22 @@ public record PublishedKeyspaceView(
         Tree<LeaseEntry> leases,
         Tree<LeaseAttachment> attachments,
         long revision,
-        Bytes secret)
+        Bytes secret,
+        WorkBudget budget)
         implements KeyspaceView {
     @Override
+    public KeyspaceView charging(WorkBudget other) {
+        return new PublishedKeyspaceView(state, versionReader, leases, attachments, revision, secret, other);
+    }
+
+    @Override
     public @Nullable KeyValue get(Bytes key) {
+        budget.lookUp(key.length());
         var entry = state.keys().get(key.array());
         if (entry == null) {
             return null;
         }
+        budget.load(entry.valueBytes, !state.isResident());
         return state.isResident()
                 ? entry.pairInMemory()
                 : withValues(List.of(entry.withoutValue())).getFirst();
@@ -32,13 +41,16 @@ public record PublishedKeyspaceView(
 
     @Override
     public List<KeyValue> range(KeyRange range, int limit) {
-        var pairs = rangeWithoutValues(range, limit);
+        var pairs = IndexRanges.pairs(state.keys(), range, limit, budget, entry -> {
+            budget.load(entry.valueBytes, !state.isResident());
+            return entry.pairInMemory();
+        });
         return state.isResident() ? pairs : withValues(pairs);
     }
 
     @Override
     public List<KeyValue> rangeWithoutValues(KeyRange range, int limit) {
-        return IndexRanges.pairs(state.keys(), range, limit, KeyEntry::pairInMemory);
+        return IndexRanges.pairs(state.keys(), range, limit, budget, KeyEntry::pairInMemory);
     }
 
     private List<KeyValue> withValues(List<KeyValue> bare) {
@@ -51,6 +63,7 @@ public record PublishedKeyspaceView(
 
     @Override
     public int count(KeyRange range) {
+        budget.lookUp(range.from().length());
         return IndexRanges.count(state.keys(), range);
     }
 

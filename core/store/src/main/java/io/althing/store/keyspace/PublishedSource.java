@@ -3,6 +3,7 @@ package io.althing.store.keyspace;
 import io.althing.store.command.MemoryBudget;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
+import io.althing.store.data.WorkBudget;
 import io.althing.store.module.VersionCompactedException;
 import io.althing.store.tree.Tree;
 import java.util.List;
@@ -14,8 +15,14 @@ public record PublishedSource(
         long revision,
         VersionReader versionReader,
         PastVersionReader pastVersionReader,
-        PastIndexCache pastIndexCache)
+        PastIndexCache pastIndexCache,
+        WorkBudget budget)
         implements RangeReader.Source {
+    /// Returns this source as one that charges a budget.
+    public PublishedSource charging(WorkBudget other) {
+        return new PublishedSource(keys, revision, versionReader, pastVersionReader, pastIndexCache, other);
+    }
+
     @Override
     public @Nullable Tree<KeyEntry> keysAt(KeyRange range, long pastRevision, MemoryBudget memoryBudget) {
         return pastIndexCache.at(keys, revision, range, pastRevision, memoryBudget);

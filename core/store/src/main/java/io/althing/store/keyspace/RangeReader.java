@@ -9,6 +9,7 @@ import io.althing.store.command.RangeQuery.Target;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
+import io.althing.store.data.WorkBudget;
 import io.althing.store.tree.Tree;
 import io.althing.store.tree.TreeCursor;
 import java.util.ArrayList;
@@ -28,6 +29,8 @@ public final class RangeReader {
         long revision();
 
         Tree<KeyEntry> keys();
+
+        WorkBudget budget();
 
         /// The index at an older revision; null if it is cheaper to scan the range with [#at].
         @Nullable
@@ -49,8 +52,11 @@ public final class RangeReader {
     /// Executes a query whose revision was checked.
     public static CommandResult.Range read(Source source, RangeQuery query, MemoryBudget memoryBudget) {
         boolean isInKeyOrder = query.target() == Target.KEY && !query.isFiltered();
+        source.budget().lookUp(query.range().from().length());
         var keys = keys(source, query.range(), query.revision(), memoryBudget);
         if (keys == null) {
+            // Keys that were created since are looked at, and not shown.
+            source.budget().step(IndexRanges.count(source.keys(), query.range()));
             return scanHistory(source, query, isInKeyOrder && query.order() != Order.DESCEND, memoryBudget);
         }
         if (isInKeyOrder && query.range().isSingle()) {
@@ -64,7 +70,7 @@ public final class RangeReader {
             return readInKeyOrder(source, keys, query, count, memoryBudget);
         }
         var filterCollector = new FilterCollector(query, memoryBudget);
-        show(keys, query.range(), filterCollector);
+        show(keys, query.range(), charged(source, false, filterCollector));
         return answer(source, query, filterCollector.pairs, count, memoryBudget);
     }
 
@@ -89,6 +95,15 @@ public final class RangeReader {
         return isPresent ? source.keys() : source.keysAt(range, revision, memoryBudget);
     }
 
+    /// @param isPast whether the pairs are of an older revision, which may be on the disk
+    private static Visitor charged(Source source, boolean isPast, Visitor visitor) {
+        return (bare, valueBytes) -> {
+            source.budget().lookUp(bare.key().length());
+            source.budget().load(0, isPast);
+            return visitor.visit(bare, valueBytes);
+        };
+    }
+
     private static void show(Tree<KeyEntry> keys, KeyRange range, Visitor visitor) {
         int left = IndexRanges.count(keys, range);
         var cursor = keys.ascending(IndexRanges.firstRank(keys, range));
@@ -102,13 +117,13 @@ public final class RangeReader {
             Source source, RangeQuery query, boolean isInOrder, MemoryBudget memoryBudget) {
         if (query.countOnly()) {
             var none = new LimitCollector(0, false, memoryBudget);
-            source.at(query.range(), query.revision(), none);
+            source.at(query.range(), query.revision(), charged(source, true, none));
             return new CommandResult.Range(source.revision(), List.of(), none.seen, false);
         }
         if (isInOrder) {
             long limit = query.limit() > 0 ? query.limit() : Long.MAX_VALUE;
             var limitCollector = new LimitCollector(limit, !query.keysOnly(), memoryBudget);
-            source.at(query.range(), query.revision(), limitCollector);
+            source.at(query.range(), query.revision(), charged(source, true, limitCollector));
             var pairs = query.keysOnly()
                     ? limitCollector.pairs
                     : source.withValues(limitCollector.pairs, memoryBudget.alreadyReserved());
@@ -116,7 +131,7 @@ public final class RangeReader {
                     source.revision(), pairs, limitCollector.seen, limitCollector.pairs.size() < limitCollector.seen);
         }
         var filterCollector = new FilterCollector(query, memoryBudget);
-        source.at(query.range(), query.revision(), filterCollector);
+        source.at(query.range(), query.revision(), charged(source, true, filterCollector));
         return answer(source, query, filterCollector.pairs, filterCollector.seen, memoryBudget);
     }
 
@@ -146,6 +161,7 @@ public final class RangeReader {
         TreeCursor<KeyEntry> cursor = isDescending ? keys.descending(first + count - 1) : keys.ascending(first);
         var taken = new LimitCollector(wanted, !query.keysOnly(), memoryBudget);
         while (taken.seen < wanted && cursor.next()) {
+            source.budget().lookUp(cursor.entry().key().length);
             taken.visit(cursor.entry().withoutValue(), cursor.entry().valueBytes);
         }
         var pairs = query.keysOnly() ? taken.pairs : source.withValues(taken.pairs, memoryBudget.alreadyReserved());

@@ -3,6 +3,7 @@ package io.althing.store.module;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
+import io.althing.store.data.WorkBudget;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -44,5 +45,16 @@ public interface KeyspaceView {
     /// must not understand. It is empty while authentication is off, and at apply.
     default Bytes secret() {
         return Bytes.EMPTY;
+    }
+
+    /// Returns the budget to which this view charges its work. Charge computation to it that is not
+    /// proportional to what was read, such as a loop over pairs of elements.
+    default WorkBudget budget() {
+        return WorkBudget.NONE;
+    }
+
+    /// Returns a published view as one that charges a budget.
+    default KeyspaceView charging(WorkBudget budget) {
+        return this;
     }
 }

@@ -38,6 +38,13 @@ public interface StateMachineModule {
     ///     request: the member stops, as it would reach another state than the others
     ModuleResponse apply(Command.ModuleRequest moduleRequest, Workspace keys);
 
+    /// Returns whether a request of root is background work, which is never refused for its budget. If it
+    /// exceeds the budget, it is taken back and applied again while
+    /// [io.althing.store.data.WorkBudget#isSpent] tells it to do the least that it can.
+    default boolean isOfController(Command.ModuleRequest moduleRequest, KeyspaceView keys) {
+        return false;
+    }
+
     /// Called in the revision in which a lease ends, before the store deletes the keys that are
     /// still attached to it: see [KeyspaceView#leaseKeys]. The lease itself does not exist any
     /// more. After an exception the changes of this call are taken back, and the lease still ends.

@@ -54,11 +54,10 @@ final class TodoState extends TypedStateMachine<TodoState.Operation> {
                 existing(keys, id);
                 ITEMS.delete(keys, id);
             }
-            case MarkOverdue() -> {
-                for (Deadline due : Timer.takeDue(DEADLINES, keys, 100)) {
+            case MarkOverdue() ->
+                Timer.runDue(DEADLINES, keys, 100, due -> {
                     ITEMS.put(keys, due.id, new Item(existing(keys, due.id).text, due.dueMillis, true));
-                }
-            }
+                });
         }
         return new Done(keys.revision());
     }

@@ -180,8 +180,14 @@ public final class ZnodesService extends ZnodesGrpc.ZnodesImplBase {
             case NO_CHILDREN_FOR_EPHEMERALS ->
                 refused("the parent of " + path + " is ephemeral, so it cannot have children");
             case QUOTA_EXCEEDED -> refused("a quota does not allow the change of " + path);
-            case OK, SYSTEM_ERROR, RUNTIME_INCONSISTENCY, UNIMPLEMENTED, NO_AUTH, SESSION_EXPIRED, SESSION_MOVED ->
-                refused(path + ": " + error);
+            case OK,
+                    SYSTEM_ERROR,
+                    THROTTLED,
+                    RUNTIME_INCONSISTENCY,
+                    UNIMPLEMENTED,
+                    NO_AUTH,
+                    SESSION_EXPIRED,
+                    SESSION_MOVED -> refused(path + ": " + error);
         };
         return status.asRuntimeException();
     }

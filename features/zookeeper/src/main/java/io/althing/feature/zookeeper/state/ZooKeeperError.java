@@ -19,7 +19,9 @@ public enum ZooKeeperError {
     SESSION_EXPIRED(-112),
     INVALID_ACL(-114),
     SESSION_MOVED(-118),
-    QUOTA_EXCEEDED(-125);
+    QUOTA_EXCEEDED(-125),
+    /// The request was not executed, and can be repeated.
+    THROTTLED(-127);
 
     private final int code;
 

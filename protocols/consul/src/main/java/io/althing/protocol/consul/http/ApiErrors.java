@@ -58,6 +58,8 @@ final class ApiErrors {
             case STORED_BYTES_LIMIT -> new ApiException(429, GrpcErrors.STORED_BYTES_LIMIT);
             case NO_SPACE -> new ApiException(500, "the database is full: delete data, or raise its quota");
             case INTERNAL_ERROR -> new ApiException(500, GrpcErrors.APPLY_FAILED);
+            case STEP_LIMIT, READ_LIMIT, WRITE_LIMIT, LEASE_FULL -> new ApiException(413, failure.budgetText());
+            case ENTRY_FULL -> new ApiException(429, failure.budgetText());
             default -> new ApiException(500, "refused: " + failure);
         };
     }

@@ -94,7 +94,9 @@ final class WriteGroup {
     private static ZooKeeperError errorOf(CommandResult.Failure failure) {
         return switch (failure) {
             case INTERNAL_ERROR -> ZooKeeperError.SYSTEM_ERROR;
-            case NO_SPACE, STORED_BYTES_LIMIT -> ZooKeeperError.QUOTA_EXCEEDED;
+            case NO_SPACE, STORED_BYTES_LIMIT, LEASE_FULL -> ZooKeeperError.QUOTA_EXCEEDED;
+            case STEP_LIMIT, READ_LIMIT, WRITE_LIMIT -> ZooKeeperError.BAD_ARGUMENTS;
+            case ENTRY_FULL -> ZooKeeperError.THROTTLED;
             default -> ZooKeeperError.NO_AUTH;
         };
     }

@@ -1,0 +1,64 @@
+package io.althing.store.keyspace;
+
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyValue;
+import io.althing.store.watch.KeyChange;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Finds pairs in the changes of revisions that are not published yet. Long lists get an index: a command
+/// that reads what it has written would otherwise take quadratic time, which its budget does not count.
+final class PendingPairs {
+    private static final int SEARCHED_MAX = 64;
+
+    private static final class Index {
+        final List<KeyChange> keyChanges;
+        final TreeMap<Bytes, KeyValue> pairs = new TreeMap<>();
+        int count;
+
+        Index(List<KeyChange> keyChanges) {
+            this.keyChanges = keyChanges;
+        }
+    }
+
+    private final TreeMap<Long, Index> byRevision = new TreeMap<>();
+
+    /// Returns the pair of a key whose last change is a put; null if it was not changed.
+    ///
+    /// @param keyChanges of the revision. Until [#forget], the same list may only grow
+    @SuppressWarnings("ReferenceEquality") // A savepoint replaces the list.
+    @Nullable
+    KeyValue find(List<KeyChange> keyChanges, long revision, Bytes key) {
+        if (keyChanges.size() <= SEARCHED_MAX) {
+            for (KeyChange keyChange : keyChanges.reversed()) {
+                if (keyChange.pair().key().equals(key)) {
+                    return keyChange.pair();
+                }
+            }
+            return null;
+        }
+        Index index = byRevision.get(revision);
+        if (index == null || index.keyChanges != keyChanges) {
+            index = new Index(keyChanges);
+            byRevision.put(revision, index);
+        }
+        for (; index.count < keyChanges.size(); index.count++) {
+            KeyChange keyChange = keyChanges.get(index.count);
+            if (!keyChange.isDelete()) {
+                index.pairs.put(keyChange.pair().key(), keyChange.pair());
+            }
+        }
+        return index.pairs.get(key);
+    }
+
+    void forget(long revision) {
+        if (!byRevision.isEmpty()) {
+            byRevision.remove(revision);
+        }
+    }
+
+    void clear() {
+        byRevision.clear();
+    }
+}
