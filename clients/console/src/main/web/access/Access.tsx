@@ -7,6 +7,9 @@ import { PermissionCheck } from './PermissionCheck';
 import { Roles } from './Roles';
 import { Users } from './Users';
 
+/** Followed by the name of a protocol: the user on whose behalf its clients act without a login. */
+const ANONYMOUS = 'anonymous@';
+
 /** All users and roles. */
 export interface AccessData {
   readonly isOn: boolean;
@@ -55,6 +58,13 @@ export function Access() {
           </button>
         </h2>
         <p class={data.isOn ? 'good' : 'warn'}>{t(data.isOn ? 'access.on' : 'access.off')}</p>
+        {[...data.users]
+          .filter(([name]) => name.startsWith(ANONYMOUS))
+          .map(([name, roles]) => (
+            <p key={name} class={roles.includes('root') ? 'warn' : 'quiet'}>
+              {t('access.anonymous', { protocol: name.slice(ANONYMOUS.length), roles: roles.join(', ') || '–' })}
+            </p>
+          ))}
       </section>
       <div class="columns">
         <Users data={data} change={change} />

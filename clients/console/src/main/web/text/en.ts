@@ -254,9 +254,12 @@ export const en = {
   'access.title': 'Access',
   'access.on': 'Access is checked: clients must log in, and roles define their permissions.',
   'access.off': 'Access is not checked: every client has all permissions.',
+  'access.anonymous': 'Clients of {protocol} are admitted without a login, with the roles: {roles}',
   'access.switchOn': 'Check access',
   'access.switchOff': 'Stop checking access',
-  'access.onBody': 'Every client must then log in. A user root with the role root must exist.',
+  'access.onBody':
+    'Every client must then log in, unless `ctl auth allow-anonymous` has admitted those of its protocol. ' +
+    'A user root with the role root must exist.',
   'access.offBody': 'Every client that reaches a member can then read and write everything.',
   'access.denied': '{name} may not see users and roles: this needs the role root.',
   'users.title': 'Users',

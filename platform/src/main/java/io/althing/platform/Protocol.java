@@ -8,8 +8,10 @@ import io.althing.platform.endpoint.UdpEndpoint;
 import io.althing.platform.grpc.JsonRoute;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.permission.RouteAccess;
 import io.grpc.ServerServiceDefinition;
 import java.util.List;
+import java.util.Map;
 
 /// A protocol that is on. It translates requests into commands, reads and watches of the member,
 /// and keeps nothing that must survive it.
@@ -26,6 +28,12 @@ public interface Protocol extends MetricsSource, AutoCloseable {
     /// Methods of [#services] that are served as JSON over HTTP/1.1, too.
     default List<JsonRoute> jsonRoutes() {
         return List.of();
+    }
+
+    /// Who may send each request that is not one of an HTTP route: gRPC methods by their full names, and the
+    /// types of requests on other ports. A member does not start with a gRPC method that is missing here.
+    default Map<String, RouteAccess> requestAccess() {
+        return Map.of();
     }
 
     default List<HttpRoute> httpRoutes() {

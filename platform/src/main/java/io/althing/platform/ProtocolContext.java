@@ -5,6 +5,7 @@ import io.althing.platform.activity.ActivityInterceptor;
 import io.althing.platform.activity.HotKeys;
 import io.althing.platform.activity.RevisionTimes;
 import io.althing.platform.activity.SlowRequests;
+import io.althing.platform.authentication.AccessInterceptor;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.authentication.ClientAuthentication;
 import io.althing.platform.authentication.HmacTokenProvider;
@@ -18,6 +19,7 @@ import io.althing.platform.grpc.LeaderLossMonitor;
 import io.althing.platform.grpc.LeaderRequiredInterceptor;
 import io.althing.platform.grpc.LearnerInterceptor;
 import io.althing.platform.grpc.ResponseBudget;
+import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.read.StateAccess;
 import io.althing.platform.read.StateReaders;
 import io.althing.platform.state.TypedStateMachine;
@@ -35,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -61,7 +64,7 @@ public final class ProtocolContext implements AutoCloseable {
     private final LeaderLossMonitor leaderLossMonitor;
     private final TokenProvider tokenProvider;
     private final PasswordHasher passwordHasher;
-    private final ClientAuthentication authentication;
+    private final Map<String, ClientAuthentication> authentications = new ConcurrentSkipListMap<>();
     private final ResponseBudget responseBudget;
     private final SlowRequests slowRequests;
     private final HotKeys hotKeys = new HotKeys(System.nanoTime());
@@ -83,7 +86,7 @@ public final class ProtocolContext implements AutoCloseable {
                 ? new HmacTokenProvider(InstantSource.system(), options.tokenLife())
                 : new JwtTokenProvider(InstantSource.system(), options.jwt());
         this.passwordHasher = new PasswordHasher(options.bcryptCost(), threads("passwords"));
-        this.authentication = new ClientAuthentication(member, tokenProvider, passwordHasher);
+
         this.backgroundExecutor = new ThreadPoolExecutor(
                 1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(BACKGROUND_TASKS_MAX), threads("maintenance"));
         this.timers = new ScheduledThreadPoolExecutor(1, threads("protocol-timers"));
@@ -202,8 +205,17 @@ public final class ProtocolContext implements AutoCloseable {
     }
 
     /// Finds the callers of protocols without gRPC; for gRPC services [#intercept] does.
-    public ClientAuthentication authentication() {
-        return authentication;
+    ///
+    /// @param protocol the name by which operators admit its clients without a login
+    public ClientAuthentication authentication(String protocol) {
+        return authentications.computeIfAbsent(
+                protocol, _ -> new ClientAuthentication(protocol, member, tokenProvider, passwordHasher));
+    }
+
+    /// Writes which protocols admit clients without a login.
+    public void writeAnonymousAccess(PrometheusText out) {
+        out.gauge("althing_anonymous_access", "What clients without a login get while authentication is on.");
+        authentications.forEach((name, each) -> out.sample(1, "protocol", name, "access", each.anonymousAccess()));
     }
 
     public TokenProvider tokenProvider() {
@@ -239,16 +251,19 @@ public final class ProtocolContext implements AutoCloseable {
     }
 
     /// Returns the services behind the interceptors that every gRPC call passes: catch-up, leader,
-    /// learner, authentication, activity, in this order.
-    public List<ServerServiceDefinition> intercept(List<ServerServiceDefinition> services, GrpcMethodPolicy policy) {
+    /// learner, authentication, activity, declared access, in this order.
+    public List<ServerServiceDefinition> intercept(
+            String protocol, List<ServerServiceDefinition> services, GrpcMethodPolicy policy) {
         var activity = new ActivityInterceptor(policy, slowRequests, hotKeys, InstantSource.system());
-        var authentication = new AuthenticationInterceptor(policy, member, tokenProvider, InstantSource.system());
+        var access = new AccessInterceptor(policy, member);
+        var authentication =
+                new AuthenticationInterceptor(policy, member, authentication(protocol), InstantSource.system());
         var learner = new LearnerInterceptor(policy, member);
         var leaderRequired = new LeaderRequiredInterceptor(leaderLossMonitor);
         var catchUp = new CatchUpInterceptor(policy, member, modulesReady);
         return services.stream()
                 .map(service -> ServerInterceptors.intercept(
-                        service, activity, authentication, learner, leaderRequired, catchUp))
+                        service, access, activity, authentication, learner, leaderRequired, catchUp))
                 .toList();
     }
 

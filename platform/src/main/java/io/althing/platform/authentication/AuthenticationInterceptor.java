@@ -1,23 +1,29 @@
 package io.althing.platform.authentication;
 
 import io.althing.node.Member;
+import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.GrpcMethodPolicy;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.RequestOrigin;
+import io.althing.store.command.CommandResult.Failure;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Contexts;
+import io.grpc.ForwardingServerCall;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.inprocess.InProcessSocketAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.InstantSource;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the caller of a gRPC call: by its token, in the metadata `token` or `authorization`, else
@@ -50,14 +56,14 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
 
     private final GrpcMethodPolicy policy;
     private final Member member;
-    private final TokenProvider tokenProvider;
+    private final ClientAuthentication authentication;
     private final InstantSource clock;
 
     public AuthenticationInterceptor(
-            GrpcMethodPolicy policy, Member member, TokenProvider tokenProvider, InstantSource clock) {
+            GrpcMethodPolicy policy, Member member, ClientAuthentication authentication, InstantSource clock) {
         this.policy = policy;
         this.member = member;
-        this.tokenProvider = tokenProvider;
+        this.authentication = authentication;
         this.clock = clock;
     }
 
@@ -87,17 +93,32 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
                     Context.current().withValue(ADDRESS, clientAddress(call, headers)), call, headers, next);
         }
         boolean isNoted = policy.isAudited(method);
-        if (!authState.isEnabled() || policy.isAllowedWithoutLogin(method)) {
+        if (!authState.isEnabled() || policy.accessOf(method) == RouteAccess.PUBLIC) {
             return isNoted
                     ? start(audited(Identity.ANONYMOUS, call, headers), call, headers, next)
                     : next.startCall(call, headers);
         }
-        Identity identity = identify(authState, headers, call.getAttributes().get(CERTIFICATE_USER));
+        Identity identity = identify(headers, call.getAttributes().get(CERTIFICATE_USER));
         if (identity.tokenError != null && !policy.reportsTokenError(method)) {
             call.close(identity.tokenError.getStatus(), new Metadata());
             return new ServerCall.Listener<>() {};
         }
-        return start(isNoted ? audited(identity, call, headers) : identity, call, headers, next);
+        return start(
+                isNoted ? audited(identity, call, headers) : identity,
+                identity.caller.isAnonymous() ? askingForLogin(call) : call,
+                headers,
+                next);
+    }
+
+    /// Clients that have connected while authentication was off log in only after this error.
+    private static <Q, A> ServerCall<Q, A> askingForLogin(ServerCall<Q, A> call) {
+        return new ForwardingServerCall.SimpleForwardingServerCall<>(call) {
+            @Override
+            public void close(Status status, Metadata trailers) {
+                boolean isDenied = status.getCode() == Status.Code.PERMISSION_DENIED;
+                super.close(isDenied ? GrpcErrors.of(Failure.UNAUTHENTICATED).getStatus() : status, trailers);
+            }
+        };
     }
 
     private static <Q, A> ServerCall.Listener<Q> start(
@@ -123,16 +144,13 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
         return told == null ? "" : told;
     }
 
-    private Identity identify(AuthState authState, Metadata headers, @Nullable String certificateUser) {
-        String token = token(headers);
-        if (token == null) {
-            return new Identity(certificateUser == null ? Caller.ANONYMOUS : Caller.of(certificateUser), null);
+    private Identity identify(Metadata headers, @Nullable String certificateUser) {
+        try {
+            return new Identity(
+                    authentication.caller(token(headers), Objects.requireNonNullElse(certificateUser, "")), null);
+        } catch (StatusRuntimeException e) {
+            return new Identity(Caller.ANONYMOUS, e);
         }
-        return switch (tokenProvider.verify(authState, token)) {
-            case TokenProvider.Verification.Valid(String user) -> new Identity(Caller.of(user), null);
-            case TokenProvider.Verification.Invalid(StatusRuntimeException problem) ->
-                new Identity(Caller.ANONYMOUS, problem);
-        };
     }
 
     private static @Nullable String token(Metadata headers) {

@@ -3,32 +3,83 @@ package io.althing.platform.authentication;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.authentication.PasswordHasher.PasswordCheck;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
+import io.althing.store.command.CommandResult.Failure;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out on whose behalf a client acts, for protocols without gRPC. The users are those of the
-/// cluster. What a caller may do is decided by the store: pass the caller with every read and
-/// write.
+/// Finds out on whose behalf the clients of one protocol act. The users are those of the cluster. A
+/// client without a login acts as the user `anonymous@PROTOCOL` if that exists, and may do nothing
+/// otherwise. What a caller may do is decided by the store: pass the caller with every read and write.
 ///
 /// Any thread; never blocks.
 public final class ClientAuthentication {
+    private final String protocol;
+    private final String anonymousUser;
     private final Member member;
     private final TokenProvider tokenProvider;
     private final PasswordHasher passwordHasher;
 
-    public ClientAuthentication(Member member, TokenProvider tokenProvider, PasswordHasher passwordHasher) {
+    public ClientAuthentication(
+            String protocol, Member member, TokenProvider tokenProvider, PasswordHasher passwordHasher) {
+        this.protocol = protocol;
+        this.anonymousUser = User.ANONYMOUS_PREFIX + protocol;
         this.member = member;
         this.tokenProvider = tokenProvider;
         this.passwordHasher = passwordHasher;
     }
 
+    /// Returns the caller of a client without a login: [Caller#ANONYMOUS] unless authentication is on
+    /// and the protocol has a user for such clients.
+    public Caller anonymous() {
+        AuthState authState = member.store().auth();
+        return authState.isEnabled() && authState.user(anonymousUser) != null
+                ? Caller.of(anonymousUser)
+                : Caller.ANONYMOUS;
+    }
+
+    /// Returns what clients without a login get while authentication is on: `none`, `roles` or `root`.
+    public String anonymousAccess() {
+        AuthState authState = member.store().auth();
+        if (authState.user(anonymousUser) == null) {
+            return "none";
+        }
+        return authState.permissions(anonymousUser).isRoot() ? "root" : "roles";
+    }
+
+    /// Returns whether a route admits a caller now.
+    public boolean admits(RouteAccess access, Caller caller) {
+        return access.check(member.store().auth(), caller) == null;
+    }
+
+    /// Returns the caller if a route admits it now.
+    ///
+    /// @throws StatusRuntimeException `UNAUTHENTICATED` without a user, else `PERMISSION_DENIED`
+    public Caller require(RouteAccess access, Caller caller) {
+        Failure failure = access.check(member.store().auth(), caller);
+        if (failure == Failure.UNAUTHENTICATED) {
+            throw Status.UNAUTHENTICATED
+                    .withDescription("authentication is on: log in, or " + howToAdmit())
+                    .asRuntimeException();
+        }
+        GrpcErrors.throwIfFailed(failure);
+        return caller;
+    }
+
+    /// Returns the advice for an operator whose clients cannot log in.
+    public String howToAdmit() {
+        return "admit clients without a login with `ctl auth allow-anonymous " + protocol + " ROLE`";
+    }
+
     /// Returns the user of a token, or without one the user of the connection's certificate. While
-    /// authentication is off this is [Caller#ANONYMOUS].
+    /// authentication is off this is [Caller#ANONYMOUS]. Without both it is [#anonymous].
     ///
     /// @param token as a login over etcd's API returned it; null for none
     /// @param certificateUser empty for none
@@ -39,7 +90,7 @@ public final class ClientAuthentication {
             return Caller.ANONYMOUS;
         }
         if (token == null) {
-            return certificateUser.isEmpty() ? Caller.ANONYMOUS : Caller.of(certificateUser);
+            return certificateUser.isEmpty() ? anonymous() : Caller.of(certificateUser);
         }
         return switch (tokenProvider.verify(authState, token)) {
             case TokenProvider.Verification.Valid(String user) -> Caller.of(user);

@@ -1,5 +1,6 @@
 package io.althing.platform.endpoint;
 
+import io.althing.platform.permission.RouteAccess;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -11,8 +12,10 @@ import java.util.function.Consumer;
 /// @param path begins with a slash and has none at its end. The route serves this path and all
 ///     below it; of two routes the longer one wins. Paths that the server itself serves, such as
 ///     `/health`, are not allowed, nor are those of JSON routes, such as `/v3`
+/// @param access `TokenCallers.route` makes a route that enforces it
 /// @param handler runs on the event loop of all clients, must not block, and responds now or later
-public record HttpRoute(String method, String path, Consumer<HttpExchange> handler) implements RoutePattern {
+public record HttpRoute(String method, String path, RouteAccess access, Consumer<HttpExchange> handler)
+        implements RoutePattern {
     private static final Set<String> OF_SERVER =
             Set.of("ui", "health", "livez", "readyz", "metrics", "version", "debug");
 
@@ -23,9 +26,9 @@ public record HttpRoute(String method, String path, Consumer<HttpExchange> handl
         }
     }
 
-    /// A route for all methods.
-    public HttpRoute(String path, Consumer<HttpExchange> handler) {
-        this(ANY_METHOD, path, handler);
+    /// Returns a route that needs no caller.
+    public static HttpRoute ofPublic(String method, String path, Consumer<HttpExchange> handler) {
+        return new HttpRoute(method, path, RouteAccess.PUBLIC, handler);
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.althing.platform.endpoint;
 
+import io.althing.platform.permission.RouteAccess;
 /// The requests that a route of an [HttpRouter] serves. Each protocol adds its kind of handler.
+
 public interface RoutePattern {
     /// Stands for all methods.
     String ANY_METHOD = "*";
@@ -11,4 +13,7 @@ public interface RoutePattern {
     /// Returns the paths, such as `/v1/query/{}/execute`. `{}` stands for one part of a path, and `{*}`
     /// at the end for the rest of it with its slashes, which may be empty.
     String pattern();
+
+    /// Returns who may send such requests.
+    RouteAccess access();
 }

@@ -1,10 +1,12 @@
 package io.althing.platform.grpc;
 
 import com.google.protobuf.ByteString;
+import io.althing.platform.permission.RouteAccess;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The exceptions that the interceptors of all gRPC services make for methods of a protocol. A
-/// method without an exception needs a login, a member that has caught up, and a voting member.
+/// method without an exception needs the role root, a member that has caught up, and a voting member.
 ///
 /// Methods are named as gRPC names them: `package.Service/Method`.
 public interface GrpcMethodPolicy {
@@ -13,12 +15,17 @@ public interface GrpcMethodPolicy {
         return false;
     }
 
-    /// May be called without a login, and with an expired token.
-    default boolean isAllowedWithoutLogin(String method) {
-        return false;
+    /// Who may call each method. A member does not start with a method that is missing here. A public
+    /// method may be called with an expired token, too.
+    default Map<String, RouteAccess> access() {
+        return Map.of();
     }
 
-    /// Reports an invalid token within its stream instead of ending the call.
+    default RouteAccess accessOf(String method) {
+        return access().getOrDefault(method, RouteAccess.ROOT);
+    }
+
+    /// Reports an invalid token, or a missing login, within its stream instead of ending the call.
     default boolean reportsTokenError(String method) {
         return false;
     }

@@ -5,6 +5,7 @@ import io.althing.api.v1.MethodPolicy;
 import io.althing.api.v1.Options;
 import io.althing.platform.grpc.GrpcMethodPolicy;
 import io.althing.platform.grpc.JsonRoute;
+import io.althing.platform.permission.RouteAccess;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
@@ -22,6 +23,7 @@ final class NativeMethods implements GrpcMethodPolicy {
     static final String ROOT_PATH = "/althing/v1/";
 
     private final Map<String, MethodPolicy> policies = new HashMap<>();
+    private final Map<String, RouteAccess> access = new HashMap<>();
     private final SortedMap<String, Descriptors.MethodDescriptor> byPath = new TreeMap<>();
     private final Map<String, JsonRoute> routes = new TreeMap<>();
 
@@ -50,6 +52,7 @@ final class NativeMethods implements GrpcMethodPolicy {
                     + " have the same path " + path + ": give one of them a `path` in its option althing.v1.method");
         }
         policies.put(name, policy);
+        access.put(name, policy.getAccess() == MethodPolicy.Access.ROOT ? RouteAccess.ROOT : RouteAccess.USER);
         routes.put(
                 path,
                 new JsonRoute(
@@ -84,6 +87,11 @@ final class NativeMethods implements GrpcMethodPolicy {
 
     List<JsonRoute> routes() {
         return List.copyOf(routes.values());
+    }
+
+    @Override
+    public Map<String, RouteAccess> access() {
+        return access;
     }
 
     @Override

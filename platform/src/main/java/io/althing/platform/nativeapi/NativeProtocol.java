@@ -10,12 +10,14 @@ import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.gateway.JsonGateway;
 import io.althing.platform.grpc.JsonRoute;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.permission.RouteAccess;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /// The native API at one member: the services of all features, and those of the cluster itself.
@@ -50,13 +52,18 @@ final class NativeProtocol implements Protocol, ActivitySource {
     @Override
     public List<ServerServiceDefinition> services() {
         var leaderHint = new LeaderHintInterceptor(context.member());
-        var access = new AccessInterceptor(methods, context.member());
+
         List<ServerServiceDefinition> intercepted = definitions.stream()
                 .map(each -> each.getServiceDescriptor().getName().equals(MembersGrpc.SERVICE_NAME)
-                        ? ServerInterceptors.intercept(each, access)
-                        : ServerInterceptors.intercept(each, leaderHint, access))
+                        ? each
+                        : ServerInterceptors.intercept(each, leaderHint))
                 .toList();
-        return context.intercept(intercepted, methods);
+        return context.intercept("native", intercepted, methods);
+    }
+
+    @Override
+    public Map<String, RouteAccess> requestAccess() {
+        return methods.access();
     }
 
     @Override
@@ -68,7 +75,7 @@ final class NativeProtocol implements Protocol, ActivitySource {
     public List<HttpRoute> httpRoutes() {
         var document = new OpenApiPage(methods.byPath(), context.backgroundExecutor());
         return Stream.concat(
-                        Stream.of(new HttpRoute("GET", JsonGateway.OPENAPI_PATH, document::respond)),
+                        Stream.of(HttpRoute.ofPublic("GET", JsonGateway.OPENAPI_PATH, document::respond)),
                         features.stream().flatMap(feature -> feature.httpRoutes().stream()))
                 .toList();
     }

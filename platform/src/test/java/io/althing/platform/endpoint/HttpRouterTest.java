@@ -3,11 +3,17 @@ package io.althing.platform.endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.althing.platform.permission.RouteAccess;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class HttpRouterTest {
-    private record Route(String method, String pattern) implements RoutePattern {}
+    private record Route(String method, String pattern) implements RoutePattern {
+        @Override
+        public RouteAccess access() {
+            return RouteAccess.PUBLIC;
+        }
+    }
 
     private final HttpRouter<Route> router = new HttpRouter<>(List.of(
             new Route("GET", "/kv/self"),

@@ -17,7 +17,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The protocols that a member serves, and what they share.
@@ -83,8 +85,20 @@ public final class RunningProtocols implements AutoCloseable {
         return protocols;
     }
 
-    /// The gateway gets all requests below the first part of its paths, so such a route would get none.
+    /// Each gRPC method needs a declared permission. The gateway gets all requests below the first part of its
+    /// paths, so such a route would get none.
     private void checkRoutes() throws MemberStartException {
+        Set<String> declared = protocols()
+                .flatMap(each -> each.requestAccess().keySet().stream())
+                .collect(Collectors.toSet());
+        for (ServerServiceDefinition service : allServices()) {
+            for (var method : service.getServiceDescriptor().getMethods()) {
+                if (!declared.contains(method.getFullMethodName())) {
+                    throw new MemberStartException("the method " + method.getFullMethodName()
+                            + " declares no permission: add it to requestAccess() of its protocol");
+                }
+            }
+        }
         for (RunningProtocol each : all) {
             for (HttpRoute route : each.protocol().httpRoutes()) {
                 if (gateway.isResponsibleFor(route.path())) {
@@ -133,7 +147,8 @@ public final class RunningProtocols implements AutoCloseable {
     }
 
     List<MetricsSource> metrics() {
-        return Stream.<MetricsSource>concat(Stream.of(context.waitingCalls()), protocols())
+        return Stream.<MetricsSource>concat(
+                        Stream.<MetricsSource>of(context.waitingCalls(), context::writeAnonymousAccess), protocols())
                 .toList();
     }
 

@@ -67,7 +67,7 @@ final class LinesProtocol implements Protocol {
 
     @Override
     public List<HttpRoute> httpRoutes() {
-        return List.of(new HttpRoute(path, this::respond));
+        return List.of(HttpRoute.ofPublic(HttpRoute.ANY_METHOD, path, this::respond));
     }
 
     @Override

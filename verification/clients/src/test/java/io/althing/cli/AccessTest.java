@@ -15,6 +15,38 @@ class AccessTest {
     }
 
     @Test
+    void anOperatorAdmitsClientsWithoutALoginToOneProtocol() {
+        try (TestCluster cluster = TestCluster.start(1, "--bcrypt-cost=4")) {
+            CliRunner anonymous = CliRunner.of(cluster);
+            CliRunner root = CliRunner.of(cluster).as("root").with("ALTHING_PASSWORD", "r00t");
+            assertDone(anonymous.run("user", "add", "root:r00t"));
+            assertDone(anonymous.run("user", "grant-role", "root", "root"));
+            assertThat(anonymous.run("auth", "allow-anonymous", "etcd", "open").err())
+                    .contains("ctl role add open");
+            assertDone(anonymous.run("role", "add", "open"));
+            assertDone(anonymous.run("role", "grant-permission", "open", "readwrite", "open/", "--prefix"));
+            assertDone(anonymous.run("auth", "allow-anonymous", "etcd", "open"));
+
+            assertThat(anonymous.run("auth", "enable").err())
+                    .containsPattern("refused by: .*native")
+                    .contains("anonymous@PROTOCOL in: etcd", "ctl auth allow-anonymous PROTOCOL ROLE");
+            assertDone(anonymous.run("put", "open/a", "1"));
+            assertThat(anonymous.run("put", "closed/a", "1").err()).contains("--user");
+            assertThat(anonymous.run("lock", "list").err()).contains("--user");
+            assertThat(anonymous.run("auth", "status", "-o", "json").out())
+                    .contains("\"etcd\":\"roles\"", "\"native\":\"none\"");
+
+            assertDone(root.run("auth", "allow-anonymous", "etcd", "root"));
+            assertThat(root.run("doctor").out()).contains("have all permissions in: etcd");
+            assertThat(root.run("auth", "allow-anonymous", "ectd", "open").err())
+                    .contains("but not ectd");
+            assertDone(root.run("auth", "deny-anonymous", "etcd"));
+            assertThat(anonymous.run("get", "open/a").err()).contains("--user");
+            assertThat(root.run("audit").out()).containsPattern("user.delete.*anonymous@etcd");
+        }
+    }
+
+    @Test
     void anOperatorSetsUpAccessWithoutAPasswordOnTheCommandLine() {
         // Password hashing at the default cost would take most of this test's time.
         try (TestCluster cluster = TestCluster.start(1, "--bcrypt-cost=4")) {

@@ -1,13 +1,18 @@
 package io.althing.cli.admin;
 
+import com.google.gson.JsonObject;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
+import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
 import io.althing.cli.command.ConfirmOption;
+import io.althing.cli.diagnostics.AnonymousAccess;
 import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
+import io.althing.client.admin.Access;
 import io.althing.client.admin.AccessState;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 
 /// Authentication: whether clients must log in.
@@ -15,7 +20,12 @@ public final class AuthCommands {
     private AuthCommands() {}
 
     public static CommandLine of(Terminal terminal) {
-        return CommandGroup.of(new Enable(terminal), new Disable(terminal), new Status(terminal));
+        return CommandGroup.of(
+                new Enable(terminal),
+                new Disable(terminal),
+                new Status(terminal),
+                new AllowAnonymous(terminal),
+                new DenyAnonymous(terminal));
     }
 
     private static final class Enable extends ClusterCommand {
@@ -26,13 +36,22 @@ public final class AuthCommands {
         @Override
         public void declare(Arguments arguments) {
             super.declare(arguments);
-            arguments.name("enable", "Require every client to log in. A user root with the role root must exist.");
+            arguments.name(
+                    "enable",
+                    "Require clients to log in, except in protocols that allow-anonymous has named. A user"
+                            + " root with the role root must exist.");
         }
 
         @Override
         protected void execute(Althing althing) {
             long revision = althing.access().enable().await();
             commonOptions.print("Authentication Enabled", "enabled", true, "revision", revision);
+            var anonymous = AnonymousAccess.fetch(commonOptions);
+            anonymous.describe().forEach(commonOptions::printNote);
+            if (!anonymous.with("none").isEmpty()) {
+                commonOptions.printNote(
+                        "to admit those of a protocol: ctl auth allow-anonymous PROTOCOL ROLE --user root");
+            }
         }
     }
 
@@ -68,7 +87,9 @@ public final class AuthCommands {
         @Override
         public void declare(Arguments arguments) {
             super.declare(arguments);
-            arguments.name("status", "Show whether authentication is enabled.");
+            arguments.name(
+                    "status",
+                    "Show whether authentication is enabled, and which protocols admit clients without a login.");
         }
 
         /// The request needs no login, so none is made.
@@ -80,12 +101,96 @@ public final class AuthCommands {
         @Override
         protected void execute(Althing althing) {
             AccessState state = althing.access().status().await();
+            var anonymous = AnonymousAccess.fetch(commonOptions);
+            var byProtocol = new JsonObject();
+            anonymous.byProtocol().forEach(byProtocol::addProperty);
+            String when = state.isEnabled() ? "\nNow, " : "\nOnce it is enabled, ";
             commonOptions.print(
-                    "Authentication Status: " + state.isEnabled() + "\nAuthRevision: " + state.revision(),
+                    "Authentication Status: " + state.isEnabled() + "\nAuthRevision: " + state.revision()
+                            + anonymous.describe().stream()
+                                    .map(line -> when + line)
+                                    .collect(Collectors.joining()),
                     "enabled",
                     state.isEnabled(),
                     "authRevision",
-                    state.revision());
+                    state.revision(),
+                    "anonymous",
+                    byProtocol);
+        }
+    }
+
+    private static final class AllowAnonymous extends ClusterCommand {
+        private String protocol = "";
+        private String role = "";
+
+        AllowAnonymous(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        public void declare(Arguments arguments) {
+            super.declare(arguments);
+            arguments.name(
+                    "allow-anonymous",
+                    "Admit the clients of one protocol without a login, with the permissions of a role.");
+            arguments.parameter("PROTOCOL", "as `auth status` lists it", value -> protocol = value);
+            arguments.parameter("ROLE", "replaces the role that they had", value -> role = value);
+        }
+
+        @Override
+        protected void execute(Althing althing) {
+            Access access = althing.access();
+            if (!role.equals("root") && !access.roles().await().contains(role)) {
+                throw CommandFailure.failed("there is no role " + role + ": add it with `ctl role add " + role + "`");
+            }
+            String user = AnonymousAccess.USER_PREFIX + protocol;
+            if (!access.users().await().contains(user)) {
+                access.addUserWithoutPassword(user).await();
+            }
+            // The new role comes first, so that no request is refused in between.
+            access.grantRole(user, role).await();
+            for (String other : access.rolesOf(user).await()) {
+                if (!other.equals(role)) {
+                    access.revokeRole(user, other).await();
+                }
+            }
+            commonOptions.print(
+                    "Clients of " + protocol + " without a login act as the user " + user + " with the role " + role,
+                    "user",
+                    user,
+                    "role",
+                    role);
+            var served = AnonymousAccess.fetch(commonOptions).byProtocol().keySet();
+            if (!served.isEmpty() && !served.contains(protocol)) {
+                commonOptions.printNote("this has no effect yet: the members serve " + String.join(", ", served)
+                        + ", but not " + protocol);
+            }
+        }
+    }
+
+    private static final class DenyAnonymous extends ClusterCommand {
+        private String protocol = "";
+
+        DenyAnonymous(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        public void declare(Arguments arguments) {
+            super.declare(arguments);
+            arguments.name("deny-anonymous", "Require the clients of one protocol to log in again.");
+            arguments.parameter("PROTOCOL", "as `auth status` lists it", value -> protocol = value);
+        }
+
+        @Override
+        protected void execute(Althing althing) {
+            String user = AnonymousAccess.USER_PREFIX + protocol;
+            if (!althing.access().users().await().contains(user)) {
+                throw CommandFailure.failed("clients of " + protocol
+                        + " are not admitted without a login: `ctl auth status` lists those that are");
+            }
+            althing.access().deleteUser(user).await();
+            commonOptions.print("Clients of " + protocol + " must log in", "protocol", protocol);
         }
     }
 }

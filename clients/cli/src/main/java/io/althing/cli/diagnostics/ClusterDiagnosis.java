@@ -217,6 +217,11 @@ record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isAuthOn, 
                     "authentication is disabled: every client has all permissions",
                     "`ctl user add root`, `ctl auth enable`"));
         }
+        var anonymous =
+                AnonymousAccess.of(members.stream().map(MemberReport::metrics).toList());
+        if (isAuthOn.orElse(false) && !anonymous.byProtocol().isEmpty()) {
+            all.add(anonymous.finding());
+        }
         return all;
     }
 

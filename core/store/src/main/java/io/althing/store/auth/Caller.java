@@ -16,6 +16,11 @@ public record Caller(@Nullable String user, @Nullable RequestOrigin origin) {
         return new Caller(user, null);
     }
 
+    /// Whether the client has not logged in, even if it acts as the user for such clients.
+    public boolean isAnonymous() {
+        return user == null || user.startsWith(User.ANONYMOUS_PREFIX);
+    }
+
     /// The same caller, whose changes are recorded in the audit log.
     public Caller withOrigin(RequestOrigin where) {
         return new Caller(user, where);

@@ -17,6 +17,9 @@ public record User(
     /// The user that must exist before authentication can be enabled.
     public static final String ROOT = "root";
 
+    /// Followed by the name of a protocol: the user on whose behalf its clients act without a login.
+    public static final String ANONYMOUS_PREFIX = "anonymous@";
+
     public User {
         roles = Collections.unmodifiableSortedSet(new TreeSet<>(roles));
     }

@@ -35,11 +35,12 @@ final class ApolloProtocol implements Protocol {
                 settings.get(ApolloProtocolModule.ORGANISATION), settings.get(ApolloProtocolModule.ENVIRONMENT));
         boolean isEncrypted =
                 settings.get(ApolloProtocolModule.LISTEN_URLS).stream().allMatch(ListenUrl::isEncrypted);
-        var accessKeys = new AccessKeys(context.member(), InstantSource.system());
+        var authentication = context.authentication("apollo");
+        var accessKeys = new AccessKeys(context.member(), authentication, InstantSource.system());
         var notifications = new NotificationRoutes(
                 context, access, accessKeys, namespaces, settings.get(ApolloProtocolModule.NOTIFICATION_TIMEOUT));
         var sentReleases = SentReleases.of(context);
-        var callers = new TokenCallers(context.member(), context.authentication());
+        var callers = new TokenCallers(context.member(), authentication);
         List<ApolloRoute> routes = Stream.of(
                         new ServiceRoutes(
                                         context.member(),

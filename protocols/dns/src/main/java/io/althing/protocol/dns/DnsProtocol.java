@@ -5,6 +5,7 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.endpoint.TcpEndpoint;
 import io.althing.platform.endpoint.UdpEndpoint;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.consul.agent.MemberNode;
 import io.althing.protocol.dns.answer.DnsResponder;
 import io.althing.protocol.dns.answer.SourceLimits;
@@ -12,6 +13,7 @@ import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.codec.LengthFieldPrepender;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -61,6 +63,11 @@ final class DnsProtocol implements Protocol {
                                 MESSAGE_BYTES_MAX + LENGTH_BYTES, 0, LENGTH_BYTES, 0, LENGTH_BYTES),
                         new LengthFieldPrepender(LENGTH_BYTES),
                         new TcpHandler(queries))));
+    }
+
+    @Override
+    public Map<String, RouteAccess> requestAccess() {
+        return Map.of("query", RegistryDirectory.ACCESS);
     }
 
     @Override

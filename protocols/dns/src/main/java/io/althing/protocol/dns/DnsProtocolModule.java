@@ -11,7 +11,6 @@ import io.althing.platform.settings.ProtocolSettings;
 import io.althing.protocol.dns.answer.DnsOptions;
 import io.althing.protocol.dns.answer.DnsResponder;
 import io.althing.protocol.dns.answer.SourceLimits;
-import io.althing.store.auth.Caller;
 import java.time.Duration;
 import java.util.List;
 
@@ -34,10 +33,6 @@ public final class DnsProtocolModule implements ProtocolModule {
             1,
             Integer.MAX_VALUE,
             "most responses a second over UDP to a network (/24, or /56 for IPv6); others are referred to TCP");
-    static final ProtocolSetting<String> USER = ProtocolSetting.text(
-            "user",
-            "",
-            "user with whose permissions DNS reads while authentication is on; without one it reads nothing");
 
     @Override
     public String name() {
@@ -46,7 +41,7 @@ public final class DnsProtocolModule implements ProtocolModule {
 
     @Override
     public List<ProtocolSetting<?>> settings() {
-        return List.of(LISTEN_UDP, LISTEN_TCP, DOMAINS, TTL, UDP_LIMIT, USER);
+        return List.of(LISTEN_UDP, LISTEN_TCP, DOMAINS, TTL, UDP_LIMIT);
     }
 
     private static List<String> parseDomains(String value) {
@@ -62,9 +57,8 @@ public final class DnsProtocolModule implements ProtocolModule {
 
     @Override
     public Protocol start(ProtocolContext context, ProtocolSettings settings) {
-        String user = settings.get(USER);
-        var directory = new RegistryDirectory(
-                context.member(), user.isEmpty() ? Caller.ANONYMOUS : Caller.of(user), RegistryLocation.LOCAL);
+
+        var directory = new RegistryDirectory(context.member(), context.authentication(name()), RegistryLocation.LOCAL);
         var options = DnsOptions.of(
                 settings.get(DOMAINS),
                 Datacenters.of(context).local(),

@@ -7,12 +7,13 @@ import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.node.Member;
+import io.althing.platform.authentication.ClientAuthentication;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.settings.GoDuration;
 import io.althing.protocol.consul.query.PreparedSearch;
 import io.althing.protocol.dns.answer.DnsDirectory;
 import io.althing.protocol.dns.answer.DnsResponder;
 import io.althing.store.StoreView;
-import io.althing.store.auth.Caller;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import java.net.InetAddress;
@@ -27,8 +28,11 @@ import org.jspecify.annotations.Nullable;
 final class RegistryDirectory implements DnsDirectory {
     private static final System.Logger LOG = System.getLogger(RegistryDirectory.class.getName());
 
+    /// Who may send queries.
+    static final RouteAccess ACCESS = RouteAccess.USER;
+
     private final Member member;
-    private final Caller caller;
+    private final ClientAuthentication authentication;
     private final RegistryLocation registry;
 
     /// The other data centres that were asked for, by name.
@@ -38,10 +42,9 @@ final class RegistryDirectory implements DnsDirectory {
 
     private boolean wasReadable = true;
 
-    /// @param caller on whose behalf DNS reads
-    RegistryDirectory(Member member, Caller caller, RegistryLocation registry) {
+    RegistryDirectory(Member member, ClientAuthentication authentication, RegistryLocation registry) {
         this.member = member;
-        this.caller = caller;
+        this.authentication = authentication;
         this.registry = registry;
     }
 
@@ -50,17 +53,17 @@ final class RegistryDirectory implements DnsDirectory {
     }
 
     private boolean isReadable(Bytes key) {
-        return member.store().authorizer().checkRead(caller, KeyRange.single(key)) == null;
+        return member.store().authorizer().checkRead(authentication.anonymous(), KeyRange.single(key)) == null;
     }
 
     @Override
     public boolean isReadable() {
-        boolean isReadable = member.store().authorizer().checkAuthenticated(caller) == null;
+        boolean isReadable = authentication.admits(ACCESS, authentication.anonymous());
         if (wasReadable && !isReadable) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "event=dns_refused note=\"authentication is on, so all DNS queries are refused:"
-                            + " name an existing user in --dns-user\"");
+                    "event=dns_refused note=\"authentication is on, so all DNS queries are refused: {0}\"",
+                    authentication.howToAdmit());
         }
         wasReadable = isReadable;
         return isReadable;
@@ -69,7 +72,9 @@ final class RegistryDirectory implements DnsDirectory {
     @Override
     public @Nullable DnsDirectory datacenter(String name) {
         RegistryLocation copy = RegistryLocation.find(name, "", member.store());
-        return copy == null ? null : others.computeIfAbsent(name, _ -> new RegistryDirectory(member, caller, copy));
+        return copy == null
+                ? null
+                : others.computeIfAbsent(name, _ -> new RegistryDirectory(member, authentication, copy));
     }
 
     @Override

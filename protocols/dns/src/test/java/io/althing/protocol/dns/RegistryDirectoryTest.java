@@ -40,7 +40,7 @@ import org.xbill.DNS.Type;
 
 /// What is in the registry of a member, over DNS.
 class RegistryDirectoryTest {
-    private final DnsFixture fixture = new DnsFixture(Map.of(DnsProtocolModule.USER, "dns"));
+    private final DnsFixture fixture = new DnsFixture(Map.of());
 
     @AfterEach
     void stop() {
@@ -157,12 +157,12 @@ class RegistryDirectoryTest {
         assertThat(answer("web.service.consul.", Type.A)).isEqualTo("REFUSED");
 
         Command[] changes = {
-            new AuthChange.AddUser("dns", ""),
+            new AuthChange.AddUser("anonymous@dns", ""),
             new AuthChange.AddRole("web"),
             new AuthChange.GrantPermission(
                     "web",
                     new RangePermission(RangePermission.Access.READ, KeyRange.single(RegistryView.serviceName("web")))),
-            new AuthChange.GrantRole("dns", "web")
+            new AuthChange.GrantRole("anonymous@dns", "web")
         };
         for (Command change : changes) {
             write(new Command.Authenticated("root", change));

@@ -2,6 +2,7 @@ package io.althing.protocol.etcd;
 
 import com.google.protobuf.ByteString;
 import io.althing.platform.grpc.GrpcMethodPolicy;
+import io.althing.platform.permission.RouteAccess;
 import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.DeleteRangeRequest;
@@ -10,6 +11,8 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.grpc.MethodDescriptor;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,7 +27,7 @@ final class EtcdMethodPolicy implements GrpcMethodPolicy {
     private static final String HEALTH_CHECK = "grpc.health.v1.Health/Check";
     private static final String HEALTH_WATCH = "grpc.health.v1.Health/Watch";
 
-    private static final Set<String> WITHOUT_LOGIN = Set.of(AUTHENTICATE, "etcdserverpb.Auth/AuthStatus", HEALTH_CHECK);
+    private static final Map<String, RouteAccess> ACCESS = declaredAccess();
     private static final Set<String> BEFORE_CATCH_UP = Set.of(STATUS, HEALTH_CHECK, HEALTH_WATCH);
     private static final Set<String> ON_LEARNER =
             Set.of(STATUS, "etcdserverpb.Maintenance/Snapshot", HEALTH_CHECK, HEALTH_WATCH);
@@ -48,6 +51,42 @@ final class EtcdMethodPolicy implements GrpcMethodPolicy {
                             .filter(method -> !method.equals(AUTHENTICATE)))
             .collect(Collectors.toUnmodifiableSet());
 
+    private static Map<String, RouteAccess> declaredAccess() {
+        var all = new HashMap<String, RouteAccess>();
+        declare(all, RouteAccess.PUBLIC, "grpc.health.v1.Health", "Check Watch");
+        declare(all, RouteAccess.PUBLIC, "etcdserverpb.Auth", "Authenticate AuthStatus");
+        declare(all, RouteAccess.USER, "etcdserverpb.Auth", "UserGet RoleGet");
+        declare(
+                all,
+                RouteAccess.ROOT,
+                "etcdserverpb.Auth",
+                "AuthEnable AuthDisable UserAdd UserList UserDelete UserChangePassword UserGrantRole UserRevokeRole"
+                        + " RoleAdd RoleList RoleDelete RoleGrantPermission RoleRevokePermission");
+        declare(all, RouteAccess.USER, "etcdserverpb.KV", "Range RangeStream Put DeleteRange Txn");
+        declare(all, RouteAccess.ROOT, "etcdserverpb.KV", "Compact");
+        declare(all, RouteAccess.USER, "etcdserverpb.Watch", "Watch");
+        declare(
+                all,
+                RouteAccess.USER,
+                "etcdserverpb.Lease",
+                "LeaseGrant LeaseRevoke LeaseKeepAlive LeaseTimeToLive LeaseLeases");
+        declare(all, RouteAccess.USER, "etcdserverpb.Cluster", "MemberList");
+        declare(all, RouteAccess.ROOT, "etcdserverpb.Cluster", "MemberAdd MemberRemove MemberUpdate MemberPromote");
+        declare(all, RouteAccess.USER, "etcdserverpb.Maintenance", "Status Alarm");
+        declare(
+                all,
+                RouteAccess.ROOT,
+                "etcdserverpb.Maintenance",
+                "Defragment Hash HashKV Snapshot MoveLeader Downgrade");
+        declare(all, RouteAccess.USER, "v3lockpb.Lock", "Lock Unlock");
+        declare(all, RouteAccess.USER, "v3electionpb.Election", "Campaign Proclaim Leader Observe Resign");
+        return Map.copyOf(all);
+    }
+
+    private static void declare(Map<String, RouteAccess> all, RouteAccess access, String service, String methods) {
+        Stream.of(methods.split(" ", -1)).forEach(method -> all.put(service + "/" + method, access));
+    }
+
     /// etcd's services use clients' keys only.
     @Override
     public boolean isAllowedBeforeModules(String method) {
@@ -60,8 +99,8 @@ final class EtcdMethodPolicy implements GrpcMethodPolicy {
     }
 
     @Override
-    public boolean isAllowedWithoutLogin(String method) {
-        return WITHOUT_LOGIN.contains(method);
+    public Map<String, RouteAccess> access() {
+        return ACCESS;
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.althing.node.Member;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.grpc.JsonRoute;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.waiting.CallbackExecutor;
 import io.althing.protocol.etcd.gateway.EtcdRoutes;
 import io.althing.protocol.etcd.lock.EtcdElectionService;
@@ -15,6 +16,7 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 
 /// The etcd v3 API over one member, and gRPC's health service.
 public final class EtcdProtocol implements Protocol {
@@ -48,9 +50,14 @@ public final class EtcdProtocol implements Protocol {
                 new EtcdElectionService(member, CallbackExecutor.on(context.watchExecutor()), lockQueues).bindService(),
                 health.getHealthService().bindService());
         ClientVersionInterceptor clientVersion = new ClientVersionInterceptor();
-        return context.intercept(services, new EtcdMethodPolicy()).stream()
+        return context.intercept("etcd", services, new EtcdMethodPolicy()).stream()
                 .map(service -> ServerInterceptors.intercept(service, clientVersion))
                 .toList();
+    }
+
+    @Override
+    public Map<String, RouteAccess> requestAccess() {
+        return new EtcdMethodPolicy().access();
     }
 
     @Override

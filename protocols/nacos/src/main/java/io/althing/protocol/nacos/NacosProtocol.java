@@ -7,6 +7,7 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.endpoint.GrpcEndpoint;
 import io.althing.platform.endpoint.HttpEndpoint;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.nacos.config.ConfigRequests;
 import io.althing.protocol.nacos.config.NacosConfigs;
 import io.althing.protocol.nacos.connection.Connections;
@@ -18,6 +19,7 @@ import io.althing.protocol.nacos.naming.NamingRequests;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /// Serves Nacos' clients: configuration and service registry.
 final class NacosProtocol implements Protocol {
@@ -51,6 +53,11 @@ final class NacosProtocol implements Protocol {
     @Override
     public List<GrpcEndpoint> grpcEndpoints() {
         return List.of(new GrpcEndpoint(NacosProtocolModule.GRPC_LISTEN_URLS, services.definitions(), connections));
+    }
+
+    @Override
+    public Map<String, RouteAccess> requestAccess() {
+        return services.requestAccess();
     }
 
     @Override

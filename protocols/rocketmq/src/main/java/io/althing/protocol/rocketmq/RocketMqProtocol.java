@@ -8,6 +8,7 @@ import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.grpc.CatchUpInterceptor;
 import io.althing.platform.grpc.GrpcMethodPolicy;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.rocketmq.client.AccessKeyPage;
 import io.althing.protocol.rocketmq.client.ClientSessions;
 import io.althing.protocol.rocketmq.client.RocketMqAuthenticator;
@@ -18,13 +19,16 @@ import io.althing.protocol.rocketmq.message.PullRequests;
 import io.althing.protocol.rocketmq.message.ReceiveRequests;
 import io.althing.protocol.rocketmq.message.SendRequests;
 import io.althing.protocol.rocketmq.message.TopicRoutes;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /// Serves clients of RocketMQ 5.
 final class RocketMqProtocol implements Protocol {
@@ -42,7 +46,7 @@ final class RocketMqProtocol implements Protocol {
         var settings = new ServerSettings(access);
         this.sessions = new ClientSessions(access, settings);
         this.service = new RocketMqService(
-                new RocketMqAuthenticator(context.member(), InstantSource.system()),
+                new RocketMqAuthenticator(context.member(), context.authentication("rocketmq"), InstantSource.system()),
                 sessions,
                 new TopicRoutes(access, createsTopics),
                 new SendRequests(access, sessions, clock),
@@ -69,6 +73,12 @@ final class RocketMqProtocol implements Protocol {
     @Override
     public List<HttpRoute> httpRoutes() {
         return List.of(accessKeys.route());
+    }
+
+    @Override
+    public Map<String, RouteAccess> requestAccess() {
+        return definition.getServiceDescriptor().getMethods().stream()
+                .collect(Collectors.toMap(MethodDescriptor::getFullMethodName, _ -> RocketMqAuthenticator.ACCESS));
     }
 
     @Override

@@ -6,8 +6,10 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.TcpEndpoint;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.seata.connection.CallsForLeader;
 import io.althing.protocol.seata.connection.ClientConnectionHandler;
+import io.althing.protocol.seata.connection.SeataAuthenticator;
 import io.althing.protocol.seata.connection.SeataEnvironment;
 import io.althing.protocol.seata.connection.UndoLogDeletion;
 import io.althing.protocol.seata.transaction.BranchTarget;
@@ -18,6 +20,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -33,8 +36,8 @@ final class SeataProtocol implements Protocol {
     private final PartialFrames partialFrames = PartialFrames.ofThisMachine();
     private final ScheduledFuture<?> undoLogDeletion;
 
-    SeataProtocol(ProtocolContext context, String user) {
-        this.environment = SeataEnvironment.start(context, user);
+    SeataProtocol(ProtocolContext context) {
+        this.environment = SeataEnvironment.start(context);
         var participants = environment.participants();
         ParticipantCallers.of(context).register(BranchTarget.SCHEME, participants);
         context.controllers().start("seata", List.of(CallsForLeader.spec(participants)));
@@ -61,6 +64,11 @@ final class SeataProtocol implements Protocol {
                         channel.pipeline().addLast(new ClientConnectionHandler(environment, client, channel));
                     }
                 });
+    }
+
+    @Override
+    public Map<String, RouteAccess> requestAccess() {
+        return SeataAuthenticator.requestAccess();
     }
 
     @Override

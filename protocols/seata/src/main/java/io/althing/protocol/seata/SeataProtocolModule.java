@@ -12,11 +12,6 @@ import java.util.List;
 public final class SeataProtocolModule implements ProtocolModule {
     static final ProtocolSetting<List<ListenUrl>> LISTEN_URLS =
             ProtocolSetting.tcp("listen-urls", 8091, "where Seata's clients connect");
-    static final ProtocolSetting<String> USER = ProtocolSetting.text(
-            "user",
-            "",
-            "user on whose behalf Seata's clients act while authentication is on; empty to refuse clients"
-                    + " without a certificate");
 
     @Override
     public String name() {
@@ -25,11 +20,11 @@ public final class SeataProtocolModule implements ProtocolModule {
 
     @Override
     public List<ProtocolSetting<?>> settings() {
-        return List.of(LISTEN_URLS, USER);
+        return List.of(LISTEN_URLS);
     }
 
     @Override
     public Protocol start(ProtocolContext context, ProtocolSettings settings) {
-        return new SeataProtocol(context, settings.get(USER));
+        return new SeataProtocol(context);
     }
 }

@@ -5,21 +5,26 @@ import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import io.althing.node.Member;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.authentication.TokenCallers;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.endpoint.TcpEndpoint;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.zookeeper.admin.AdminCommands;
 import io.althing.protocol.zookeeper.admin.TextCommands;
 import io.althing.protocol.zookeeper.connection.ConnectionEnvironment;
 import io.althing.protocol.zookeeper.connection.ConnectionOptions;
 import io.althing.protocol.zookeeper.wire.FrameDecoder;
+import io.althing.protocol.zookeeper.wire.OpCodeAccess;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -70,7 +75,21 @@ final class ZooKeeperProtocol implements Protocol {
 
     @Override
     public List<HttpRoute> httpRoutes() {
-        return List.of(new HttpRoute(AdminCommands.PATH, new AdminCommands(environment, textCommands)::respond));
+        // Each command has the access of its word.
+        return List.of(new TokenCallers(member, environment.authentication())
+                .route(
+                        HttpRoute.ANY_METHOD,
+                        AdminCommands.PATH,
+                        RouteAccess.FILTERED,
+                        TokenCallers::token,
+                        new AdminCommands(environment, textCommands)::respond));
+    }
+
+    @Override
+    public Map<String, RouteAccess> requestAccess() {
+        var all = new TreeMap<>(OpCodeAccess.all());
+        all.putAll(TextCommands.ACCESS);
+        return all;
     }
 
     @Override

@@ -2,7 +2,11 @@ package io.althing.protocol.apollo.client;
 
 import com.ctrip.framework.apollo.core.signature.Signature;
 import io.althing.node.Member;
+import io.althing.platform.authentication.ClientAuthentication;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.apollo.http.ApolloRequest;
+import io.althing.protocol.apollo.http.ApolloResponse;
+import io.althing.protocol.apollo.http.ApolloRoute;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
@@ -14,6 +18,9 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.InstantSource;
 import java.util.HexFormat;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
@@ -29,9 +36,11 @@ public final class AccessKeys {
     private static final long SKEW_MILLIS_MAX = 60_000;
 
     private final Member member;
+    private final ClientAuthentication authentication;
     private final InstantSource clock;
 
-    public AccessKeys(Member member, InstantSource clock) {
+    public AccessKeys(Member member, ClientAuthentication authentication, InstantSource clock) {
+        this.authentication = authentication;
         this.member = member;
         this.clock = clock;
     }
@@ -50,20 +59,37 @@ public final class AccessKeys {
         }
     }
 
+    /// Returns a route for programs, which needs a user.
+    ///
+    /// @param application reads the appId from a request
+    ApolloRoute route(
+            String pattern,
+            Function<ApolloRequest, String> application,
+            BiFunction<ApolloRequest, Caller, CompletableFuture<ApolloResponse>> handler) {
+        RouteAccess access = RouteAccess.USER;
+        return new ApolloRoute(
+                "GET",
+                pattern,
+                access,
+                request -> handler.apply(
+                        request, authentication.require(access, caller(request, application.apply(request)))));
+    }
+
     /// Returns the user on whose behalf an application reads: its own, or that of the connection's
     /// certificate.
     ///
     /// @throws StatusRuntimeException if authentication is on, and there is neither a valid
     ///     signature nor a certificate
-    Caller caller(ApolloRequest request, String application) {
+    private Caller caller(ApolloRequest request, String application) {
         AuthState auth = member.store().auth();
         String certificateUser = request.client().certificateUser();
         if (!auth.isEnabled()) {
             return Caller.ANONYMOUS;
         }
         String authorization = request.header("Authorization");
-        if (authorization.isEmpty() && !certificateUser.isEmpty()) {
-            return Caller.of(certificateUser);
+        Caller unsigned = authentication.caller(null, certificateUser);
+        if (authorization.isEmpty() && unsigned.user() != null) {
+            return unsigned;
         }
         checkTime(request.header(Signature.HTTP_HEADER_TIMESTAMP));
         var user = user(auth, application);
@@ -88,7 +114,8 @@ public final class AccessKeys {
 
     private void checkTime(String timestamp) {
         if (timestamp.isEmpty()) {
-            throw unauthenticated("the request is not signed: set apollo.access-key.secret of the application");
+            throw unauthenticated("the request is not signed: set apollo.access-key.secret of the application, or "
+                    + authentication.howToAdmit());
         }
         long skewMillis;
         try {

@@ -13,6 +13,7 @@ import io.althing.protocol.apollo.http.ApolloRequest;
 import io.althing.protocol.apollo.http.ApolloResponse;
 import io.althing.protocol.apollo.http.ApolloRoute;
 import io.althing.protocol.apollo.http.Namespaces;
+import io.althing.store.auth.Caller;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
@@ -35,21 +36,23 @@ public final class ConfigRoutes {
 
     public List<ApolloRoute> all() {
         return List.of(
-                new ApolloRoute(
-                        "GET", "/configs/{}/{}/{}", request -> read(request, config -> config(request, config))),
+                accessKeys.route(
+                        "/configs/{}/{}/{}",
+                        request -> request.part(0),
+                        (request, caller) -> read(request, caller, config -> config(request, config))),
                 file("/configfiles/{}/{}/{}", ConfigRoutes::properties),
                 file("/configfiles/json/{}/{}/{}", config -> ApolloResponse.json(Namespaces.items(config))),
                 file("/configfiles/raw/{}/{}/{}", ConfigRoutes::text));
     }
 
     private ApolloRoute file(String path, Function<EffectiveConfig, ApolloResponse> response) {
-        return new ApolloRoute("GET", path, request -> read(request, response));
+        return accessKeys.route(path, request -> request.part(0), (request, caller) -> read(request, caller, response));
     }
 
     private CompletableFuture<ApolloResponse> read(
-            ApolloRequest request, Function<EffectiveConfig, ApolloResponse> response) {
+            ApolloRequest request, Caller caller, Function<EffectiveConfig, ApolloResponse> response) {
         String application = request.part(0);
-        var caller = accessKeys.caller(request, application);
+
         NamespaceId id = namespaces.id(request.environment(), application, request.part(1), request.part(2));
         var client = client(request);
         return access.read(caller, reader -> target(reader, id, client), knownRevision(request), (target, config) -> {

@@ -51,12 +51,12 @@ public final class NotificationRoutes {
     }
 
     public List<ApolloRoute> all() {
-        return List.of(new ApolloRoute("GET", "/notifications/v2", this::await));
+        return List.of(accessKeys.route("/notifications/v2", request -> request.parameter("appId"), this::await));
     }
 
-    private CompletableFuture<ApolloResponse> await(ApolloRequest request) {
+    private CompletableFuture<ApolloResponse> await(ApolloRequest request, Caller caller) {
         String application = request.parameter("appId");
-        var caller = accessKeys.caller(request, application);
+
         List<ApolloConfigNotification> known = ApolloRequest.parse(request.parameter("notifications"), LIST.getType());
         if (known == null || known.isEmpty() || known.size() > NAMESPACES_MAX) {
             throw ApolloRequest.invalid("notifications must have 1 to " + NAMESPACES_MAX + " namespaces");

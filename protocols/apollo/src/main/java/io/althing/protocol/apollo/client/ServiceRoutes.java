@@ -3,6 +3,7 @@ package io.althing.protocol.apollo.client;
 import com.ctrip.framework.apollo.core.ServiceNameConsts;
 import com.ctrip.framework.apollo.core.dto.ServiceDTO;
 import io.althing.node.Member;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.apollo.http.ApolloRequest;
 import io.althing.protocol.apollo.http.ApolloResponse;
 import io.althing.protocol.apollo.http.ApolloRoute;
@@ -39,6 +40,7 @@ public final class ServiceRoutes {
         return List.of(new ApolloRoute(
                 "GET",
                 "/services/config",
+                RouteAccess.PUBLIC,
                 request -> alive().thenApply(alive -> ApolloResponse.json(services(request, alive)))));
     }
 

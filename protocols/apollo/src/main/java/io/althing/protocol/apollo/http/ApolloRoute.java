@@ -1,6 +1,7 @@
 package io.althing.protocol.apollo.http;
 
 import io.althing.platform.endpoint.RoutePattern;
+import io.althing.platform.permission.RouteAccess;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -11,5 +12,8 @@ import java.util.function.Function;
 ///     client receives as an HTTP status and a text, or an [IllegalArgumentException] for a request
 ///     that is not valid
 public record ApolloRoute(
-        String method, String pattern, Function<ApolloRequest, CompletableFuture<ApolloResponse>> handler)
+        String method,
+        String pattern,
+        RouteAccess access,
+        Function<ApolloRequest, CompletableFuture<ApolloResponse>> handler)
         implements RoutePattern {}

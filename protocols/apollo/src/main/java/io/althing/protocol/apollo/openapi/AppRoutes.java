@@ -144,6 +144,11 @@ final class AppRoutes {
         String application = request.part(0);
         var auth = api.member().store().auth();
         var user = AccessKeys.user(auth, application);
+        if (auth.isEnabled() && caller.isAnonymous()) {
+            throw Status.UNAUTHENTICATED
+                    .withDescription("access keys are shown only after a login")
+                    .asRuntimeException();
+        }
         if (user == null || !user.name().equals(caller.user())) {
             GrpcErrors.throwIfFailed(api.member().store().authorizer().checkRoot(caller));
         }

@@ -4,12 +4,12 @@ import io.althing.feature.config.service.ConfigAccess;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.node.Member;
 import io.althing.platform.authentication.TokenCallers;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.apollo.http.ApolloRequest;
 import io.althing.protocol.apollo.http.ApolloResponse;
 import io.althing.protocol.apollo.http.ApolloRoute;
 import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.store.auth.Caller;
-import io.grpc.Status;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -49,19 +49,13 @@ public record OpenApi(Member member, ConfigAccess access, Namespaces namespaces,
         return new ApolloRoute(
                 method,
                 PATH + path,
+                RouteAccess.USER,
                 request -> callers.find(
+                                RouteAccess.USER,
                                 request.header("Authorization"),
                                 request.client().address(),
                                 request.client().certificateUser())
-                        .thenCompose(caller -> {
-                            if (caller.user() == null && member.store().auth().isEnabled()) {
-                                throw Status.UNAUTHENTICATED
-                                        .withDescription(
-                                                "send the token of a login, or user:password, as Authorization")
-                                        .asRuntimeException();
-                            }
-                            return handler.apply(request, caller);
-                        }));
+                        .thenCompose(caller -> handler.apply(request, caller)));
     }
 
     /// @param path behind the namespace

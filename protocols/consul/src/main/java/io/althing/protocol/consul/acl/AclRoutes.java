@@ -2,6 +2,7 @@ package io.althing.protocol.consul.acl;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.ApiRoute;
@@ -17,10 +18,10 @@ public final class AclRoutes {
 
     public static List<ApiRoute> all() {
         return List.of(
-                ApiRoute.get("/v1/acl/token/self", AclRoutes::self),
+                ApiRoute.filtered("/v1/acl/token/self", AclRoutes::self),
                 ApiRoute.get("/v1/acl/{*}", AclRoutes::refuse),
                 ApiRoute.put("/v1/acl/{*}", AclRoutes::refuse),
-                new ApiRoute("POST", "/v1/acl/{*}", AclRoutes::refuse),
+                new ApiRoute("POST", "/v1/acl/{*}", RouteAccess.USER, AclRoutes::refuse),
                 ApiRoute.delete("/v1/acl/{*}", AclRoutes::refuse));
     }
 

@@ -32,7 +32,7 @@ final class AgentChecks {
 
     static List<ApiRoute> routes() {
         return List.of(
-                ApiRoute.get("/v1/agent/checks", AgentChecks::list),
+                ApiRoute.filtered("/v1/agent/checks", AgentChecks::list),
                 ApiRoute.put("/v1/agent/check/register", AgentChecks::register),
                 ApiRoute.put("/v1/agent/check/deregister/{*}", AgentChecks::deregister),
                 ApiRoute.put("/v1/agent/check/pass/{*}", call -> report(call, Health.PASSING, call.parameter("note"))),

@@ -36,10 +36,10 @@ public final class AgentRoutes {
     public static List<ApiRoute> all() {
         var own = List.of(
                 aboutAgent("/v1/agent/self", AgentRoutes::self),
-                ApiRoute.get("/v1/agent/version", AgentRoutes::version),
+                ApiRoute.ofPublic("/v1/agent/version", AgentRoutes::version),
                 aboutAgent("/v1/agent/host", AgentRoutes::host),
                 aboutAgent("/v1/agent/metrics", AgentRoutes::metrics),
-                ApiRoute.get("/v1/agent/members", AgentRoutes::members),
+                ApiRoute.filtered("/v1/agent/members", AgentRoutes::members),
                 ApiRoute.put("/v1/agent/join/{*}", AgentRoutes::join),
                 ApiRoute.put("/v1/agent/force-leave/{*}", AgentRoutes::forceLeave),
                 ApiRoute.refused(
@@ -49,8 +49,8 @@ public final class AgentRoutes {
                 ApiRoute.refused(
                         "PUT", "/v1/agent/reload", "settings are not read again through this API: restart the process"),
                 ApiRoute.refused("PUT", "/v1/agent/token/{}", "tokens are not kept: send one with each request"),
-                ApiRoute.get("/v1/agent/connect/{*}", AgentRoutes::connect),
-                ApiRoute.get("/v1/connect/{*}", AgentRoutes::connect));
+                ApiRoute.ofPublic("/v1/agent/connect/{*}", AgentRoutes::connect),
+                ApiRoute.ofPublic("/v1/connect/{*}", AgentRoutes::connect));
         return Stream.of(own, AgentServices.routes(), AgentChecks.routes())
                 .flatMap(List::stream)
                 .toList();

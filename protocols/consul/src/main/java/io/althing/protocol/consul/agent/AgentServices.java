@@ -40,13 +40,13 @@ final class AgentServices {
 
     static List<ApiRoute> routes() {
         return List.of(
-                ApiRoute.get("/v1/agent/services", AgentServices::list),
-                ApiRoute.get("/v1/agent/service/{*}", AgentServices::get),
+                ApiRoute.filtered("/v1/agent/services", AgentServices::list),
+                ApiRoute.filtered("/v1/agent/service/{*}", AgentServices::get),
                 ApiRoute.put("/v1/agent/service/register", AgentServices::register),
                 ApiRoute.put("/v1/agent/service/deregister/{*}", AgentServices::deregister),
                 ApiRoute.put("/v1/agent/service/maintenance/{*}", AgentServices::setMaintenance),
-                ApiRoute.get("/v1/agent/health/service/id/{*}", AgentServices::healthOfOne),
-                ApiRoute.get("/v1/agent/health/service/name/{*}", AgentServices::healthOfAll));
+                ApiRoute.filtered("/v1/agent/health/service/id/{*}", AgentServices::healthOfOne),
+                ApiRoute.filtered("/v1/agent/health/service/name/{*}", AgentServices::healthOfAll));
     }
 
     private static List<Registered<ServiceInstance>> visible(ApiCall call, RegistryReader reader) {

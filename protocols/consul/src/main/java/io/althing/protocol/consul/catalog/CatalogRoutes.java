@@ -30,14 +30,14 @@ public final class CatalogRoutes {
         return List.of(
                 ApiRoute.put("/v1/catalog/register", CatalogRegistration::register),
                 ApiRoute.put("/v1/catalog/deregister", CatalogRegistration::deregister),
-                ApiRoute.get("/v1/catalog/datacenters", CatalogRoutes::datacenters),
-                ApiRoute.get("/v1/catalog/nodes", CatalogRoutes::nodes),
-                ApiRoute.get("/v1/catalog/services", CatalogRoutes::services),
-                ApiRoute.get("/v1/catalog/service/{*}", CatalogRoutes::service),
-                ApiRoute.get("/v1/catalog/connect/{*}", CatalogRoutes::connect),
-                ApiRoute.get("/v1/catalog/node/{}", CatalogRoutes::node),
-                ApiRoute.get("/v1/catalog/node-services/{}", CatalogRoutes::nodeServices),
-                ApiRoute.get("/v1/catalog/gateway-services/{*}", CatalogRoutes::gatewayServices));
+                ApiRoute.ofPublic("/v1/catalog/datacenters", CatalogRoutes::datacenters),
+                ApiRoute.filtered("/v1/catalog/nodes", CatalogRoutes::nodes),
+                ApiRoute.filtered("/v1/catalog/services", CatalogRoutes::services),
+                ApiRoute.filtered("/v1/catalog/service/{*}", CatalogRoutes::service),
+                ApiRoute.filtered("/v1/catalog/connect/{*}", CatalogRoutes::connect),
+                ApiRoute.filtered("/v1/catalog/node/{}", CatalogRoutes::node),
+                ApiRoute.filtered("/v1/catalog/node-services/{}", CatalogRoutes::nodeServices),
+                ApiRoute.filtered("/v1/catalog/gateway-services/{*}", CatalogRoutes::gatewayServices));
     }
 
     /// Only configuration entries, which do not exist here, give services to a gateway.

@@ -31,7 +31,7 @@ public final class EventRoutes {
     public static List<ApiRoute> all() {
         return List.of(
                 ApiRoute.put("/v1/event/fire/{}", EventRoutes::fire),
-                ApiRoute.get("/v1/event/list", EventRoutes::list));
+                ApiRoute.filtered("/v1/event/list", EventRoutes::list));
     }
 
     private static void fire(ApiCall call) {

@@ -23,12 +23,12 @@ public final class HealthRoutes {
 
     public static List<ApiRoute> all() {
         return List.of(
-                ApiRoute.get("/v1/health/node/{}", HealthRoutes::node),
-                ApiRoute.get("/v1/health/checks/{*}", HealthRoutes::checks),
-                ApiRoute.get("/v1/health/state/{}", HealthRoutes::state),
-                ApiRoute.get("/v1/health/service/{*}", HealthRoutes::service),
-                ApiRoute.get("/v1/health/connect/{*}", HealthRoutes::connect),
-                ApiRoute.get("/v1/health/ingress/{*}", HealthRoutes::ingress));
+                ApiRoute.filtered("/v1/health/node/{}", HealthRoutes::node),
+                ApiRoute.filtered("/v1/health/checks/{*}", HealthRoutes::checks),
+                ApiRoute.filtered("/v1/health/state/{}", HealthRoutes::state),
+                ApiRoute.filtered("/v1/health/service/{*}", HealthRoutes::service),
+                ApiRoute.filtered("/v1/health/connect/{*}", HealthRoutes::connect),
+                ApiRoute.filtered("/v1/health/ingress/{*}", HealthRoutes::ingress));
     }
 
     /// Only configuration entries, which do not exist here, give services to a gateway.

@@ -79,6 +79,7 @@ public final class ConsulApi {
         environment
                 .authenticator()
                 .find(
+                        route.access(),
                         request.token(),
                         exchange.client(),
                         caller -> {

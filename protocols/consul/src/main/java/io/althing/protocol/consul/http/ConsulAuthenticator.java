@@ -3,6 +3,7 @@ package io.althing.protocol.consul.http;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.TokenCallers;
 import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.store.auth.Caller;
 import io.grpc.Status;
 import java.util.function.Consumer;
@@ -12,27 +13,33 @@ public final class ConsulAuthenticator {
     private final TokenCallers callers;
 
     public ConsulAuthenticator(ProtocolContext context) {
-        this.callers = new TokenCallers(context.member(), context.authentication());
+        this.callers = new TokenCallers(context.member(), context.authentication("consul"));
     }
 
     /// @param token empty for none
     /// @param then called once, now or later
-    /// @param refused called instead if the token is not valid
-    void find(String token, ClientConnection client, Consumer<Caller> then, Consumer<ApiException> refused) {
-        callers.find(token, client.address(), client.certificateUser()).whenComplete((caller, error) -> {
+    /// @param refused called instead if the token is not valid, or the route does not admit its user
+    void find(
+            RouteAccess access,
+            String token,
+            ClientConnection client,
+            Consumer<Caller> then,
+            Consumer<ApiException> refused) {
+        callers.find(access, token, client.address(), client.certificateUser()).whenComplete((caller, error) -> {
             if (error == null) {
                 then.accept(caller);
             } else {
-                refused.accept(errorOf(error));
+                refused.accept(errorOf(error, token));
             }
         });
     }
 
-    private static ApiException errorOf(Throwable error) {
+    private static ApiException errorOf(Throwable error, String token) {
         return switch (Status.fromThrowable(error).getCode()) {
             case UNAVAILABLE -> new ApiException(500, "No cluster leader");
             case RESOURCE_EXHAUSTED -> new ApiException(429, "too many wrong passwords: try again later");
-            default -> new ApiException(403, "ACL not found");
+            case PERMISSION_DENIED -> ApiException.permissionDenied();
+            default -> token.isEmpty() ? ApiException.permissionDenied() : new ApiException(403, "ACL not found");
         };
     }
 }

@@ -13,7 +13,7 @@ public final class KvRoutes {
 
     public static List<ApiRoute> all() {
         return List.of(
-                ApiRoute.get("/v1/kv/{*}", KvReads::get),
+                ApiRoute.filtered("/v1/kv/{*}", KvReads::get),
                 ApiRoute.put("/v1/kv/{*}", KvWrites::put),
                 ApiRoute.delete("/v1/kv/{*}", KvWrites::delete),
                 ApiRoute.put("/v1/txn", TransactionCall::execute),

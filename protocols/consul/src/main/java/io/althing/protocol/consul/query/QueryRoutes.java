@@ -7,6 +7,7 @@ import io.althing.feature.consul.state.ConsulRequest;
 import io.althing.feature.consul.state.ConsulView;
 import io.althing.feature.consul.state.PreparedQuery;
 import io.althing.feature.consul.state.Versioned;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.state.Refusal;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
@@ -26,13 +27,13 @@ public final class QueryRoutes {
 
     public static List<ApiRoute> all() {
         return List.of(
-                new ApiRoute("POST", "/v1/query", QueryRoutes::create),
-                ApiRoute.get("/v1/query", QueryRoutes::list),
-                ApiRoute.get("/v1/query/{}", QueryRoutes::get),
+                new ApiRoute("POST", "/v1/query", RouteAccess.USER, QueryRoutes::create),
+                ApiRoute.filtered("/v1/query", QueryRoutes::list),
+                ApiRoute.filtered("/v1/query/{}", QueryRoutes::get),
                 ApiRoute.put("/v1/query/{}", QueryRoutes::update),
                 ApiRoute.delete("/v1/query/{}", QueryRoutes::delete),
-                ApiRoute.get("/v1/query/{}/execute", QueryExecution::execute),
-                ApiRoute.get("/v1/query/{}/explain", QueryExecution::explain));
+                ApiRoute.filtered("/v1/query/{}/execute", QueryExecution::execute),
+                ApiRoute.filtered("/v1/query/{}/explain", QueryExecution::explain));
     }
 
     private static void create(ApiCall call) {

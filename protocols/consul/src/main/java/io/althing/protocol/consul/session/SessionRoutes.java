@@ -28,9 +28,9 @@ public final class SessionRoutes {
                 ApiRoute.put("/v1/session/create", SessionCreation::create),
                 ApiRoute.put("/v1/session/destroy/{}", SessionRoutes::destroy),
                 ApiRoute.put("/v1/session/renew/{}", SessionRoutes::renew),
-                ApiRoute.get("/v1/session/info/{}", SessionRoutes::info),
-                ApiRoute.get("/v1/session/node/{}", call -> list(call, call.part(0)::equalsIgnoreCase)),
-                ApiRoute.get("/v1/session/list", call -> list(call, _ -> true)));
+                ApiRoute.filtered("/v1/session/info/{}", SessionRoutes::info),
+                ApiRoute.filtered("/v1/session/node/{}", call -> list(call, call.part(0)::equalsIgnoreCase)),
+                ApiRoute.filtered("/v1/session/list", call -> list(call, _ -> true)));
     }
 
     /// Succeeds, too, if there is no such session any more.

@@ -23,9 +23,9 @@ public final class CoordinateRoutes {
 
     public static List<ApiRoute> all() {
         return List.of(
-                ApiRoute.get("/v1/coordinate/datacenters", CoordinateRoutes::datacenters),
-                ApiRoute.get("/v1/coordinate/nodes", CoordinateRoutes::nodes),
-                ApiRoute.get("/v1/coordinate/node/{*}", CoordinateRoutes::node),
+                ApiRoute.ofPublic("/v1/coordinate/datacenters", CoordinateRoutes::datacenters),
+                ApiRoute.filtered("/v1/coordinate/nodes", CoordinateRoutes::nodes),
+                ApiRoute.filtered("/v1/coordinate/node/{*}", CoordinateRoutes::node),
                 ApiRoute.refused(
                         "PUT", "/v1/coordinate/update", "distances between nodes are not kept: do not send them"));
     }

@@ -17,8 +17,8 @@ public final class StatusRoutes {
 
     public static List<ApiRoute> all() {
         return List.of(
-                ApiRoute.get("/v1/status/leader", StatusRoutes::leader),
-                ApiRoute.get("/v1/status/peers", StatusRoutes::peers));
+                ApiRoute.ofPublic("/v1/status/leader", StatusRoutes::leader),
+                ApiRoute.ofPublic("/v1/status/peers", StatusRoutes::peers));
     }
 
     /// Clients use a server as soon as it names a leader, so it needs its node before.

@@ -10,6 +10,7 @@ import com.alibaba.nacos.api.config.remote.response.ConfigQueryResponse;
 import com.alibaba.nacos.api.config.remote.response.ConfigRemoveResponse;
 import com.alibaba.nacos.api.remote.request.Request;
 import io.althing.feature.config.state.model.ConfigClient;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.nacos.connection.Connection;
 import io.althing.protocol.nacos.connection.RequestHandler;
 import io.althing.protocol.nacos.connection.RequestHandler.Call;
@@ -41,11 +42,14 @@ public final class ConfigRequests {
 
     public List<RequestHandler<?, ?>> handlers() {
         return List.of(
-                new RequestHandler<>(ConfigQueryRequest.class, ConfigQueryResponse::new, this::query),
-                new RequestHandler<>(ConfigPublishRequest.class, ConfigPublishResponse::new, this::publish),
-                new RequestHandler<>(ConfigRemoveRequest.class, ConfigRemoveResponse::new, this::remove),
+                new RequestHandler<>(ConfigQueryRequest.class, RouteAccess.USER, ConfigQueryResponse::new, this::query),
+                new RequestHandler<>(
+                        ConfigPublishRequest.class, RouteAccess.USER, ConfigPublishResponse::new, this::publish),
+                new RequestHandler<>(
+                        ConfigRemoveRequest.class, RouteAccess.USER, ConfigRemoveResponse::new, this::remove),
                 new RequestHandler<>(
                         ConfigBatchListenRequest.class,
+                        RouteAccess.USER,
                         ConfigChangeBatchListenResponse::new,
                         call -> listeners.listen(call, client(call, null))));
     }

@@ -15,6 +15,7 @@ import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.grpc.ResponseBudget;
 import io.althing.platform.grpc.UnaryResponses;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.nacos.wire.Messages;
 import io.althing.protocol.nacos.wire.NacosError;
 import io.althing.protocol.nacos.wire.Payload;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /// Nacos' two gRPC services: one for requests of clients, one for requests of the server.
 public final class GrpcServices {
@@ -72,6 +74,16 @@ public final class GrpcServices {
                 .setFullMethodName(name)
                 .setType(type)
                 .build();
+    }
+
+    /// Returns who may send each type of request. The two methods only carry them.
+    public Map<String, RouteAccess> requestAccess() {
+        var all = new TreeMap<String, RouteAccess>();
+        Stream.of(REQUEST, STREAM).forEach(method -> all.put(method.getFullMethodName(), RouteAccess.PUBLIC));
+        Stream.of(ServerCheckRequest.class, HealthCheckRequest.class, ConnectionSetupRequest.class)
+                .forEach(type -> all.put(type.getSimpleName(), RouteAccess.PUBLIC));
+        handlers.forEach((type, handler) -> all.put(type, handler.access()));
+        return all;
     }
 
     public List<ServerServiceDefinition> definitions() {
@@ -119,8 +131,8 @@ public final class GrpcServices {
         try {
             Q request = Messages.read(payload, handler.type());
             request.putAllHeader(payload.headers());
-            var caller =
-                    authenticator.find(payload.headers().get(NacosAuthenticator.TOKEN), connection.certificateUser());
+            var caller = authenticator.find(
+                    handler.access(), payload.headers().get(NacosAuthenticator.TOKEN), connection.certificateUser());
             result = handler.respond().apply(new RequestHandler.Call<>(connection, caller, request));
         } catch (RuntimeException e) {
             result = CompletableFuture.failedFuture(e);

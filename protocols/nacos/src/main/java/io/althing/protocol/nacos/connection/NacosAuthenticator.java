@@ -1,8 +1,8 @@
 package io.althing.protocol.nacos.connection;
 
-import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.ClientAuthentication;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.store.auth.Caller;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -14,24 +14,24 @@ public final class NacosAuthenticator {
     /// The name of the token in requests.
     public static final String TOKEN = "accessToken";
 
-    private final Member member;
     private final ClientAuthentication authentication;
 
     public NacosAuthenticator(ProtocolContext context) {
-        this.member = context.member();
-        this.authentication = context.authentication();
+
+        this.authentication = context.authentication("nacos");
     }
 
     /// @param token null or empty for none
     /// @param certificateUser empty for none
-    /// @throws StatusRuntimeException if authentication is on and the client has not logged in
-    public Caller find(@Nullable String token, String certificateUser) {
+    /// @throws StatusRuntimeException if authentication is on and the route does not admit the client
+    public Caller find(RouteAccess access, @Nullable String token, String certificateUser) {
         Caller caller = authentication.caller(token == null || token.isEmpty() ? null : token, certificateUser);
-        if (caller.user() == null && member.store().auth().isEnabled()) {
+        if (caller.user() == null && !authentication.admits(access, caller)) {
             throw Status.UNAUTHENTICATED
-                    .withDescription("authentication is on: set the user name and the password of the client")
+                    .withDescription("authentication is on: set the user name and the password of the client, or "
+                            + authentication.howToAdmit())
                     .asRuntimeException();
         }
-        return caller;
+        return authentication.require(access, caller);
     }
 }

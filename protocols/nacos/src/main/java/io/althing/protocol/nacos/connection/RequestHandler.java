@@ -2,6 +2,7 @@ package io.althing.protocol.nacos.connection;
 
 import com.alibaba.nacos.api.remote.request.Request;
 import com.alibaba.nacos.api.remote.response.Response;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.store.auth.Caller;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -13,7 +14,7 @@ import java.util.function.Supplier;
 /// @param respond runs on the event loop of all clients and must not block. Errors of the future
 ///     are those that [io.althing.protocol.nacos.wire.NacosError] translates
 public record RequestHandler<Q extends Request, R extends Response>(
-        Class<Q> type, Supplier<R> empty, Function<Call<Q>, CompletableFuture<R>> respond) {
+        Class<Q> type, RouteAccess access, Supplier<R> empty, Function<Call<Q>, CompletableFuture<R>> respond) {
     /// One request.
     public record Call<Q>(Connection connection, Caller caller, Q request) {}
 }

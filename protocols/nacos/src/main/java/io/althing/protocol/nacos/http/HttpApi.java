@@ -10,6 +10,7 @@ import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.HttpRouter;
 import io.althing.platform.endpoint.ResponseBodies;
 import io.althing.platform.endpoint.RoutePattern;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.nacos.config.ConfigRequests;
 import io.althing.protocol.nacos.config.NacosConfigFile;
 import io.althing.protocol.nacos.config.NacosConfigs;
@@ -29,7 +30,10 @@ import java.util.function.Function;
 /// with plain texts, the later ones with JSON.
 public final class HttpApi {
     private record Route(
-            String method, String pattern, Function<NacosHttpRequest, CompletableFuture<NacosHttpResponse>> handler)
+            String method,
+            String pattern,
+            RouteAccess access,
+            Function<NacosHttpRequest, CompletableFuture<NacosHttpResponse>> handler)
             implements RoutePattern {}
 
     private final Member member;
@@ -48,36 +52,77 @@ public final class HttpApi {
         this.bodies = new ResponseBodies(context.responseBudget());
         var login = new Login(context);
         this.router = new HttpRouter<>(List.of(
-                new Route("POST", "/nacos/v1/auth/login", login::respond),
-                new Route("POST", "/nacos/v1/auth/users/login", login::respond),
-                new Route("POST", "/nacos/v3/auth/user/login", login::respond),
-                new Route("GET", "/nacos/v1/cs/configs", call -> find(call, HttpApi::plain)),
-                new Route("POST", "/nacos/v1/cs/configs", call -> publish(call, NacosHttpResponse.text(200, "true"))),
-                new Route("DELETE", "/nacos/v1/cs/configs", call -> remove(call, NacosHttpResponse.text(200, "true"))),
+                new Route("POST", "/nacos/v1/auth/login", RouteAccess.PUBLIC, login::respond),
+                new Route("POST", "/nacos/v1/auth/users/login", RouteAccess.PUBLIC, login::respond),
+                new Route("POST", "/nacos/v3/auth/user/login", RouteAccess.PUBLIC, login::respond),
+                new Route("GET", "/nacos/v1/cs/configs", RouteAccess.USER, call -> find(call, HttpApi::plain)),
+                new Route(
+                        "POST",
+                        "/nacos/v1/cs/configs",
+                        RouteAccess.USER,
+                        call -> publish(call, NacosHttpResponse.text(200, "true"))),
+                new Route(
+                        "DELETE",
+                        "/nacos/v1/cs/configs",
+                        RouteAccess.USER,
+                        call -> remove(call, NacosHttpResponse.text(200, "true"))),
                 new Route(
                         "GET",
                         "/nacos/v2/cs/config",
+                        RouteAccess.USER,
                         call -> find(call, file -> NacosHttpResponse.result(file.text()))),
-                new Route("POST", "/nacos/v2/cs/config", call -> publish(call, NacosHttpResponse.result(true))),
-                new Route("DELETE", "/nacos/v2/cs/config", call -> remove(call, NacosHttpResponse.result(true))),
-                new Route("GET", "/nacos/v3/client/cs/config", call -> find(call, HttpApi::described)),
-                new Route("POST", "/nacos/v3/admin/cs/config", call -> publish(call, NacosHttpResponse.result(true))),
-                new Route("DELETE", "/nacos/v3/admin/cs/config", call -> remove(call, NacosHttpResponse.result(true))),
+                new Route(
+                        "POST",
+                        "/nacos/v2/cs/config",
+                        RouteAccess.USER,
+                        call -> publish(call, NacosHttpResponse.result(true))),
+                new Route(
+                        "DELETE",
+                        "/nacos/v2/cs/config",
+                        RouteAccess.USER,
+                        call -> remove(call, NacosHttpResponse.result(true))),
+                new Route(
+                        "GET", "/nacos/v3/client/cs/config", RouteAccess.USER, call -> find(call, HttpApi::described)),
+                new Route(
+                        "POST",
+                        "/nacos/v3/admin/cs/config",
+                        RouteAccess.USER,
+                        call -> publish(call, NacosHttpResponse.result(true))),
+                new Route(
+                        "DELETE",
+                        "/nacos/v3/admin/cs/config",
+                        RouteAccess.USER,
+                        call -> remove(call, NacosHttpResponse.result(true))),
                 new Route(
                         "GET",
                         "/nacos/v1/ns/instance/list",
+                        RouteAccess.USER,
                         call -> instances(call, service -> NacosHttpResponse.json(grouped(service)))),
                 new Route(
                         "GET",
                         "/nacos/v2/ns/instance/list",
+                        RouteAccess.USER,
                         call -> instances(call, service -> NacosHttpResponse.result(grouped(service)))),
                 new Route(
                         "GET",
                         "/nacos/v3/client/ns/instance/list",
+                        RouteAccess.USER,
                         call -> instances(call, service -> NacosHttpResponse.result(service.getHosts()))),
-                new Route("GET", "/nacos/v1/console/health/readiness", _ -> ready(NacosHttpResponse.text(200, "OK"))),
-                new Route("GET", "/nacos/v2/console/health/readiness", _ -> ready(NacosHttpResponse.result("ok"))),
-                new Route("GET", "/nacos/v3/admin/core/state/readiness", _ -> ready(NacosHttpResponse.result("ok")))));
+                new Route(
+                        "GET",
+                        "/nacos/v1/console/health/readiness",
+                        RouteAccess.PUBLIC,
+                        _ -> ready(NacosHttpResponse.text(200, "OK"))),
+                new Route(
+                        "GET",
+                        "/nacos/v2/console/health/readiness",
+                        RouteAccess.PUBLIC,
+                        _ -> ready(NacosHttpResponse.result("ok"))),
+                new Route(
+                        "GET",
+                        "/nacos/v3/admin/core/state/readiness",
+                        RouteAccess.PUBLIC,
+                        _ -> ready(NacosHttpResponse.result("ok")))));
     }
 
     public List<? extends RoutePattern> routes() {
@@ -90,7 +135,7 @@ public final class HttpApi {
         try {
             NacosHttpRequest call = NacosHttpRequest.of(exchange.request(), exchange.client());
             answer = router.find(call.method(), call.path()) instanceof HttpRouter.Found<Route> match
-                    ? match.route().handler().apply(call)
+                    ? respond(match.route(), call)
                     : CompletableFuture.completedFuture(NacosHttpResponse.text(
                             404,
                             call.method() + " " + call.path() + " is not served: see the documentation for Nacos"));
@@ -100,6 +145,14 @@ public final class HttpApi {
         answer.thenApply(each -> each.toHttp(bodies))
                 .exceptionally(error -> failure(NacosError.of(error), isPlain).toHttp(bodies))
                 .thenAccept(exchange::respond);
+    }
+
+    private CompletableFuture<NacosHttpResponse> respond(Route route, NacosHttpRequest call) {
+        // A client logs in again with the token that has expired.
+        if (route.access() != RouteAccess.PUBLIC) {
+            authenticator.find(route.access(), call.token(), call.client().certificateUser());
+        }
+        return route.handler().apply(call);
     }
 
     private static NacosHttpResponse failure(NacosError error, boolean isPlain) {
@@ -114,7 +167,7 @@ public final class HttpApi {
     }
 
     private Caller caller(NacosHttpRequest call) {
-        return authenticator.find(call.token(), call.client().certificateUser());
+        return authenticator.find(RouteAccess.USER, call.token(), call.client().certificateUser());
     }
 
     private NamespaceId namespace(NacosHttpRequest call) {

@@ -27,13 +27,14 @@ final class Login {
             return CompletableFuture.completedFuture(answer(NO_TOKEN, name));
         }
         var result = new CompletableFuture<NacosHttpResponse>();
-        context.authentication().checkPassword(name, call.client().address(), call.parameter("password"), outcome -> {
-            try {
-                result.complete(answer(name, outcome));
-            } catch (RuntimeException e) {
-                result.completeExceptionally(e);
-            }
-        });
+        context.authentication("nacos")
+                .checkPassword(name, call.client().address(), call.parameter("password"), outcome -> {
+                    try {
+                        result.complete(answer(name, outcome));
+                    } catch (RuntimeException e) {
+                        result.completeExceptionally(e);
+                    }
+                });
         return result;
     }
 

@@ -20,6 +20,7 @@ import com.alibaba.nacos.api.remote.response.ResponseCode;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.nacos.connection.RequestHandler;
 import io.althing.protocol.nacos.connection.RequestHandler.Call;
 import io.althing.protocol.nacos.connection.Subscriptions;
@@ -50,12 +51,26 @@ public final class NamingRequests implements AutoCloseable {
 
     public List<RequestHandler<?, ?>> handlers() {
         return List.of(
-                new RequestHandler<>(InstanceRequest.class, InstanceResponse::new, this::changeInstance),
-                new RequestHandler<>(BatchInstanceRequest.class, BatchInstanceResponse::new, this::changeInstances),
-                new RequestHandler<>(PersistentInstanceRequest.class, InstanceResponse::new, this::changePersistent),
-                new RequestHandler<>(ServiceQueryRequest.class, QueryServiceResponse::new, this::query),
-                new RequestHandler<>(ServiceListRequest.class, ServiceListResponse::new, this::list),
-                new RequestHandler<>(SubscribeServiceRequest.class, SubscribeServiceResponse::new, this::subscribe));
+                new RequestHandler<>(
+                        InstanceRequest.class, RouteAccess.USER, InstanceResponse::new, this::changeInstance),
+                new RequestHandler<>(
+                        BatchInstanceRequest.class,
+                        RouteAccess.USER,
+                        BatchInstanceResponse::new,
+                        this::changeInstances),
+                new RequestHandler<>(
+                        PersistentInstanceRequest.class,
+                        RouteAccess.USER,
+                        InstanceResponse::new,
+                        this::changePersistent),
+                new RequestHandler<>(
+                        ServiceQueryRequest.class, RouteAccess.USER, QueryServiceResponse::new, this::query),
+                new RequestHandler<>(ServiceListRequest.class, RouteAccess.USER, ServiceListResponse::new, this::list),
+                new RequestHandler<>(
+                        SubscribeServiceRequest.class,
+                        RouteAccess.USER,
+                        SubscribeServiceResponse::new,
+                        this::subscribe));
     }
 
     /// How many services clients follow.

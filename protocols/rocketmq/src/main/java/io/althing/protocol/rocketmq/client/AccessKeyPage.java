@@ -6,12 +6,10 @@ import io.althing.platform.authentication.TokenCallers;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.grpc.GrpcErrors;
-import io.althing.platform.grpc.HttpStatus;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.store.auth.Caller;
 import io.grpc.Status;
-import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.QueryStringDecoder;
-import java.util.Objects;
 
 /// Shows the secret of a user, on the client port. Only the user itself and root see it.
 public final class AccessKeyPage {
@@ -22,39 +20,31 @@ public final class AccessKeyPage {
 
     public AccessKeyPage(ProtocolContext context) {
         this.member = context.member();
-        this.callers = new TokenCallers(member, context.authentication());
+        this.callers = new TokenCallers(member, context.authentication("rocketmq"));
     }
 
     public HttpRoute route() {
-        return new HttpRoute("GET", PATH, this::respond);
+        return callers.route("GET", PATH, RouteAccess.USER, TokenCallers::token, this::respond);
     }
 
-    private void respond(HttpExchange exchange) {
+    private void respond(HttpExchange exchange, Caller caller) {
         String path = new QueryStringDecoder(exchange.request().uri()).path();
         if (path.length() <= PATH.length() + 1) {
             exchange.respond(404, "send GET " + PATH + "/USER\n");
             return;
         }
-        String token = exchange.request().headers().get(HttpHeaderNames.AUTHORIZATION);
-        callers.find(
-                        Objects.requireNonNullElse(token, ""),
-                        exchange.client().address(),
-                        exchange.client().certificateUser())
-                .thenApply(caller -> secret(caller, path.substring(PATH.length() + 1)))
-                .whenComplete((secret, failure) -> {
-                    if (failure == null) {
-                        exchange.respond(200, secret + "\n");
-                    } else {
-                        var error = GrpcErrors.of(failure).getStatus();
-                        exchange.respond(HttpStatus.of(error.getCode()), error.getDescription() + "\n");
-                    }
-                });
+        exchange.respond(200, secret(caller, path.substring(PATH.length() + 1)) + "\n");
     }
 
     private String secret(Caller caller, String name) {
         if (!member.store().auth().isEnabled()) {
             throw Status.FAILED_PRECONDITION
                     .withDescription("authentication is off: clients need no access key")
+                    .asRuntimeException();
+        }
+        if (caller.isAnonymous()) {
+            throw Status.UNAUTHENTICATED
+                    .withDescription("secrets are shown only after a login")
                     .asRuntimeException();
         }
         if (!name.equals(caller.user())) {

@@ -2,6 +2,8 @@ package io.althing.protocol.rocketmq.client;
 
 import apache.rocketmq.v2.Code;
 import io.althing.node.Member;
+import io.althing.platform.authentication.ClientAuthentication;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.rocketmq.wire.StatusException;
 import io.althing.store.auth.Caller;
 import io.grpc.ServerInterceptor;
@@ -16,6 +18,9 @@ import java.util.regex.Pattern;
 
 /// Finds out on whose behalf a client acts: by its signature, or by the certificate of its connection.
 public final class RocketMqAuthenticator {
+    /// Who may call the methods: each of them needs [#current] to know its client.
+    public static final RouteAccess ACCESS = RouteAccess.USER;
+
     private static final Pattern AUTHORIZATION =
             Pattern.compile("MQv2-HMAC-SHA1 Credential=([^,/]+)[^,]*, *SignedHeaders=[^,]*, *Signature=(\\p{XDigit}+)");
 
@@ -25,9 +30,11 @@ public final class RocketMqAuthenticator {
     private static final Duration SKEW_MAX = Duration.ofHours(15);
 
     private final Member member;
+    private final ClientAuthentication authentication;
     private final InstantSource clock;
 
-    public RocketMqAuthenticator(Member member, InstantSource clock) {
+    public RocketMqAuthenticator(Member member, ClientAuthentication authentication, InstantSource clock) {
+        this.authentication = authentication;
         this.member = member;
         this.clock = clock;
     }
@@ -45,7 +52,12 @@ public final class RocketMqAuthenticator {
         if (headers.clientId().isEmpty()) {
             throw new StatusException(Code.CLIENT_ID_REQUIRED, "the header x-mq-client-id is missing");
         }
-        return new ClientCall(headers.clientId(), caller(headers));
+        Caller caller = caller(headers);
+        if (!authentication.admits(ACCESS, caller)) {
+            throw unauthorized("authentication is on: set the access key and the secret of the client, or "
+                    + authentication.howToAdmit());
+        }
+        return new ClientCall(headers.clientId(), caller);
     }
 
     private Caller caller(CallHeaders headers) {
@@ -54,10 +66,7 @@ public final class RocketMqAuthenticator {
             return Caller.ANONYMOUS;
         }
         if (headers.authorization().isEmpty()) {
-            if (headers.certificateUser().isEmpty()) {
-                throw unauthorized("authentication is on: set the access key and the secret of the client");
-            }
-            return Caller.of(headers.certificateUser());
+            return authentication.caller(null, headers.certificateUser());
         }
         Matcher parts = AUTHORIZATION.matcher(headers.authorization());
         if (!parts.matches()) {

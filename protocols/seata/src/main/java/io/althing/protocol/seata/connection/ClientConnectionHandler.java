@@ -65,6 +65,11 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
     @Override
     protected void channelRead0(ChannelHandlerContext context, Frame frame) {
         environment.requests().increment();
+        if (application != null && !environment.authenticator().admits(client)) {
+            // Heartbeats get here too, so an idle client gets no calls for long after it has lost its user.
+            close(new IllegalStateException(environment.authenticator().refusal()));
+            return;
+        }
         switch (frame.message()) {
             case null -> {
                 if (frame.type() == Frame.Type.HEARTBEAT) {
@@ -83,7 +88,7 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
         boolean isResource = registration instanceof RegisterRMRequest;
         AbstractIdentifyResponse response = isResource ? new RegisterRMResponse() : new RegisterTMResponse();
         response.setVersion(registration.getVersion());
-        response.setIdentified(environment.authenticator().mayRegister(client));
+        response.setIdentified(environment.authenticator().admits(client));
         if (response.isIdentified()) {
             application = registration.getApplicationId();
             serviceGroup = String.valueOf(registration.getTransactionServiceGroup());
@@ -93,10 +98,10 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
         } else {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "event=seata_client_refused address={0} application=\"{1}\" reason=\"authentication is on: set"
-                            + " --seata-user to the user on whose behalf Seata''s clients act\"",
+                    "event=seata_client_refused address={0} application=\"{1}\" reason=\"{2}\"",
                     client.address(),
-                    registration.getApplicationId());
+                    registration.getApplicationId(),
+                    environment.authenticator().refusal());
         }
         write(new Frame(Frame.Type.RESPONSE, id, response));
     }

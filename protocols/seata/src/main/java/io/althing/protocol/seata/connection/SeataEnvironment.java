@@ -10,10 +10,10 @@ import java.util.concurrent.atomic.LongAdder;
 /// @param requests counts what clients have sent
 public record SeataEnvironment(
         SeataAuthenticator authenticator, Requests transactions, Participants participants, LongAdder requests) {
-    /// @param user see [SeataAuthenticator]
-    public static SeataEnvironment start(ProtocolContext context, String user) {
+
+    public static SeataEnvironment start(ProtocolContext context) {
         return new SeataEnvironment(
-                new SeataAuthenticator(context, user),
+                new SeataAuthenticator(context.authentication("seata")),
                 new Requests(context),
                 new Participants(new TransactionAccess(context)),
                 new LongAdder());

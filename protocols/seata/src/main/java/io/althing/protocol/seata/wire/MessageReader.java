@@ -11,9 +11,9 @@ import org.apache.seata.serializer.seata.MessageCodecFactory;
 
 /// Reads messages with Seata's codecs. These trust the lengths that they find, so they are checked
 /// before: a short message could otherwise request gigabytes.
-final class MessageReader {
+public final class MessageReader {
     /// What clients send to a coordinator, except for [MessageType#TYPE_SEATA_MERGE].
-    private static final Set<Short> TYPES = Set.of(
+    public static final Set<Short> TYPES = Set.of(
             MessageType.TYPE_REG_CLT,
             MessageType.TYPE_REG_RM,
             MessageType.TYPE_GLOBAL_BEGIN,

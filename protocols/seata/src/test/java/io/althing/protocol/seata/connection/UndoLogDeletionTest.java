@@ -19,7 +19,7 @@ class UndoLogDeletionTest {
         try (var member = new SoloMember();
                 var context = new ProtocolContext(member, TestOptions.DEFAULT)) {
             member.leaderId = SoloMember.ID + 1;
-            var environment = SeataEnvironment.start(context, "");
+            var environment = SeataEnvironment.start(context);
             var channel = new EmbeddedChannel();
             var connection = new ClientConnectionHandler(environment, new ClientConnection("127.0.0.1", ""), channel);
             environment.participants().add(connection, List.of("jdbc:h2:mem:bank", "reserve"));

@@ -2,9 +2,11 @@ package io.althing.protocol.zookeeper.admin;
 
 import com.google.gson.GsonBuilder;
 import io.althing.platform.endpoint.HttpExchange;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.zookeeper.connection.ConnectionEnvironment;
 import io.althing.protocol.zookeeper.connection.ConnectionState;
 import io.althing.raft.RaftRole;
+import io.althing.store.auth.Caller;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,7 +34,7 @@ public record AdminCommands(ConnectionEnvironment environment, TextCommands text
             "watches", "wchc"));
 
     /// Responds to `/commands/NAME`. The word is a name, too.
-    public void respond(HttpExchange http) {
+    public void respond(HttpExchange http, Caller caller) {
         String path = http.request().uri().split("\\?", 2)[0];
         String asked = path.substring(Math.min(path.length(), PATH.length() + 1));
         String name = WORDS.entrySet().stream()
@@ -50,6 +52,13 @@ public record AdminCommands(ConnectionEnvironment environment, TextCommands text
                     http,
                     HttpResponseStatus.FORBIDDEN,
                     Map.of("command", name, "error", "add " + word + " to --zookeeper-four-letter-words"));
+        } else if (!environment
+                .authentication()
+                .admits(TextCommands.ACCESS.getOrDefault(word, RouteAccess.ROOT), caller)) {
+            respond(
+                    http,
+                    HttpResponseStatus.FORBIDDEN,
+                    Map.of("command", name, "error", "this needs the role root: send root:PASSWORD as Authorization"));
         } else if (!word.equals("ruok") && !ServerFigures.isServing(environment)) {
             // ZooKeeper sends this error with the status 200.
             respond(http, HttpResponseStatus.OK, Map.of("command", name, "error", ServerFigures.NOT_SERVING));

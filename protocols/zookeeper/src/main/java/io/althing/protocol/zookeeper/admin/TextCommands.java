@@ -1,6 +1,7 @@
 package io.althing.protocol.zookeeper.admin;
 
 import io.althing.node.Member;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.protocol.zookeeper.connection.ConnectionEnvironment;
 import io.althing.protocol.zookeeper.connection.ConnectionState;
@@ -12,7 +13,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Responds to words of four letters, which operators and health checks send instead of a first
 /// frame. Runs on the event loop of the connections.
@@ -23,9 +26,13 @@ import java.util.stream.Collectors;
 /// @param sessionTimeoutMax for display
 public record TextCommands(
         Set<String> allowed, List<ListenUrl> listenUrls, Duration sessionTimeoutMin, Duration sessionTimeoutMax) {
-    private static final Set<String> KNOWN = Set.of(
-            "conf", "cons", "crst", "dirs", "dump", "envi", "gtmk", "isro", "mntr", "ruok", "srst", "srvr", "stat",
-            "wchc", "wchp", "wchs");
+    /// All words, and who may send them. Those for root name nodes or sessions, or reset counts.
+    public static final Map<String, RouteAccess> ACCESS = Stream.concat(
+                    Stream.of("conf", "dirs", "envi", "gtmk", "isro", "mntr", "ruok", "srvr", "stat", "wchs")
+                            .map(word -> Map.entry(word, RouteAccess.PUBLIC)),
+                    Stream.of("cons", "crst", "dump", "srst", "wchc", "wchp")
+                            .map(word -> Map.entry(word, RouteAccess.ROOT)))
+            .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
 
     /// The words that a member also answers while it serves no client.
     private static final Set<String> WITHOUT_STATE = Set.of("envi", "gtmk", "ruok");
@@ -34,12 +41,17 @@ public record TextCommands(
     private static final String TRACE_MASK = "306";
 
     /// Returns the response; empty if there is no such word.
-    public String respond(ConnectionEnvironment environment, ConnectionState asking, String word) {
-        if (!KNOWN.contains(word)) {
+    public String respond(
+            ConnectionEnvironment environment, ConnectionState asking, String word, Predicate<RouteAccess> isAdmitted) {
+        RouteAccess access = ACCESS.get(word);
+        if (access == null) {
             return "";
         }
         if (!isAllowed(word)) {
             return word + " is not executed because it is not in the whitelist.\n";
+        }
+        if (!isAdmitted.test(access)) {
+            return word + " is not executed because authentication is on and it needs the role root.\n";
         }
         if (!ServerFigures.isServing(environment) && !WITHOUT_STATE.contains(word)) {
             return word.equals("isro") ? "null" : ServerFigures.NOT_SERVING + "\n";

@@ -35,7 +35,7 @@ public record ConnectionEnvironment(
         var connections = new ConnectionRegistry(member, eventLoop);
         return new ConnectionEnvironment(
                 member,
-                context.authentication(),
+                context.authentication("zookeeper"),
                 options,
                 commands,
                 eventLoop,

@@ -4,6 +4,8 @@ import io.althing.feature.zookeeper.state.AclCheck;
 import io.althing.feature.zookeeper.state.AclEntry;
 import io.althing.feature.zookeeper.state.Identity;
 import io.althing.node.Member;
+import io.althing.platform.authentication.ClientAuthentication;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.Command;
 import io.netty.handler.ssl.SslHandler;
@@ -11,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
@@ -20,17 +23,19 @@ final class Credentials {
     private static final int BYTES_MAX = 8 << 10;
 
     private final Member member;
+    private final ClientAuthentication authentication;
     private List<Identity> identities;
     private int sizeBytes;
 
     /// In the order of their logins.
     private final Set<String> users = new LinkedHashSet<>();
 
-    private Credentials(Member member, List<Identity> identities, Caller caller) {
+    private Credentials(Member member, ClientAuthentication authentication, List<Identity> identities, Caller caller) {
+        this.authentication = authentication;
         this.member = member;
         this.identities = identities;
         this.sizeBytes = identities.stream().mapToInt(Credentials::sizeBytes).sum();
-        if (caller.user() != null) {
+        if (caller.user() != null && !caller.isAnonymous()) {
             logIn(caller.user());
         }
     }
@@ -38,8 +43,13 @@ final class Credentials {
     /// @param address IP address of the client
     /// @param caller the user of its certificate, if certificates are logins
     /// @param tls null for a connection that is not encrypted
-    static Credentials of(Member member, String address, Caller caller, @Nullable SslHandler tls) {
-        var credentials = new Credentials(member, List.of(new Identity("ip", address)), caller);
+    static Credentials of(
+            Member member,
+            ClientAuthentication authentication,
+            String address,
+            Caller caller,
+            @Nullable SslHandler tls) {
+        var credentials = new Credentials(member, authentication, List.of(new Identity("ip", address)), caller);
         if (tls != null) {
             try {
                 String subject = tls.engine().getSession().getPeerPrincipal().getName();
@@ -55,9 +65,15 @@ final class Credentials {
         return identities;
     }
 
+    /// Returns the users of the logins, and that for anonymous clients: a login only adds rights.
+    private Stream<String> users() {
+        return Stream.concat(
+                users.stream(), Stream.ofNullable(authentication.anonymous().user()));
+    }
+
     /// Returns the request with all users of this connection.
     Command authenticated(Command.ModuleRequest request) {
-        var names = List.copyOf(users);
+        var names = users().toList();
         return names.isEmpty()
                 ? request
                 : new Command.Authenticated(names.getFirst(), names.subList(1, names.size()), request);
@@ -108,15 +124,18 @@ final class Credentials {
 
     /// True for all clients while authentication is off.
     boolean isLoggedIn() {
-        var store = member.store();
-        return !store.auth().isEnabled()
-                || users.stream().anyMatch(user -> store.authorizer().checkAuthenticated(Caller.of(user)) == null);
+        return isAdmitted(RouteAccess.USER);
+    }
+
+    boolean isAdmitted(RouteAccess access) {
+        return authentication.admits(access, Caller.ANONYMOUS)
+                || users().anyMatch(user -> authentication.admits(access, Caller.of(user)));
     }
 
     /// Whether a path is an ancestor of one that the roles let this client read.
     boolean hasRoleBelow(String path) {
         var authorizer = member.store().authorizer();
-        return users.stream().anyMatch(user -> AclCheck.hasRoleBelow(authorizer, Caller.of(user), path));
+        return users().anyMatch(user -> AclCheck.hasRoleBelow(authorizer, Caller.of(user), path));
     }
 
     /// To be checked before the node is looked up: a client without a role for it must not learn
@@ -124,7 +143,7 @@ final class Credentials {
     boolean hasRoleToRead(String path) {
         var store = member.store();
         return !store.auth().isEnabled()
-                || users.stream()
-                        .anyMatch(user -> AclCheck.checkRoleToRead(store.authorizer(), Caller.of(user), path) == null);
+                || users().anyMatch(
+                                user -> AclCheck.checkRoleToRead(store.authorizer(), Caller.of(user), path) == null);
     }
 }

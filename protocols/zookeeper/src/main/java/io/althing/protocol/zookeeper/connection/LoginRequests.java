@@ -20,7 +20,8 @@ import org.apache.zookeeper.proto.SetSASLResponse;
 import org.jspecify.annotations.Nullable;
 
 /// Adds identities to a connection. While the cluster's authentication is on, a password must be
-/// that of one of its users, whose roles the connection then has.
+/// that of one of its users, whose roles the connection then has. Where anonymous clients are admitted,
+/// any other password is an identity for ACLs only, as in ZooKeeper.
 final class LoginRequests {
     static final Identity SUPER = new Identity("super", "");
 
@@ -58,10 +59,11 @@ final class LoginRequests {
         String[] userAndPassword = login.split(":", 2);
         String user = userAndPassword[0];
         var identity = new Identity("digest", user + ":" + hash(login));
+        var auth = environment.member().store().auth();
         if (identity.id().equals(environment.options().superDigest())) {
             credentials.logIn(User.ROOT);
             reply.accept(credentials.add(SUPER) && credentials.add(identity) ? Response.EMPTY : FAILED);
-        } else if (!environment.member().store().auth().isEnabled()) {
+        } else if (!auth.isEnabled() || admitsAnonymous() && auth.user(user) == null) {
             reply.accept(credentials.add(identity) ? Response.EMPTY : FAILED);
         } else if (userAndPassword.length == 1) {
             reply.accept(FAILED);
@@ -78,7 +80,14 @@ final class LoginRequests {
         }
     }
 
+    private boolean admitsAnonymous() {
+        return environment.authentication().anonymous().user() != null;
+    }
+
     private Response loggedIn(String user, Identity identity, Outcome<PasswordCheck> outcome) {
+        if (outcome.equals(new Outcome.Answered<>(PasswordCheck.WRONG)) && admitsAnonymous()) {
+            return credentials.add(identity) ? Response.EMPTY : FAILED;
+        }
         if (!(outcome instanceof Outcome.Answered<PasswordCheck>(var check)) || check != PasswordCheck.CORRECT) {
             return FAILED;
         }

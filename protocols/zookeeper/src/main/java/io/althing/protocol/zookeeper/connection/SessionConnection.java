@@ -5,6 +5,7 @@ import io.althing.node.Outcome;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.protocol.zookeeper.wire.ErrorCode;
 import io.althing.protocol.zookeeper.wire.OpCode;
+import io.althing.protocol.zookeeper.wire.OpCodeAccess;
 import io.althing.protocol.zookeeper.wire.Request;
 import io.althing.protocol.zookeeper.wire.Response;
 import io.althing.store.StoreView;
@@ -66,6 +67,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         this.channel = channel;
         this.credentials = Credentials.of(
                 environment.member(),
+                environment.authentication(),
                 client.address(),
                 environment.authentication().caller(null, client.certificateUser()),
                 channel.pipeline().get(SslHandler.class));
@@ -96,7 +98,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
                 process();
             }
         } else if (message instanceof String word) {
-            String text = environment.commands().respond(environment, state(), word);
+            String text = environment.commands().respond(environment, state(), word, credentials::isAdmitted);
             write(text.getBytes(StandardCharsets.UTF_8));
             close();
         }
@@ -127,7 +129,9 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
                 environment.eventLoop().execute(this::process);
                 break;
             }
-            List<Request> writes = requests.removeWrites(credentials.sizeBytes());
+            // All writes need a login. Without one, each is refused by itself.
+            List<Request> writes =
+                    credentials.isLoggedIn() ? requests.removeWrites(credentials.sizeBytes()) : List.of();
             if (writes.isEmpty()) {
                 process(requests.remove());
             } else if (session.isReadOnly()) {
@@ -174,6 +178,10 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
 
     private void process(Request request) {
         environment.tree().latest();
+        if (!credentials.isAdmitted(OpCodeAccess.of(request.type()))) {
+            respond(request, 0, Response.failed(ZooKeeperError.NO_AUTH.code()));
+            return;
+        }
         switch (request.type()) {
             case OpCode.PING -> respond(request, 0, Response.EMPTY);
             case OpCode.ERROR -> respond(request, 0, Response.failed(ErrorCode.MARSHALLING_ERROR));

@@ -14,15 +14,13 @@ import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.endpoint.UrlEncoding;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.HttpStatus;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.store.auth.Caller;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.QueryStringDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,8 +34,7 @@ import java.util.stream.Stream;
 public final class SpringCloudConfig {
     private static final String PATH = "/config";
     private static final String SHARED = "application";
-    private static final String BASIC = "Basic ";
-    private static final String BEARER = "Bearer ";
+
     private static final String NO_FILES = "files are not served here: use `ctl config render`";
     private static final int NAMESPACES_MAX = 50;
 
@@ -88,18 +85,17 @@ public final class SpringCloudConfig {
 
     public SpringCloudConfig(ProtocolContext context, ConfigAccess access) {
         this.access = access;
-        this.callers = new TokenCallers(context.member(), context.authentication());
+        this.callers = new TokenCallers(context.member(), context.authentication("spring"));
     }
 
     public HttpRoute route() {
-        return new HttpRoute("GET", PATH, this::handle);
+        return callers.route("GET", PATH, RouteAccess.USER, SpringCloudConfig::token, this::handle);
     }
 
-    private void handle(HttpExchange exchange) {
+    private void handle(HttpExchange exchange, Caller caller) {
         var request = exchange.request();
         Query query;
         List<NamespaceId> namespaces;
-        String token;
         try {
             var uri = new QueryStringDecoder(request.uri());
             if (UrlEncoding.parameters(uri.rawQuery()).containsKey("useDefaultLabel")) {
@@ -108,14 +104,13 @@ public final class SpringCloudConfig {
             String path = uri.rawPath();
             query = Query.of(path.substring(Math.min(path.length(), PATH.length() + 1)));
             namespaces = query.namespaces();
-            token = token(request.headers());
+
         } catch (IllegalArgumentException e) {
             exchange.respond(400, e.getMessage() + "\n");
             return;
         }
         var client = new ConfigClient("", exchange.client().address(), "", Collections.emptySortedSet());
-        callers.find(token, exchange.client().address(), exchange.client().certificateUser())
-                .thenCompose(caller -> read(caller, namespaces, client))
+        read(caller, namespaces, client)
                 .thenApply(sources -> json(query, sources).toString())
                 .whenComplete((body, failure) -> {
                     if (failure == null) {
@@ -128,14 +123,8 @@ public final class SpringCloudConfig {
 
     /// The clients send a password with each request, or a token in one of two headers.
     private static String token(HttpHeaders headers) {
-        String authorization = headers.get(HttpHeaderNames.AUTHORIZATION, "");
-        if (authorization.startsWith(BASIC)) {
-            byte[] login = Base64.getDecoder().decode(authorization.substring(BASIC.length()));
-            return new String(login, StandardCharsets.UTF_8);
-        }
-        return authorization.startsWith(BEARER)
-                ? authorization.substring(BEARER.length())
-                : headers.get("x-config-token", "");
+        String token = TokenCallers.token(headers);
+        return token.isEmpty() ? headers.get("x-config-token", "") : token;
     }
 
     private CompletableFuture<List<EffectiveConfig>> read(

@@ -1,12 +1,11 @@
-package io.althing.platform.nativeapi;
+package io.althing.platform.authentication;
 
-import io.althing.api.v1.MethodPolicy.Access;
 import io.althing.node.Member;
-import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.grpc.DeferredCall;
 import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.grpc.GrpcMethodPolicy;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.store.auth.Caller;
-import io.althing.store.command.Authorizer;
 import io.althing.store.command.CommandResult.Failure;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -16,22 +15,22 @@ import org.jspecify.annotations.Nullable;
 
 /// Enforces the part of a method's declared permission that does not depend on the request: a login,
 /// or the role root.
-final class AccessInterceptor implements ServerInterceptor {
-    private final NativeMethods methods;
+public final class AccessInterceptor implements ServerInterceptor {
+    private final GrpcMethodPolicy policy;
     private final Member member;
 
-    AccessInterceptor(NativeMethods methods, Member member) {
-        this.methods = methods;
+    public AccessInterceptor(GrpcMethodPolicy policy, Member member) {
+        this.policy = policy;
         this.member = member;
     }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        Access access =
-                methods.policy(call.getMethodDescriptor().getFullMethodName()).getAccess();
+        String method = call.getMethodDescriptor().getFullMethodName();
+        RouteAccess access = policy.accessOf(method);
         Caller caller = AuthenticationInterceptor.currentCaller();
-        if (check(access, caller) == null) {
+        if (policy.reportsTokenError(method) || check(access, caller) == null) {
             return next.startCall(call, headers);
         }
         var deferred = new DeferredCall<>(call, headers, next);
@@ -52,8 +51,7 @@ final class AccessInterceptor implements ServerInterceptor {
         return deferred;
     }
 
-    private @Nullable Failure check(Access access, Caller caller) {
-        Authorizer authorizer = Authorizer.forReads(member.store().auth());
-        return access == Access.ROOT ? authorizer.checkRoot(caller) : authorizer.checkAuthenticated(caller);
+    private @Nullable Failure check(RouteAccess access, Caller caller) {
+        return access.check(member.store().auth(), caller);
     }
 }

@@ -1,0 +1,82 @@
+package io.althing.cli.diagnostics;
+
+import io.althing.cli.command.CommonOptions;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// What clients without a login get while authentication is on, as the metrics of members report it.
+///
+/// @param byProtocol `none`, `roles` or `root` for each protocol that one of the members serves
+public record AnonymousAccess(SortedMap<String, String> byProtocol) {
+    /// Followed by the name of a protocol: the user on whose behalf such clients act.
+    public static final String USER_PREFIX = "anonymous@";
+
+    private static final Pattern LABELS = Pattern.compile("protocol=\"(.*)\",access=\"(.*)\"");
+
+    /// Asks the members at the endpoints, which needs no login. Members that do not respond are left out.
+    public static AnonymousAccess fetch(CommonOptions commonOptions) {
+        List<MetricsSample> samples = new ArrayList<>();
+        try (var client = new MemberHttpClient(commonOptions)) {
+            for (String endpoint : commonOptions.addresses()) {
+                try {
+                    samples.add(client.metrics(endpoint));
+                } catch (IOException _) {
+                    // The other members report the same, unless they serve other protocols.
+                }
+            }
+        }
+        return of(samples);
+    }
+
+    static AnonymousAccess of(List<MetricsSample> samples) {
+        var byProtocol = new TreeMap<String, String>();
+        samples.stream()
+                .flatMap(sample -> sample.with("althing_anonymous_access", "").keySet().stream())
+                .map(LABELS::matcher)
+                .filter(Matcher::matches)
+                .forEach(labels -> byProtocol.put(labels.group(1), labels.group(2)));
+        return new AnonymousAccess(byProtocol);
+    }
+
+    /// Returns the protocols whose clients without a login get this access.
+    public List<String> with(String access) {
+        return byProtocol.keySet().stream()
+                .filter(each -> access.equals(byProtocol.get(each)))
+                .toList();
+    }
+
+    /// Returns a sentence for each kind of access that a protocol has.
+    public List<String> describe() {
+        return Stream.of(
+                        line("none", "are refused by"),
+                        line("roles", "have the roles of anonymous@PROTOCOL in"),
+                        line("root", "have all permissions in"))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private Optional<String> line(String access, String text) {
+        return Optional.of(with(access))
+                .filter(all -> !all.isEmpty())
+                .map(all -> "clients without a login " + text + ": " + String.join(", ", all));
+    }
+
+    /// For a cluster whose authentication is on.
+    Finding finding() {
+        return with("root").isEmpty()
+                ? Finding.ok("anonymous", "cluster", String.join("; ", describe()))
+                : Finding.warning(
+                        "anonymous",
+                        "cluster",
+                        describe().getLast(),
+                        "give them a narrower role with `ctl auth allow-anonymous PROTOCOL ROLE`, or let"
+                                + " them log in and run `ctl auth deny-anonymous PROTOCOL`");
+    }
+}
