@@ -30,6 +30,7 @@ import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.store.data.Bytes;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -46,7 +47,7 @@ record MessagingScenario(Recording log) {
         write(new SaveGroup(new ConsumerGroup(GROUP, true, 3, LONG_MILLIS, LONG_MILLIS), true));
         consume();
         deleteAndSeek();
-
+        serveManyGroups();
         long dueMillis = log.laterMillis();
         write(new Publish(TOPIC, messages("scheduled"), "shop", 2, dueMillis));
         var cancelled =
@@ -78,6 +79,18 @@ record MessagingScenario(Recording log) {
         write(new StopWaiting(TOPIC, GROUP, take(TOPIC, GROUP, lease).waiting()));
         take(deadLetters, "audit", lease);
         take(TOPIC, GROUP, lease);
+    }
+
+    /// The message is too large for one request to give it to all groups.
+    private void serveManyGroups() {
+        long lease = log.grantLease();
+        write(new SaveTopic(Topic.of("wide", TopicType.NORMAL), true));
+        for (int group = 0; group < 20; group++) {
+            take("wide", "group-" + group, lease);
+        }
+        var body = Bytes.wrap(new byte[Message.BODY_BYTES_MAX]);
+        write(new Publish(
+                "wide", List.of(new Message("", "", "paid", List.of(), Recording.LABELS, body, 1)), "", 0, 0));
     }
 
     private void deleteAndSeek() {

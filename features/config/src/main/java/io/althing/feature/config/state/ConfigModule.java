@@ -43,6 +43,7 @@ public final class ConfigModule extends TypedStateMachine<ConfigRequest> {
     protected boolean takesSpace(ConfigRequest request) {
         return request.operations().stream()
                 .anyMatch(operation -> operation instanceof ConfigOperation.Publish
+                        || operation instanceof ConfigOperation.RollBack
                         || operation instanceof ConfigOperation.SaveDraft
                         || operation instanceof ConfigOperation.StartCanary
                         || operation instanceof ConfigOperation.PutSettings);

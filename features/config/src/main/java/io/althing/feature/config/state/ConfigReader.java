@@ -132,6 +132,10 @@ public final class ConfigReader {
         if (!hasItems) {
             return release;
         }
+        keys.budget()
+                .step((long) base.text().length()
+                        + release.file().text().length()
+                        + main.text().length());
         String text = PropertiesText.rebase(base.text(), release.file().text(), main.text());
         return text.length() > NamespaceFile.TEXT_LENGTH_MAX ? null : release.withFile(main.withText(text));
     }

@@ -95,6 +95,9 @@ final class ConfigWriter {
             } else {
                 canaries.runDue(due.namespace(), due.canary());
             }
+            if (keys.budget().isSpent()) {
+                return;
+            }
         }
     }
 }

@@ -36,7 +36,7 @@ final class DraftWriter {
         var id = save.namespace();
         var before = reader.draft(id);
         ConfigRefusal.checkRevision(id, before == null ? 0 : before.revision(), save.ifDraft());
-        ReleaseWriter.checkSyntax(id, save.file());
+        releases.checkSyntax(id, save.file());
         if (save.base() != 0 && !RELEASES.contains(keys, ReleaseKey.of(id, save.base()))) {
             throw ConfigRefusal.noSuchRelease(id);
         }

@@ -78,10 +78,11 @@ final class ReleaseWriter {
     }
 
     /// Properties are read as items later.
-    static void checkSyntax(NamespaceId id, NamespaceFile file) {
+    void checkSyntax(NamespaceId id, NamespaceFile file) {
         if (file.format() != FileFormat.PROPERTIES) {
             return;
         }
+        keys.budget().step(file.text().length());
         try {
             PropertiesText.parse(file.text());
         } catch (IllegalArgumentException _) {

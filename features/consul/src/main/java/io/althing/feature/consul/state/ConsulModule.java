@@ -70,7 +70,7 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
         if (session == null || !session.node().equals(node)) {
             throw invalidSession(id);
         }
-        sessionEnds(session, keys);
+        keys.budget().withoutLimit(() -> sessionEnds(session, keys));
         keys.endLease(session.lease());
     }
 

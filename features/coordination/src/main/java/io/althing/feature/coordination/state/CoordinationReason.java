@@ -18,6 +18,8 @@ public enum CoordinationReason implements Refusal.Reason {
     /// The semaphore has another number of permits, or fewer than requested.
     OTHER_PERMITS(Refusal.Kind.FAILED_PRECONDITION),
     TOO_MANY_WAITING(Refusal.Kind.RESOURCE_EXHAUSTED),
+    /// The session holds or waits for too many resources.
+    SESSION_FULL(Refusal.Kind.RESOURCE_EXHAUSTED),
     /// The value of a counter would exceed 64 bits.
     OUT_OF_RANGE(Refusal.Kind.OUT_OF_RANGE),
     /// All worker numbers are in use.

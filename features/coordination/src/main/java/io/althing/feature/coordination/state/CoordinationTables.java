@@ -45,7 +45,8 @@ public final class CoordinationTables {
     /// The number of each owner's last cancelled request.
     static final Table<OwnerId, Long> CANCELLED = Table.of(6, "cancelled", OwnerId.class, Long.class);
 
-    /// For each lease that limits a hold, the request whose resources are released when it ends.
+    /// For each lease that limits a hold, the request whose resources are released when it ends. If the
+    /// lease is the owner of the request, the queues of its resources advance instead.
     static final Table<Long, CoordinationRequest.Acquire> TIMERS =
             Table.of(7, "timers", Long.class, CoordinationRequest.Acquire.class);
 

@@ -15,7 +15,9 @@ import io.althing.feature.coordination.state.CoordinationRequest.Acquire;
 import io.althing.feature.coordination.state.CoordinationTables.HoldKey;
 import io.althing.feature.coordination.state.CoordinationTables.SessionHold;
 import io.althing.platform.state.Row;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.Limit;
 import io.althing.store.module.Workspace;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -34,7 +36,11 @@ import org.jspecify.annotations.Nullable;
 /// all of its queues: there are no deadlocks between waiting requests.
 final class LockManager {
     /// A longer queue would take memory on every member.
+    @Limit(of = "requests that wait for one lock, semaphore, election or barrier")
     private static final int WAITING_MAX = 100_000;
+
+    /// How soon a queue advances further if one command could not grant all that it can.
+    private static final Duration CONTINUATION = Duration.ofMillis(1);
 
     /// So many cancelled requests of a session are stored, each of another owner.
     private static final int CANCELLED_MAX = 64;
@@ -67,6 +73,7 @@ final class LockManager {
             return already;
         }
         ask.resources().forEach(wanted -> requirePossible(wanted, ask));
+        SessionSize.require(keys, ask.ownerId().session(), ask.resources().size());
         if (ask.resources().size() > 1) {
             // Some of the resources were released by force: the request acquires all of them again.
             releaseRest(ask.ownerId(), ask.request(), ask.resources());
@@ -176,6 +183,27 @@ final class LockManager {
                 dequeue(next);
                 grant(next.ask());
             }
+            if (keys.budget().isSpent()) {
+                grantLater();
+            }
+        }
+    }
+
+    /// Leaves the changed resources to a timer that owns itself and holds nothing. Until it ends, new
+    /// requests queue behind those that wait, as always.
+    private void grantLater() {
+        List<ResourceRequest> left = changed.stream()
+                .distinct()
+                .filter(each -> queries.usage(each).waiting() > 0)
+                .map(each -> new ResourceRequest(each.resourceType(), each.name(), 1))
+                .toList();
+        changed.clear();
+        if (!left.isEmpty()) {
+            long timer = keys.grantLease(CONTINUATION);
+            TIMERS.put(
+                    keys,
+                    timer,
+                    new Acquire(new OwnerId(timer, ""), 0, left, CoordinationRequest.AcquireOptions.TRY, Bytes.EMPTY));
         }
     }
 
@@ -306,7 +334,10 @@ final class LockManager {
     /// A lease has ended: that of a session, or the timer of a hold.
     void leaseEnded(long lease, boolean isExpiry) {
         Acquire timed = TIMERS.get(keys, lease);
-        if (timed != null) {
+        if (timed != null && timed.ownerId().session() == lease) {
+            TIMERS.delete(keys, lease);
+            timed.resources().forEach(each -> changed.add(each.id()));
+        } else if (timed != null) {
             holdExpired(lease, timed);
         } else {
             sessionEnded(lease, isExpiry);
@@ -332,6 +363,11 @@ final class LockManager {
         long heir = delaySeconds > 0 && !held.isEmpty() ? keys.grantLease(Duration.ofSeconds(delaySeconds)) : 0;
         for (SessionHold each : held) {
             var hold = Objects.requireNonNull(queries.hold(each.resource(), each.ownerId()));
+            if (keys.featureLevel() >= FeatureLevel.BOUNDED_WORK && hold.timer() != 0) {
+                // Otherwise each hold of a timer would look at all its others.
+                TIMERS.delete(keys, hold.timer());
+                keys.endLease(hold.timer());
+            }
             releaseAll(each.resource(), each.ownerId(), hold);
             if (heir != 0) {
                 var its = new OwnerId(heir, each.owner());

@@ -36,6 +36,7 @@ final class WorkerNumbers {
                 freeReserved = worker.reservedMillis;
             }
         }
+        SessionSize.require(keys, ask.ownerId().session(), 1);
         if (unused < ask.limit()) {
             return put(keys, new WorkerKey(ask.pool(), unused), ask.ownerId(), 0);
         }

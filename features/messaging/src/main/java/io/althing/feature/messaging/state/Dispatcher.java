@@ -25,6 +25,7 @@ import io.althing.feature.messaging.state.model.Delivery;
 import io.althing.feature.messaging.state.model.StoredMessage;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.store.data.Limit;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,9 +34,13 @@ import org.jspecify.annotations.Nullable;
 /// Gives the messages of one topic to the consumers of one group.
 final class Dispatcher {
     /// Consumers that acknowledge nothing get no more after so many deliveries.
+    @Limit(of = "unacknowledged deliveries of a consumer group in one topic", beyond = "the group gets no messages")
     static final int DELIVERIES_MAX = 10_000;
 
     /// So many messages can be blocked by others with their order key before all have to wait.
+    @Limit(
+            of = "messages of a consumer group that wait behind their order key",
+            beyond = "later messages of the queue wait, too")
     static final int BLOCKED_MAX = 10_000;
 
     /// How many messages one request looks at, and how large those are that it delivers: all members
@@ -64,7 +69,7 @@ final class Dispatcher {
         this.group = group;
         this.reader = new MessagingReader(keys);
         this.subscription = subscription;
-        this.filter = MessageFilter.parse(subscription.filter());
+        this.filter = MessageFilter.parse(subscription.filter(), keys.budget());
         this.generation = new Generation(topic.name(), group.name(), subscription.generation());
         this.next = new ArrayList<>(subscription.next());
     }
@@ -89,7 +94,12 @@ final class Dispatcher {
     }
 
     private boolean hasDoneEnough() {
-        return scanned >= SCANNED_MAX || bytesLeft <= 0;
+        return scanned >= SCANNED_MAX || bytesLeft <= 0 || isBudgetSpent();
+    }
+
+    /// Each request looks at one message at least, so no message can block its group.
+    private boolean isBudgetSpent() {
+        return scanned > 0 && keys.budget().isSpent();
     }
 
     /// Makes sure that consumers that wait get what they cannot have yet.
@@ -114,7 +124,8 @@ final class Dispatcher {
         if (DELIVERIES.where(topic.name(), group.name()).count(keys) >= DELIVERIES_MAX) {
             return null;
         }
-        var taken = new TakenMessages(demand.messagesMax(), Math.min(demand.bytesMax(), BYTES_MAX));
+        var taken =
+                new TakenMessages(demand.messagesMax(), Math.min(demand.bytesMax(), BYTES_MAX), keys.featureLevel());
         takeRetries(taken);
         int scannedBefore = scanned;
         int first = (int) (keys.nextRevision() % topic.queues());
@@ -134,7 +145,12 @@ final class Dispatcher {
     }
 
     void save(long id, StoredDelivery delivery, long lease) {
-        DELIVERIES.put(keys, consumer(id), delivery, lease);
+        if (lease != 0 && WAITERS.contains(keys, consumer(id))) {
+            // The request may be that of a sender, which a consumer's full lease must not make fail.
+            keys.budget().withoutLimit(() -> DELIVERIES.put(keys, consumer(id), delivery, lease));
+        } else {
+            DELIVERIES.put(keys, consumer(id), delivery, lease);
+        }
         new DueTask.EndDelivery(consumer(id)).runAt(delivery.expiresMillis(), keys);
     }
 
@@ -154,7 +170,8 @@ final class Dispatcher {
         var due = RETRIES.where(generation).through(generation, keys.timeMillis());
         while (mayScan(taken)) {
             var rows = due.rows(keys, Math.min(taken.countLeft(), SCANNED_MAX - scanned));
-            if (rows.isEmpty() || !rows.stream().allMatch(row -> takeRetry(row.key(), row.value(), taken))) {
+            if (rows.isEmpty()
+                    || !rows.stream().allMatch(row -> takeRetry(row.key(), row.value(), taken) && !isBudgetSpent())) {
                 return;
             }
         }
@@ -191,7 +208,7 @@ final class Dispatcher {
     }
 
     private boolean mayScan(TakenMessages taken) {
-        return taken.countLeft() > 0 && scanned < SCANNED_MAX;
+        return taken.countLeft() > 0 && scanned < SCANNED_MAX && !isBudgetSpent();
     }
 
     /// Returns whether to continue with the next message.

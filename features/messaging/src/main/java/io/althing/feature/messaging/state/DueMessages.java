@@ -54,6 +54,9 @@ final class DueMessages {
             }
             TIMERS.delete(keys, timer);
             looked += run(timer.task());
+            if (keys.budget().isSpent()) {
+                break;
+            }
         }
         sendScheduled();
     }
@@ -69,6 +72,8 @@ final class DueMessages {
                         : 1;
             case DueTask.ServeGroup(var topic, var group) -> writer.serve(reader.topic(topic), group);
             case DueTask.ServeTopic(var name) -> reader.topic(name) instanceof Topic topic ? writer.serve(topic) : 1;
+            case DueTask.ServeLaterGroups(var name, var group) ->
+                reader.topic(name) instanceof Topic topic ? writer.serveAfter(topic, group) : 1;
             case DueTask.DeleteOld(var name, int queue) ->
                 reader.topic(name) instanceof Topic topic ? new QueueWriter(keys).deleteOld(topic, queue) : 1;
             case DueTask.PurgeTopic(var topic) -> {
@@ -112,11 +117,13 @@ final class DueMessages {
         long knownRevision = Long.MAX_VALUE;
         var messages = new ArrayList<Message>();
         int bytes = 0;
+        boolean isFirst = true;
         var due = SCHEDULED.all().through(keys.timeMillis());
         for (var row : due.scan(keys).limit(MESSAGES_MAX).toList()) {
-            if (bytes > BYTES_MAX) {
+            if (bytes > BYTES_MAX || !isFirst && keys.budget().isSpent()) {
                 break;
             }
+            isFirst = false;
             ScheduledMessage next = row.value();
             SCHEDULED.delete(keys, row.key());
             // Without this, most of the time for a million messages would go to reading their topic.
@@ -133,7 +140,7 @@ final class DueMessages {
                 knownRevision = row.createRevision();
             }
             messages.add(next.message());
-            bytes += next.message().sizeBytes();
+            bytes += next.message().sizeBytes(keys.featureLevel());
         }
         if (topic != null) {
             writer.send(topic, messages);

@@ -31,13 +31,13 @@ final class GroupFilters {
     StoredSubscription select(Take take, StoredSubscription subscription) {
         MessageFilter wanted;
         try {
-            wanted = MessageFilter.parse(take.filter());
+            wanted = MessageFilter.parse(take.filter(), keys.budget());
         } catch (IllegalArgumentException e) {
             throw MessagingRefusal.BAD_FILTER.because("the filter cannot be used: " + e.getMessage());
         }
         var selected = subscription;
         if (!take.filter().equals(subscription.filter())) {
-            var current = MessageFilter.parse(subscription.filter());
+            var current = MessageFilter.parse(subscription.filter(), keys.budget());
             if (!wanted.covers(current) && isInUse(take, subscription)) {
                 String filter = subscription.filter().isBlank() ? "*" : subscription.filter();
                 throw MessagingRefusal.OTHER_FILTER.because(

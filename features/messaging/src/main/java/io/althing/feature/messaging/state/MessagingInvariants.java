@@ -73,6 +73,10 @@ final class MessagingInvariants {
         boolean isServed = WAITERS.where(topic, group).isEmpty(keys)
                 || tasks.contains(new DueTask.ServeGroup(topic, group))
                 || tasks.contains(new DueTask.ServeTopic(topic))
+                || tasks.stream()
+                        .anyMatch(task -> task instanceof DueTask.ServeLaterGroups later
+                                && later.topic().equals(topic)
+                                && later.group().compareTo(group) < 0)
                 || DELIVERIES.where(topic, group).count(keys) >= Dispatcher.DELIVERIES_MAX
                 || BLOCKED.where(generation).count(keys) >= Dispatcher.BLOCKED_MAX;
         if (!isServed) {

@@ -58,6 +58,9 @@ public final class MessagingReader {
 
     private final KeyspaceView keys;
 
+    /// Requests often name many messages of one batch, which is then read once.
+    private @Nullable Row<BatchKey, Batch> lastBatch;
+
     /// @param keys of [MessagingModule#NUMBER]
     public MessagingReader(KeyspaceView keys) {
         this.keys = keys;
@@ -205,7 +208,13 @@ public final class MessagingReader {
                 ? batchesFrom(ConsumerGroup.deadLetters(group), 0, position.offset())
                 : batchesFrom(topic, position.queue(), position.offset());
         var batch = batches.first(keys);
-        return batch != null && batch.key().has(position.offset()) ? batch : null;
+        if (batch == null || !batch.key().has(position.offset())) {
+            return null;
+        }
+        if (lastBatch == null || !lastBatch.key().equals(batch.key())) {
+            lastBatch = batch;
+        }
+        return lastBatch;
     }
 
     /// Returns the offset of the first message that is not older than this.

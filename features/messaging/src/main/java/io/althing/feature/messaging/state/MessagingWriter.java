@@ -16,6 +16,7 @@ import io.althing.feature.messaging.state.MessagingResponse.Result;
 import io.althing.feature.messaging.state.MessagingResponse.Saved;
 import io.althing.feature.messaging.state.MessagingResponse.Taken;
 import io.althing.feature.messaging.state.entry.Demand;
+import io.althing.feature.messaging.state.entry.DueTask;
 import io.althing.feature.messaging.state.entry.MessagingTables.ScheduledKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.ScheduledMessage;
 import io.althing.feature.messaging.state.entry.PreparedEntry;
@@ -153,11 +154,20 @@ final class MessagingWriter {
     ///
     /// @return how many messages it has looked at
     int serve(Topic topic) {
+        return serveAfter(topic, "");
+    }
+
+    /// Serves the groups whose names follow this one. Those beyond the budget are served in later entries.
+    int serveAfter(Topic topic, String group) {
         int looked = 0;
-        var waiters = WAITERS.where(topic.name());
+        var waiters = WAITERS.where(topic.name()).after(topic.name(), group);
         for (var first = waiters.first(keys); first != null; first = waiters.first(keys)) {
             looked += serve(topic, first.key().group());
             waiters = waiters.after(topic.name(), first.key().group());
+            if (keys.budget().isSpent() && !waiters.isEmpty(keys)) {
+                new DueTask.ServeLaterGroups(topic.name(), first.key().group()).runAt(0, keys);
+                break;
+            }
         }
         return looked;
     }

@@ -60,7 +60,9 @@ final class QueueWriter {
     private long append(Topic topic, int queue, List<Message> messages) {
         var end = reader.end(topic.name(), queue);
         long millis = keys.timeMillis();
-        int sizeBytes = messages.stream().mapToInt(Message::sizeBytes).sum();
+        int sizeBytes = messages.stream()
+                .mapToInt(each -> each.sizeBytes(keys.featureLevel()))
+                .sum();
         long next = end.nextOffset() + messages.size();
         BATCHES.put(
                 keys,

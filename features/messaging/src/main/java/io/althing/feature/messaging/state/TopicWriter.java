@@ -73,7 +73,9 @@ final class TopicWriter {
             bytes += end.sizeBytes();
         }
         checkQuota(topic, "messages", count, messages.size(), topic.quotaMessages());
-        long more = messages.stream().mapToLong(Message::sizeBytes).sum();
+        long more = messages.stream()
+                .mapToLong(each -> each.sizeBytes(keys.featureLevel()))
+                .sum();
         checkQuota(topic, "bytes", bytes, more, topic.quotaBytes());
     }
 

@@ -57,6 +57,16 @@ public final class RegistryModule extends TypedStateMachine<RegistryRequest> {
         new RegistryWriter(keys, hasTimers).leaseEnded(lease, isExpiry);
     }
 
+    /// The health of a node must be recorded however many instances it has.
+    @Override
+    protected boolean isOfController(RegistryRequest request, KeyspaceView keys) {
+        return request.operations().stream()
+                        .allMatch(each -> each instanceof RegistryOperation.ReportHealth
+                                || each instanceof RegistryOperation.PutCheck
+                                || each instanceof RegistryOperation.PutNode)
+                || super.isOfController(request, keys);
+    }
+
     @Override
     protected boolean takesSpace(RegistryRequest request) {
         return request.takesSpace();

@@ -43,6 +43,9 @@ final class DueTransactions {
             if (scheduler.hasVisitsLeft()) {
                 runTimer(log.transaction(timer.transaction()));
             }
+            if (keys.budget().isSpent()) {
+                break;
+            }
         }
         delete(ENDED.all(), Math.min(log.reader.surplus(), DELETIONS_MAX));
         delete(ENDED.all().through(log.nowMillis() - keepMillis), DELETIONS_MAX);
@@ -75,7 +78,7 @@ final class DueTransactions {
     private boolean deleteParts(String id) {
         deleteSome(NUMBERS.where(id));
         for (Row<BranchId, BranchSpec> spec;
-                deletions < DELETIONS_MAX && (spec = SPECS.where(id).first(keys)) != null; ) {
+                mayDelete() && (spec = SPECS.where(id).first(keys)) != null; ) {
             List<String> locks = spec.value().locks();
             locks.stream().filter(lock -> id.equals(LOCKS.get(keys, lock))).forEach(lock -> LOCKS.delete(keys, lock));
             SPECS.delete(keys, spec.key());
@@ -83,11 +86,15 @@ final class DueTransactions {
             deletions += 1 + locks.size();
         }
         List.of(BRANCHES, RESULTS, BARRIER).forEach(table -> deleteSome(table.where(id)));
-        return deletions < DELETIONS_MAX;
+        return mayDelete();
+    }
+
+    private boolean mayDelete() {
+        return deletions == 0 || deletions < DELETIONS_MAX && !keys.budget().isSpent();
     }
 
     private void deleteSome(Slice<?, ?> rows) {
-        if (deletions < DELETIONS_MAX) {
+        if (mayDelete()) {
             deletions += rows.delete(keys, DELETIONS_MAX - deletions);
         }
     }

@@ -5,6 +5,7 @@ import io.althing.store.command.Authorizer;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.data.Limit;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,8 @@ public final class AclCheck {
 
     /// A longer ACL would cost much at each access, and `auth` multiplies it by the identities of
     /// the client.
-    private static final int ENTRIES_MAX = 1_000;
+    @Limit(of = "entries in the ACL of a ZooKeeper node")
+    static final int ENTRIES_MAX = 1_000;
 
     private AclCheck() {}
 

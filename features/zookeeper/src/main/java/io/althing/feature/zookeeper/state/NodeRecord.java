@@ -87,6 +87,11 @@ record NodeRecord(
         return new NodeRecord(czxid, ctimeMillis, kind, ttlMillis, owner, newVersion, own(newAcl), content);
     }
 
+    NodeRecord withoutAclAndData() {
+        return withAcl(aversion, OPEN)
+                .withContent(Content.of(content.mzxid, content.mtimeMillis, content.version, null));
+    }
+
     int dataLength() {
         return content.length;
     }

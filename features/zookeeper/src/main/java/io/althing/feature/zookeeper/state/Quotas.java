@@ -1,9 +1,11 @@
 package io.althing.feature.zookeeper.state;
 
 import io.althing.feature.zookeeper.state.TreeTables.NodeKey;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.Workspace;
 import java.util.List;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Limits of subtrees, as `setquota` of ZooKeeper's command line stores them: the quota of `/a` is in
@@ -16,6 +18,15 @@ final class Quotas {
 
     private final Workspace keys;
     private final ZnodeTree tree;
+
+    private record Usage(long bytes, long nodes) {
+        Usage plus(Usage other) {
+            return new Usage(bytes + other.bytes, nodes + other.nodes);
+        }
+    }
+
+    /// What [#addTogether] has still to record, by subtree; null outside of it.
+    private @Nullable TreeMap<String, Usage> collected;
 
     Quotas(Workspace keys, ZnodeTree tree) {
         this.keys = keys;
@@ -46,10 +57,25 @@ final class Quotas {
             measure(path);
         }
         String subtree = subtreeOf(path, addedBytes, addedNodes);
-        if (subtree != null) {
-            String stats = text(subtree + STATS);
-            write(subtree + STATS, field(stats, "count") + addedNodes, field(stats, "bytes") + addedBytes);
+        if (subtree != null && collected != null) {
+            collected.merge(subtree, new Usage(addedBytes, addedNodes), Usage::plus);
+        } else if (subtree != null) {
+            record(subtree, new Usage(addedBytes, addedNodes));
         }
+    }
+
+    /// Runs changes that check no quota, and writes the usage of each subtree once for all of them.
+    void addTogether(Runnable changes) {
+        var bySubtree = new TreeMap<String, Usage>();
+        collected = keys.featureLevel() >= FeatureLevel.BOUNDED_WORK ? bySubtree : null;
+        changes.run();
+        collected = null;
+        bySubtree.forEach(this::record);
+    }
+
+    private void record(String subtree, Usage added) {
+        String stats = text(subtree + STATS);
+        write(subtree + STATS, field(stats, "count") + added.nodes, field(stats, "bytes") + added.bytes);
     }
 
     /// Counts what a subtree takes when its quota is set.
@@ -85,18 +111,26 @@ final class Quotas {
         if (isSameSize || !TreeTables.CHILD_COUNTS.contains(keys, ZnodePaths.QUOTA)) {
             return null;
         }
-        for (int end = path.length(); end > 0; end = path.lastIndexOf('/', end - 1)) {
+        // From the root down, so that a deep path without a quota costs no more than a short one.
+        String nearest = null;
+        for (int end = 0; end < path.length(); ) {
+            int slash = path.indexOf('/', end + 1);
+            end = slash < 0 ? path.length() : slash;
             String subtree = ZnodePaths.QUOTA + path.substring(0, end);
+            if (!TreeTables.NODES.contains(keys, NodeKey.of(subtree))) {
+                break;
+            }
             if (TreeTables.NODES.contains(keys, NodeKey.of(subtree + LIMITS))) {
-                return subtree;
+                nearest = subtree;
             }
         }
-        return null;
+        return nearest;
     }
 
     private String text(String path) {
         var node = tree.node(path);
         var data = node == null ? null : tree.data(path, node);
+        keys.budget().step(data == null ? 0 : data.length());
         return data == null ? "" : data.toString();
     }
 

@@ -5,9 +5,11 @@ import io.althing.feature.zookeeper.state.TreeTables.DueNode;
 import io.althing.feature.zookeeper.state.TreeTables.NodeKey;
 import io.althing.platform.state.Empty;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.Limit;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Changes the tree within one request. Each operation makes all its checks, in ZooKeeper's order,
@@ -17,7 +19,11 @@ final class TreeWriter {
 
     /// Limits what one request writes. Each change writes the node again with its ACL and its data,
     /// so a short transaction could otherwise need more memory than any member has.
+    @Limit(of = "data and ACLs that one ZooKeeper transaction writes", unit = Limit.Unit.BYTES)
     private static final long WRITTEN_BYTES_MAX = 16 << 20;
+
+    /// To compare an entry with an identity may parse two addresses.
+    private static final int ACL_MATCH_STEPS = 4;
 
     private static final int DUE_NODES_MAX = 1_000;
 
@@ -96,7 +102,7 @@ final class TreeWriter {
                 !hasTtl || create.ttlMillis() > 0 && create.ttlMillis() <= TTL_MILLIS_MAX,
                 ZooKeeperError.BAD_ARGUMENTS);
         String parentPath = parent(create.path());
-        var acl = AclCheck.resolve(create.acl(), identities);
+        var acl = resolve(create.acl(), identities);
         if (acl == null) {
             throw new RefusedException(ZooKeeperError.INVALID_ACL);
         }
@@ -172,7 +178,7 @@ final class TreeWriter {
 
     private ZooKeeperResponse.OperationResult setAcl(TreeOperation.SetAcl setAcl, List<Identity> identities) {
         String path = validPath(setAcl.path());
-        var acl = AclCheck.resolve(setAcl.acl(), identities);
+        var acl = resolve(setAcl.acl(), identities);
         if (acl == null) {
             throw new RefusedException(ZooKeeperError.INVALID_ACL);
         }
@@ -185,9 +191,17 @@ final class TreeWriter {
 
     /// Deletes the ephemeral nodes of a session that ends.
     void deleteEphemerals(long session) {
-        for (String path : tree.ephemerals(session)) {
-            delete(path);
-        }
+        // This cannot be refused, so the work for a node must not grow with the ACLs of other nodes.
+        var parents = new TreeMap<String, NodeRecord>();
+        quotas.addTogether(() -> {
+            for (String path : tree.ephemerals(session)) {
+                String parentPath = parent(path);
+                var parent = parents.computeIfAbsent(
+                        parentPath, each -> existing(each).withoutAclAndData());
+                var node = existing(path);
+                remove(path, node, tree.childCounts(path, node), parentPath, parent);
+            }
+        });
     }
 
     /// Deletes container and TTL nodes that are due, and returns their paths.
@@ -201,6 +215,9 @@ final class TreeWriter {
             delete(path);
             deleted.add(path);
             characters += path.length();
+            if (keys.budget().isSpent()) {
+                break;
+            }
         }
         return deleted;
     }
@@ -217,7 +234,7 @@ final class TreeWriter {
     /// @return the paths of at most `limit` nodes that were deleted
     List<String> clear(int limit) {
         var deleted = new ArrayList<String>();
-        while (deleted.size() < limit) {
+        while (deleted.size() < limit && (deleted.isEmpty() || !keys.budget().isSpent())) {
             String path = ZnodePaths.ROOT;
             for (var child = firstChild(path); child != null; child = firstChild(path)) {
                 path = child;
@@ -354,8 +371,15 @@ final class TreeWriter {
         return node;
     }
 
-    private static void requirePermission(NodeRecord node, int permission, List<Identity> identities) {
+    private void requirePermission(NodeRecord node, int permission, List<Identity> identities) {
+        keys.budget().step((long) ACL_MATCH_STEPS * node.acl().size() * identities.size());
         require(AclCheck.isAllowed(node.acl(), permission, identities), ZooKeeperError.NO_AUTH);
+    }
+
+    private @Nullable List<AclEntry> resolve(List<AclEntry> acl, List<Identity> identities) {
+        long entries = Math.min(acl.size(), AclCheck.ENTRIES_MAX);
+        keys.budget().step(entries * (entries + identities.size()));
+        return AclCheck.resolve(acl, identities);
     }
 
     /// Skips -1, which clients could not expect: it matches every version.

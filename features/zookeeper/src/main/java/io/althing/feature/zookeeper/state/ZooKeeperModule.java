@@ -53,7 +53,7 @@ public final class ZooKeeperModule extends TypedStateMachine<ZooKeeperRequest> {
                 if (error != ZooKeeperError.OK) {
                     yield new ZooKeeperResponse.Failed(error, 0);
                 }
-                deleteEphemerals(session.session(), keys);
+                keys.budget().withoutLimit(() -> deleteEphemerals(session.session(), keys));
                 keys.endLease(session.session());
                 yield new ZooKeeperResponse.Done(new ZnodeTree(keys).zxid(), List.of());
             }

@@ -1,6 +1,8 @@
 package io.althing.feature.messaging.state.filter;
 
 import io.althing.feature.messaging.state.model.Message;
+import io.althing.store.data.Limit;
+import io.althing.store.data.WorkBudget;
 import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
@@ -14,7 +16,10 @@ public final class MessageFilter implements Predicate<Message> {
     /// Begins a condition in SQL: see [SqlCondition].
     public static final String SQL = "sql:";
 
+    @Limit(of = "filter of a consumer group", unit = Limit.Unit.CHARACTERS)
     private static final int LENGTH_MAX = 4_096;
+
+    private static final int PARSE_STEPS_PER_CHARACTER = 4;
 
     private final Predicate<Message> condition;
 
@@ -28,17 +33,27 @@ public final class MessageFilter implements Predicate<Message> {
 
     /// @throws IllegalArgumentException that names the part that is wrong
     public static MessageFilter parse(String text) {
+        return parse(text, WorkBudget.NONE);
+    }
+
+    /// Charges the parsing, and each test of a message. A test takes time in proportion to the length of the
+    /// filter, so no message is too expensive for a filter.
+    public static MessageFilter parse(String text, WorkBudget budget) {
         if (text.length() > LENGTH_MAX) {
             throw new IllegalArgumentException(
                     "a filter has at most " + LENGTH_MAX + " characters, not " + text.length());
         }
+        budget.step((long) PARSE_STEPS_PER_CHARACTER * text.length());
         if (text.isBlank() || text.strip().equals("*")) {
             return new MessageFilter(_ -> true, new TreeSet<>());
         }
         if (text.startsWith(SQL)) {
             var condition = SqlCondition.parse(text.substring(SQL.length()));
             return new MessageFilter(
-                    message -> condition.test(message) == Truth.TRUE,
+                    message -> {
+                        budget.step(text.length());
+                        return condition.test(message) == Truth.TRUE;
+                    },
                     Collections.singleton("||" + text.substring(SQL.length()).strip()));
         }
         Set<String> tags = new TreeSet<>();

@@ -156,11 +156,11 @@ final class SqlCondition {
 
     private SqlOperand operand() {
         var token = tokens.take();
-        String upper = token.text().toUpperCase(Locale.ROOT);
         return switch (token.kind()) {
             case TEXT -> new SqlOperand(SqlOperand.Kind.TEXT, token.text());
             case NUMBER -> new SqlOperand(SqlOperand.Kind.NUMBER, token.text());
             case WORD -> {
+                String upper = token.text().toUpperCase(Locale.ROOT);
                 if (upper.equals("TRUE") || upper.equals("FALSE")) {
                     yield new SqlOperand(SqlOperand.Kind.BOOLEAN, upper);
                 }

@@ -1,8 +1,8 @@
 package io.althing.feature.messaging.state.filter;
 
 import io.althing.feature.messaging.state.model.Message;
+import io.althing.store.module.AsciiCase;
 import java.math.BigDecimal;
-import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -47,8 +47,11 @@ record SqlOperand(Kind kind, String text) {
             return Truth.UNKNOWN;
         }
         boolean isBoolean = kind == Kind.BOOLEAN || other.kind == Kind.BOOLEAN;
+        // Only ASCII letters have the lower case of TRUE or FALSE, and Unicode's rules can take quadratic time.
         return Truth.of(
-                isBoolean ? one.toLowerCase(Locale.ROOT).equals(two.toLowerCase(Locale.ROOT)) : one.equals(two));
+                isBoolean
+                        ? one.length() == two.length() && AsciiCase.lower(one).equals(AsciiCase.lower(two))
+                        : one.equals(two));
     }
 
     /// What a comparison of two numbers must be.

@@ -1,7 +1,10 @@
 package io.althing.feature.messaging.state.model;
 
 import io.althing.platform.encoding.Validated;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.Limit;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -26,10 +29,23 @@ public record Message(
         Bytes body,
         long bornMillis)
         implements Validated {
+    @Limit(of = "body of a message", unit = Limit.Unit.BYTES)
     public static final int BODY_BYTES_MAX = 1_000_000;
+
+    @Limit(of = "id, order key or tag of a message", unit = Limit.Unit.CHARACTERS)
     public static final int TEXT_LENGTH_MAX = 128;
+
+    @Limit(of = "properties of a message")
     public static final int PROPERTIES_MAX = 128;
+
+    @Limit(of = "keys and properties of a message together", unit = Limit.Unit.CHARACTERS)
     public static final int PROPERTIES_LENGTH_MAX = 16 << 10;
+
+    @Limit(of = "keys of a message")
+    public static final int KEYS_MAX = 1_000;
+
+    /// Tags, lengths and the time of a stored message take no more.
+    private static final int OVERHEAD_BYTES = 32;
 
     /// In a dead letter: the topic that it was sent to.
     public static final String ORIGINAL_TOPIC = "althing.topic";
@@ -48,6 +64,9 @@ public record Message(
         if (body.length() > BODY_BYTES_MAX) {
             throw new IllegalArgumentException("the body of a message can have " + BODY_BYTES_MAX + " bytes, not "
                     + body.length() + ": store it elsewhere and send a reference");
+        }
+        if (keys.size() > KEYS_MAX) {
+            throw new IllegalArgumentException("a message can have " + KEYS_MAX + " keys, not " + keys.size());
         }
         int length = propertiesLength();
         if (properties.size() > PROPERTIES_MAX || length > PROPERTIES_LENGTH_MAX) {
@@ -77,8 +96,29 @@ public record Message(
         return new Message(id, orderKey, tag, keys, more, body, bornMillis);
     }
 
-    /// Returns the size that counts for limits.
+    /// Returns an estimate of the size, which counts characters of keys and properties.
     public int sizeBytes() {
         return body.length() + propertiesLength() + 64;
+    }
+
+    /// Returns the size that counts for quotas and retention. From feature level 2 on, it is at least the
+    /// number of bytes in which the message is stored.
+    public int sizeBytes(int featureLevel) {
+        if (featureLevel < FeatureLevel.BOUNDED_WORK) {
+            return sizeBytes();
+        }
+        int stored = OVERHEAD_BYTES + body.length() + storedBytes(id) + storedBytes(orderKey) + storedBytes(tag);
+        for (String key : keys) {
+            stored += storedBytes(key);
+        }
+        for (Map.Entry<String, String> each : properties.entrySet()) {
+            stored += storedBytes(each.getKey()) + storedBytes(each.getValue());
+        }
+        return Math.max(stored, sizeBytes());
+    }
+
+    private static int storedBytes(String text) {
+        int bytes = text.getBytes(StandardCharsets.UTF_8).length;
+        return bytes + (bytes < 0x80 ? 1 : 3);
     }
 }

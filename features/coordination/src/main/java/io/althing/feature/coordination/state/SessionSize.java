@@ -1,0 +1,27 @@
+package io.althing.feature.coordination.state;
+
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.data.Limit;
+import io.althing.store.module.Workspace;
+
+/// Limits what a session owns, because its end releases all of it in one revision.
+final class SessionSize {
+    @Limit(of = "holds, awaited resources and worker numbers of one session")
+    static final int CLAIMS_MAX = 100_000;
+
+    private SessionSize() {}
+
+    /// Refuses a request for so many resources. Each waiting request counts as one of the same size.
+    static void require(Workspace keys, long session, int resources) {
+        if (keys.featureLevel() < FeatureLevel.BOUNDED_WORK) {
+            return;
+        }
+        long claims = (CoordinationTables.WAITS.where(session).count(keys) + 1L) * resources
+                + CoordinationTables.SESSION_HOLDS.where(session).count(keys)
+                + CoordinationTables.SESSION_WORKERS.where(session).count(keys);
+        if (claims > CLAIMS_MAX) {
+            throw CoordinationReason.SESSION_FULL.because("a session can hold or wait for " + CLAIMS_MAX
+                    + " resources: release some, or open another session");
+        }
+    }
+}
