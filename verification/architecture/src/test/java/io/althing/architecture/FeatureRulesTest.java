@@ -56,6 +56,21 @@ class FeatureRulesTest {
                 .check(FEATURES);
     }
 
+    /// A native service may have timers for its open streams.
+    @Test
+    void noFeatureWorksInTheBackgroundWithTimers() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("..service.nativeapi")
+                .should()
+                .accessTargetWhere(DescribedPredicate.describe(
+                        "the target is a timer",
+                        access -> nameOf(access)
+                                .matches(".*\\.(ProtocolContext\\.timers|ScheduledExecutorService\\..*)")))
+                .because("background work is a controller, which the simulator can run")
+                .check(FEATURES);
+    }
+
     @Test
     void noFeatureAsksWhoLeads() {
         forbid(

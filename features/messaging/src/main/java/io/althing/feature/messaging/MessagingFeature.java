@@ -1,5 +1,6 @@
 package io.althing.feature.messaging;
 
+import io.althing.feature.messaging.service.ConsumerUpkeep;
 import io.althing.feature.messaging.service.SenderChecks;
 import io.althing.feature.messaging.service.nativeapi.MessagingService;
 import io.althing.feature.messaging.state.MessagingModule;
@@ -37,7 +38,8 @@ public final class MessagingFeature implements Feature {
                         MessagingReader.changesOfDue(),
                         keys -> new MessagingReader(keys).nextDueMillis(),
                         MessagingRequest.of(new MessagingOperation.RunDue())),
-                ControllerSpec.atEveryMember("sender-checks", SenderChecks::new));
+                ControllerSpec.atEveryMember("sender-checks", SenderChecks::new),
+                ConsumerUpkeep.SPEC);
     }
 
     @Override

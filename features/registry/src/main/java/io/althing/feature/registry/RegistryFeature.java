@@ -10,6 +10,8 @@ import io.althing.feature.registry.service.healthcheck.CheckProbes;
 import io.althing.feature.registry.service.healthcheck.CheckRunnerLease;
 import io.althing.feature.registry.service.healthcheck.MemberChecks;
 import io.althing.feature.registry.service.healthcheck.MemberLiveness;
+import io.althing.feature.registry.service.healthcheck.MemberNode;
+import io.althing.feature.registry.service.healthcheck.NodeRegistration;
 import io.althing.feature.registry.service.healthcheck.probe.CheckRunner;
 import io.althing.feature.registry.service.nativeapi.DatacentersService;
 import io.althing.feature.registry.service.nativeapi.DrainConfirmations;
@@ -56,6 +58,7 @@ public final class RegistryFeature implements Feature {
                 CheckRunnerLease.SPEC,
                 MemberChecks.SPEC,
                 MemberLiveness.SPEC,
+                MemberNode.SPEC,
                 DatacenterFollowers.SPEC,
                 DatacenterRemoval.SPEC);
     }
@@ -73,6 +76,8 @@ public final class RegistryFeature implements Feature {
         context.provide(CheckProbes.class, runner::run);
         var checks = new CheckMetrics();
         context.provide(CheckMetrics.class, checks);
+        // Its controller looks for it before a protocol has started.
+        NodeRegistration.of(context);
         long startedMillis = System.currentTimeMillis();
         var services = new ServicesService(context, revision -> ageMillis(context, startedMillis, revision));
         return new Running(context, checks, services);

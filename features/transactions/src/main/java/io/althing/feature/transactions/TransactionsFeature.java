@@ -4,6 +4,7 @@ import io.althing.feature.transactions.service.CoordinatorSettings;
 import io.althing.feature.transactions.service.ParticipantCaller;
 import io.althing.feature.transactions.service.ParticipantCallers;
 import io.althing.feature.transactions.service.TransactionCoordinator;
+import io.althing.feature.transactions.service.UndoLogDeletion;
 import io.althing.feature.transactions.service.nativeapi.TransactionsService;
 import io.althing.feature.transactions.state.TransactionsModule;
 import io.althing.platform.ProtocolContext;
@@ -49,7 +50,7 @@ public final class TransactionsFeature implements Feature {
 
     @Override
     public List<ControllerSpec> controllers() {
-        return List.of(TransactionCoordinator.CALLS, TransactionCoordinator.TIMERS);
+        return List.of(TransactionCoordinator.CALLS, TransactionCoordinator.TIMERS, UndoLogDeletion.SPEC);
     }
 
     @Override

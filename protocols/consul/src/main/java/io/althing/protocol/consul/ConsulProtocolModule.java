@@ -1,12 +1,13 @@
 package io.althing.protocol.consul;
 
+import io.althing.feature.registry.service.healthcheck.NodeRegistration;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.ProtocolModule;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
-import io.althing.protocol.consul.agent.MemberNode;
+import io.althing.protocol.consul.agent.AgentRoutes;
 import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
@@ -39,10 +40,12 @@ public final class ConsulProtocolModule implements ProtocolModule {
 
     @Override
     public Protocol start(ProtocolContext context, ProtocolSettings settings) throws IOException {
-        var node = new MemberNode(context, settings.get(NODE_ID), settings.get(NODE_META));
-        var protocol = new ConsulProtocol(context, node::registered);
-        context.provide(MemberNode.Registration.class, new MemberNode.Registration(node::registered));
-        node.follow();
+        var node = NodeRegistration.of(context);
+        var protocol = new ConsulProtocol(context, node::request);
+        var labels = new TreeMap<>(settings.get(NODE_META));
+        labels.put("consul-network-segment", "");
+        labels.put("consul-version", AgentRoutes.API_VERSION);
+        node.enable(settings.get(NODE_ID), labels);
         return protocol;
     }
 

@@ -2,6 +2,7 @@ package io.althing.protocol.consul;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import io.althing.feature.registry.service.healthcheck.MemberNode;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.SoloMember;
@@ -32,6 +33,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -56,6 +58,7 @@ public final class ConsulFixture implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        context.controllers().start("registry", List.of(MemberNode.SPEC));
         HttpEndpoint endpoint = protocol.httpEndpoints().getFirst();
         port = new ServerBootstrap()
                 .group(loops)

@@ -1,12 +1,12 @@
 package io.althing.protocol.dns;
 
+import io.althing.feature.registry.service.healthcheck.NodeRegistration;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.endpoint.TcpEndpoint;
 import io.althing.platform.endpoint.UdpEndpoint;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.permission.RouteAccess;
-import io.althing.protocol.consul.agent.MemberNode;
 import io.althing.protocol.dns.answer.DnsResponder;
 import io.althing.protocol.dns.answer.SourceLimits;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
@@ -40,9 +40,8 @@ final class DnsProtocol implements Protocol {
 
     /// The member's node and the service `consul` are registered when the first client comes.
     private static void awaitMemberNode(ProtocolContext context) {
-        MemberNode.Registration.of(context)
-                .registered()
-                .get()
+        NodeRegistration.of(context)
+                .request()
                 .copy()
                 .completeOnTimeout(null, REGISTRATION_SECONDS_MAX, TimeUnit.SECONDS)
                 .join();

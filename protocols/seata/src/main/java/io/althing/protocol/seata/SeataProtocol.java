@@ -11,7 +11,6 @@ import io.althing.protocol.seata.connection.CallsForLeader;
 import io.althing.protocol.seata.connection.ClientConnectionHandler;
 import io.althing.protocol.seata.connection.SeataAuthenticator;
 import io.althing.protocol.seata.connection.SeataEnvironment;
-import io.althing.protocol.seata.connection.UndoLogDeletion;
 import io.althing.protocol.seata.transaction.BranchTarget;
 import io.althing.protocol.seata.wire.PartialFrames;
 import io.althing.protocol.seata.wire.SeataFrameDecoder;
@@ -21,32 +20,20 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 
 /// Serves Seata's clients.
 final class SeataProtocol implements Protocol {
     /// Clients send a heartbeat after 5 s without a request.
     private static final int IDLE_SECONDS_MAX = 60;
 
-    /// When undo logs are first deleted after a start, as with Seata's server.
-    private static final int FIRST_DELETION_MINUTES = 3;
-
     private final SeataEnvironment environment;
     private final PartialFrames partialFrames = PartialFrames.ofThisMachine();
-    private final ScheduledFuture<?> undoLogDeletion;
 
     SeataProtocol(ProtocolContext context) {
         this.environment = SeataEnvironment.start(context);
         var participants = environment.participants();
         ParticipantCallers.of(context).register(BranchTarget.SCHEME, participants);
         context.controllers().start("seata", List.of(CallsForLeader.spec(participants)));
-        this.undoLogDeletion = context.timers()
-                .scheduleWithFixedDelay(
-                        new UndoLogDeletion(participants),
-                        FIRST_DELETION_MINUTES,
-                        TimeUnit.DAYS.toMinutes(1),
-                        TimeUnit.MINUTES);
     }
 
     @Override
@@ -77,10 +64,5 @@ final class SeataProtocol implements Protocol {
                 .sample(environment.requests().sum());
         out.gauge("althing_seata_resources", "Databases and TCC actions whose applications are connected here.")
                 .sample(environment.participants().resourceCount());
-    }
-
-    @Override
-    public void close() {
-        undoLogDeletion.cancel(false);
     }
 }

@@ -2,16 +2,12 @@ package io.althing.feature.messaging.service;
 
 import io.althing.node.Member;
 import io.althing.node.Outcome;
-import io.althing.platform.ProtocolContext;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A lease that this member renews until it is closed: for consumers that are connected to it. If the
@@ -21,18 +17,15 @@ import org.jspecify.annotations.Nullable;
 public final class ConsumerLease implements AutoCloseable {
     static final Duration TTL = Duration.ofSeconds(10);
 
-    private static final long RENEWAL_MILLIS = TTL.toMillis() / 4;
-
-    private final ProtocolContext context;
+    private final ConnectedConsumers consumers;
     private final Member member;
     private @Nullable CompletableFuture<Long> current;
     private long currentId;
-    private @Nullable ScheduledFuture<?> renewal;
     private boolean isClosed;
 
-    ConsumerLease(ProtocolContext context) {
-        this.context = context;
-        this.member = context.member();
+    ConsumerLease(ConnectedConsumers consumers) {
+        this.consumers = consumers;
+        this.member = consumers.member;
     }
 
     /// Returns the id, after granting the lease if there is none, or if it has expired. Fails with a
@@ -54,7 +47,7 @@ public final class ConsumerLease implements AutoCloseable {
                 case Outcome.Answered<CommandResult>(CommandResult.Failed(var _, var failure)) ->
                     granted.completeExceptionally(GrpcErrors.of(failure));
                 case Outcome.Answered<CommandResult> _ -> {
-                    renewLater(id);
+                    beginToRenew(id);
                     granted.complete(id);
                 }
                 case Outcome.Unavailable<CommandResult> unavailable ->
@@ -64,31 +57,16 @@ public final class ConsumerLease implements AutoCloseable {
         return granted;
     }
 
-    private synchronized void renewLater(long id) {
-        if (isClosed) {
-            return;
+    private synchronized void beginToRenew(long id) {
+        if (!isClosed) {
+            consumers.leases.put(id, this);
         }
-        try {
-            renewal = context.timers().schedule(() -> renew(id), RENEWAL_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException _) {
-            // The member stops.
-            isClosed = true;
-        }
-    }
-
-    private void renew(long id) {
-        member.keepAlive(id, outcome -> {
-            if (outcome instanceof Outcome.Answered<Long>(var ttlSeconds) && ttlSeconds == 0) {
-                lost(id);
-            } else {
-                renewLater(id);
-            }
-        });
     }
 
     /// The lease has expired, as after a long pause of this process. All requests that used it report it:
     /// one that was granted since then stays.
     synchronized void lost(long id) {
+        consumers.leases.remove(id);
         if (id == currentId) {
             current = null;
         }
@@ -102,9 +80,7 @@ public final class ConsumerLease implements AutoCloseable {
     /// as at another member.
     public synchronized void leave() {
         isClosed = true;
-        if (renewal != null) {
-            renewal.cancel(false);
-        }
+        consumers.leases.remove(currentId);
     }
 
     /// Ends the lease: the cluster delivers its messages to others at once.

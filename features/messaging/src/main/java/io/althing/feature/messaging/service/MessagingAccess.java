@@ -2,7 +2,6 @@ package io.althing.feature.messaging.service;
 
 import io.althing.feature.messaging.state.MessagingModule;
 import io.althing.feature.messaging.state.MessagingOperation;
-import io.althing.feature.messaging.state.MessagingOperation.StopWaiting;
 import io.althing.feature.messaging.state.MessagingOperation.Take;
 import io.althing.feature.messaging.state.MessagingReader;
 import io.althing.feature.messaging.state.MessagingRefusal;
@@ -28,8 +27,6 @@ import io.grpc.StatusRuntimeException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -46,15 +43,13 @@ public final class MessagingAccess implements AutoCloseable {
     /// The id of a delivery has these bits after its time, so consumers are served in order.
     private static final int RANDOM_BITS = 21;
 
-    /// Longer than a request can be under way.
-    private static final long GIVE_BACK_AGAIN_MILLIS = 15_000;
-
     private static final String NO_SUCH_LEASE = MessagingRefusal.NO_SUCH_LEASE.name();
 
     private final ProtocolContext context;
     private final Member member;
     private final InstantSource clock;
     private final StateAccess<MessagingRequest> state;
+    private final ConnectedConsumers consumers;
     private final ConsumerLease waitingRequests;
     private final ConnectedProducers producers = new ConnectedProducers();
     private final WaitingCallMetrics waits = new WaitingCallMetrics();
@@ -64,9 +59,11 @@ public final class MessagingAccess implements AutoCloseable {
         this.member = context.member();
         this.clock = member.clusterClock();
         this.state = context.access(MessagingModule.MACHINE);
-        this.waitingRequests = new ConsumerLease(context);
+        this.consumers = new ConnectedConsumers(member);
+        this.waitingRequests = consumers.newLease();
         context.waitingCalls().register("messages", waits);
         context.provide(ConnectedProducers.class, producers);
+        context.provide(ConnectedConsumers.class, consumers);
     }
 
     /// Returns this member's instance.
@@ -76,6 +73,10 @@ public final class MessagingAccess implements AutoCloseable {
 
     public ConnectedProducers producers() {
         return producers;
+    }
+
+    public ConnectedConsumers consumers() {
+        return consumers;
     }
 
     /// All operations take effect in one revision, or none.
@@ -158,43 +159,12 @@ public final class MessagingAccess implements AutoCloseable {
         return new WaitingTake(context, this, caller, waiting, waits).start(waitMillis, abandoned);
     }
 
-    /// Ends a request whose client does not get its messages, and returns them. Repeats this until the cluster
-    /// has done it: else the request would keep its messages, or take the next ones.
-    ///
-    /// @return the outcome of the first time
-    public CompletableFuture<List<Result>> giveBack(Caller caller, StopWaiting request) {
-        return send(caller, request).whenComplete((_, failure) -> {
-            if (failure != null && isTemporary(GrpcErrors.of(failure))) {
-                giveBackLater(caller, request);
-            }
-        });
-    }
-
     /// Whether a request that failed with this error can succeed when it is repeated.
     public static boolean isTemporary(StatusRuntimeException error) {
         return switch (error.getStatus().getCode()) {
             case UNAVAILABLE, RESOURCE_EXHAUSTED -> true;
             default -> false;
         };
-    }
-
-    /// As [#giveBack], once no request that was sent before this call is under way.
-    void giveBackLater(Caller caller, StopWaiting request) {
-        later(GIVE_BACK_AGAIN_MILLIS, () -> giveBack(caller, request));
-    }
-
-    /// Repeats a request after a pause, unless the member stops.
-    public void later(long delayMillis, Runnable request) {
-        try {
-            context.timers().schedule(request, delayMillis, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException _) {
-            // The leases of this member's clients end.
-        }
-    }
-
-    /// Returns a lease for a consumer that stays connected to this member. Close it when that ends.
-    public ConsumerLease newLease() {
-        return new ConsumerLease(context);
     }
 
     /// Returns the permission to receive the messages of a topic.

@@ -68,7 +68,7 @@ final class WaitingTake {
                 if (error.getStatus().getCode() == Status.Code.UNAVAILABLE && !GrpcErrors.isNotExecuted(error)) {
                     // It may have been executed, or will be.
                     access.send(caller, stopWaiting());
-                    access.giveBackLater(caller, stopWaiting());
+                    access.consumers().giveBackLater(caller, stopWaiting());
                 }
             } else if (taken.delivery() != null || waitMillis <= 0) {
                 call.onNext(Optional.ofNullable(taken.delivery()));
@@ -97,7 +97,7 @@ final class WaitingTake {
         // The caller may have lost the permission to give them back.
         result.whenComplete((_, failure) -> {
             if (failure != null) {
-                access.giveBack(ControllerContext.MEMBER, stopWaiting());
+                access.consumers().giveBack(ControllerContext.MEMBER, stopWaiting());
             }
         });
     }

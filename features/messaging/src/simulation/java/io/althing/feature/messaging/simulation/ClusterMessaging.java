@@ -1,5 +1,6 @@
 package io.althing.feature.messaging.simulation;
 
+import io.althing.feature.messaging.service.ConnectedConsumers;
 import io.althing.feature.messaging.service.ConnectedProducers;
 import io.althing.feature.messaging.state.MessagingModule;
 import io.althing.feature.messaging.state.MessagingOperation;
@@ -33,6 +34,7 @@ public final class ClusterMessaging implements MessagingMembers, Workload {
     private final RequestRecorder recorder;
     private final RandomGenerator random;
     private final MessagingWorkload workload;
+    private final IdleConsumers idleConsumers;
     private final StateMachineModules modules = Features.stateMachines();
     private final int clients;
 
@@ -45,12 +47,14 @@ public final class ClusterMessaging implements MessagingMembers, Workload {
         this.recorder = requestRecorder;
         this.random = simScheduler.randomness().of("messages", 0);
         this.workload = new MessagingWorkload(simScheduler, this, 2 * SECOND);
+        this.idleConsumers = new IdleConsumers(simScheduler, cluster, this);
     }
 
     @Override
     public void start() {
         if (clients > 0) {
             workload.start(clients);
+            idleConsumers.start();
         }
     }
 
@@ -58,11 +62,15 @@ public final class ClusterMessaging implements MessagingMembers, Workload {
     @Override
     public void calm() {
         workload.calm();
+        idleConsumers.calm();
     }
 
     @Override
     public boolean isOver() {
-        return clients == 0 || cluster.leader().stream().allMatch(leader -> workload.isOver(reader(leader)));
+        return clients == 0
+                || cluster.leader().stream()
+                        .allMatch(leader ->
+                                idleConsumers.isOver(leader.member().store()) && workload.isOver(reader(leader)));
     }
 
     @Override
@@ -79,6 +87,9 @@ public final class ClusterMessaging implements MessagingMembers, Workload {
 
     @Override
     public <T> @Nullable T provide(Class<T> type, SimMember member) {
+        if (type == ConnectedConsumers.class) {
+            return type.cast(idleConsumers.connectTo(member));
+        }
         if (type != ConnectedProducers.class) {
             return null;
         }

@@ -110,7 +110,7 @@ class MessagingAccessTest {
 
     @Test
     void aRequestEndsWithItsLease() throws Exception {
-        var lease = get(messaging.newLease().id());
+        var lease = get(messaging.consumers().newLease().id());
         var take = new Take("orders", "mail", "", 10, 1 << 20, LONG_MILLIS, false, lease, true);
         var taken = messaging.take(Caller.ANONYMOUS, take, LONG_MILLIS, abandoned);
         member.write(new Command.RevokeLease(lease), _ -> {});
@@ -187,10 +187,10 @@ class MessagingAccessTest {
 
     @Test
     void aConsumerThatLeavesKeepsItsLeaseForATime() throws Exception {
-        var left = messaging.newLease();
+        var left = messaging.consumers().newLease();
         long first = get(left.id());
         left.leave();
-        var closed = messaging.newLease();
+        var closed = messaging.consumers().newLease();
         long second = get(closed.id());
         closed.close();
         // Requests of a member are executed one after the other.

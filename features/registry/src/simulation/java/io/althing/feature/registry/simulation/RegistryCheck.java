@@ -11,6 +11,7 @@ import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.InstanceState;
+import io.althing.feature.registry.state.model.MemberCheck;
 import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.simulation.check.Checks;
 import io.althing.simulation.check.HistoryRecorder;
@@ -75,7 +76,8 @@ public final class RegistryCheck {
         }
         confirmBefore(Long.MAX_VALUE);
         Checks.require(
-                view.services().isEmpty(), () -> "all leases have ended, but not these services: " + view.services());
+                view.services().keySet().stream().allMatch(MemberCheck.INSTANCE::equals),
+                () -> "all leases have ended, but not these services: " + view.services());
     }
 
     /// Checks the requests whose effect the present state shows.

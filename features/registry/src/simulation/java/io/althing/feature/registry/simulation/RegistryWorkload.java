@@ -95,7 +95,7 @@ public final class RegistryWorkload implements Workload {
     /// Simulated members have no subscribers, so they confirm each drain at once.
     @Override
     public <T> @Nullable T provide(Class<T> type, SimMember member) {
-        return Stream.of(new Subscribers(), new CheckMetrics(), targets, datacenter)
+        return Stream.of(new Subscribers(), new CheckMetrics(), targets, targets.registrationAt(member), datacenter)
                 .filter(type::isInstance)
                 .map(type::cast)
                 .findFirst()

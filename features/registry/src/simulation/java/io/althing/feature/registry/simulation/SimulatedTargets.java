@@ -1,6 +1,8 @@
 package io.althing.feature.registry.simulation;
 
 import io.althing.feature.registry.service.healthcheck.CheckProbes;
+import io.althing.feature.registry.service.healthcheck.MemberNode;
+import io.althing.feature.registry.service.healthcheck.NodeRegistration;
 import io.althing.feature.registry.service.healthcheck.probe.CheckResult;
 import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.RegistryModule;
@@ -19,16 +21,22 @@ import io.althing.feature.registry.state.model.MemberCheck;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.node.Member;
 import io.althing.simulation.WorkloadContext;
+import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The targets of the checks that members run, which fail and recover, and a client that registers these
 /// checks and those of the members themselves. In the end each check must show the real state of its target.
@@ -40,12 +48,16 @@ final class SimulatedTargets implements CheckProbes {
     /// The node of a member that was removed from the cluster.
     private static final String FORMER_MEMBER = "former";
 
+    /// Only a [MemberNode] registers these.
+    private static final SortedMap<String, String> LABELS = new TreeMap<>(Map.of("rack", "a"));
+
     private final WorkloadContext context;
     private final SimScheduler scheduler;
     private final RandomGenerator random;
     private final BiConsumer<RegistryRequest, Runnable> client;
     private final Set<String> failedPorts = new TreeSet<>();
     private final Set<String> nodes = new TreeSet<>();
+    private boolean isActive;
     private boolean isChanging;
 
     /// When the checks to run stop to change. Each change makes all members assign them anew, which would
@@ -61,12 +73,29 @@ final class SimulatedTargets implements CheckProbes {
     }
 
     void start() {
-        isChanging = context.conditions().registryClients() > 0 && random.nextBoolean();
+        isActive = context.conditions().registryClients() > 0 && random.nextBoolean();
+        isChanging = isActive;
         if (isChanging) {
             lastRegistrationNanos =
                     random.nextLong(Math.max(1, context.conditions().safetyNanos()));
             change();
         }
+    }
+
+    /// Only some members serve Consul's API, and only the first has clients.
+    NodeRegistration registrationAt(SimMember member) {
+        var registration = new NodeRegistration();
+        if (hasNode(member)) {
+            registration.enable("", LABELS);
+        }
+        if (member.equals(context.cluster().members().getFirst())) {
+            registration.request();
+        }
+        return registration;
+    }
+
+    private boolean hasNode(SimMember member) {
+        return isActive && member.id.value() % 2 == 1;
     }
 
     private void change() {
@@ -166,12 +195,33 @@ final class SimulatedTargets implements CheckProbes {
             return List.of("a client still waits for a response");
         }
         var view = new RegistryView(member.store().keys(RegistryModule.NUMBER));
-        return nodes.stream()
+        var ofChecks = nodes.stream()
                 .flatMap(node -> view.checks(node).stream())
                 .map(Registered::value)
                 .filter(check -> !view.isFlapping(check.id()) && check.health() != expected(check, member))
-                .map(check -> check.id() + " is " + check.health() + ": " + check.output())
+                .map(check -> check.id() + " is " + check.health() + ": " + check.output());
+        return Stream.concat(ofChecks, faultsOfNodes(view, member)).toList();
+    }
+
+    /// Once one member is listed, all that serve Consul's API are, and no former one.
+    private Stream<String> faultsOfNodes(RegistryView view, Member leader) {
+        List<String> listed = view.instances(MemberCheck.INSTANCE).stream()
+                .map(each -> each.value().definition().id().node())
                 .toList();
+        var missing = context.cluster().currentMembers().stream()
+                .filter(each -> each.isUp() && hasNode(each) && !listed.isEmpty())
+                .map(each -> each.member().status().name())
+                .filter(name -> !listed.contains(name) || !hasLabels(view.node(name)))
+                .map(name -> "the node of " + name + " is not as its member registers it");
+        var former = listed.stream()
+                .filter(name ->
+                        leader.members().stream().noneMatch(each -> each.name().equals(name)))
+                .map(name -> name + " is listed, but is no member");
+        return Stream.concat(missing, former);
+    }
+
+    private static boolean hasLabels(@Nullable Registered<Node> node) {
+        return node != null && node.value().labels().equals(LABELS);
     }
 
     private Health expected(Check check, Member member) {

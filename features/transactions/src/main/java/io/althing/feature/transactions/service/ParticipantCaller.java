@@ -4,8 +4,8 @@ import io.althing.feature.transactions.state.model.CallOutcome;
 import io.althing.feature.transactions.state.model.DueCall;
 import java.util.concurrent.CompletableFuture;
 
-/// Makes calls to participants: all that [TransactionCoordinator] does outside of the cluster. Any thread;
-/// must not block.
+/// Makes calls to participants: all that the controllers do outside of the cluster. Any thread; must
+/// not block.
 @FunctionalInterface
 public interface ParticipantCaller {
     /// Makes a call. A participant that is not connected is an outcome of kind
@@ -18,4 +18,7 @@ public interface ParticipantCaller {
 
     /// Learns that the coordinator has begun or has ceased to run at this member.
     default void setCoordinating(boolean isCoordinating) {}
+
+    /// Tells the applications that are connected to this member to delete old undo logs.
+    default void deleteOldUndoLogs() {}
 }

@@ -84,6 +84,11 @@ public final class ParticipantCallers implements ParticipantCaller, MetricsSourc
     }
 
     @Override
+    public void deleteOldUndoLogs() {
+        byScheme.values().forEach(ParticipantCaller::deleteOldUndoLogs);
+    }
+
+    @Override
     public void writeMetrics(PrometheusText out) {
         out.counter("althing_transactions_calls_total", "Calls of this member to participants, by outcome.");
         outcomes.forEach(

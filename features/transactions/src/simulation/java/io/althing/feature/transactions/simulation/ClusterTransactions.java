@@ -6,9 +6,12 @@ import io.althing.feature.transactions.state.TransactionOperation;
 import io.althing.feature.transactions.state.TransactionReader;
 import io.althing.feature.transactions.state.TransactionRequest;
 import io.althing.feature.transactions.state.TransactionsModule;
+import io.althing.feature.transactions.state.model.CallOutcome;
+import io.althing.feature.transactions.state.model.DueCall;
 import io.althing.node.membership.FeatureGate;
 import io.althing.platform.feature.Features;
 import io.althing.simulation.Workload;
+import io.althing.simulation.check.Checks;
 import io.althing.simulation.cluster.SimCluster;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
@@ -16,7 +19,11 @@ import io.althing.simulation.workload.RequestRecorder;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.module.StateMachineModules;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -25,6 +32,10 @@ import org.jspecify.annotations.Nullable;
 /// A [TransactionWorkload] on a simulated cluster.
 public final class ClusterTransactions implements TransactionMembers, Workload {
     private static final long SECOND = 1_000_000_000L;
+    private static final CoordinatorSettings SETTINGS = new CoordinatorSettings(
+            CoordinatorSettings.DEFAULT.callsPerSecond(),
+            CoordinatorSettings.DEFAULT.keepEnded(),
+            Duration.ofSeconds(1));
 
     private final SimScheduler scheduler;
     private final SimCluster cluster;
@@ -34,6 +45,11 @@ public final class ClusterTransactions implements TransactionMembers, Workload {
     private final LateCallCheck lateCalls;
     private final StateMachineModules modules = Features.stateMachines();
     private final int clients;
+
+    /// By member: when it has last told its applications to delete undo logs.
+    private final Map<Long, Long> deletionNanos = new HashMap<>();
+
+    private long calmNanos;
 
     /// @param clients how many applications; 0 for no transactions
     public ClusterTransactions(
@@ -49,11 +65,19 @@ public final class ClusterTransactions implements TransactionMembers, Workload {
 
     @Override
     public <T> @Nullable T provide(Class<T> type, SimMember member) {
-        ParticipantCaller caller = call -> {
-            lateCalls.check(member, call);
-            return workload.call(member.id.value(), call);
+        var caller = new ParticipantCaller() {
+            @Override
+            public CompletableFuture<CallOutcome> call(DueCall call) {
+                lateCalls.check(member, call);
+                return workload.call(member.id.value(), call);
+            }
+
+            @Override
+            public void deleteOldUndoLogs() {
+                deletionNanos.put(member.id.value(), scheduler.nowNanos());
+            }
         };
-        return Stream.of(caller, CoordinatorSettings.DEFAULT)
+        return Stream.of(caller, clients == 0 ? CoordinatorSettings.DEFAULT : SETTINGS)
                 .filter(type::isInstance)
                 .map(type::cast)
                 .findAny()
@@ -68,12 +92,25 @@ public final class ClusterTransactions implements TransactionMembers, Workload {
     /// Lets all transactions end.
     @Override
     public void calm() {
+        calmNanos = scheduler.nowNanos();
         workload.calm();
     }
 
     @Override
     public boolean isOver() {
-        return clients == 0 || cluster.leader().stream().allMatch(leader -> workload.isOver(reader(leader)));
+        return clients == 0
+                || areUndoLogsDeleted()
+                        && cluster.leader().stream().allMatch(leader -> workload.isOver(reader(leader)));
+    }
+
+    /// Applications can be connected to any member, so each must go on to tell them.
+    private boolean areUndoLogsDeleted() {
+        boolean isDone =
+                cluster.up().stream().allMatch(each -> deletionNanos.getOrDefault(each.id.value(), 0L) > calmNanos);
+        Checks.require(
+                isDone || scheduler.nowNanos() - calmNanos < 30 * SECOND,
+                () -> "not all members have undo logs deleted since " + calmNanos + ": " + deletionNanos);
+        return isDone;
     }
 
     @Override

@@ -28,6 +28,9 @@ import java.util.stream.Stream;
 /// `/v1/agent`: what clients ask the agent on their machine. Each member is an agent, whose node has
 /// the name of the member.
 public final class AgentRoutes {
+    /// The version of Consul whose API this is: clients compare it to find out which calls there are.
+    public static final String API_VERSION = "1.22.0";
+
     private static final int STATUS_ALIVE = 1;
     private static final int STATUS_FAILED = 4;
 
@@ -79,7 +82,7 @@ public final class AgentRoutes {
         config.addProperty("NodeID", node == null ? "" : node.value().id());
         config.addProperty("Server", true);
         config.addProperty("Revision", "althing");
-        config.addProperty("Version", MemberNode.API_VERSION);
+        config.addProperty("Version", API_VERSION);
         var debugConfig = new JsonObject();
         debugConfig.addProperty("SerfAdvertiseAddrLAN", "tcp://" + address(view));
         debugConfig.addProperty("SerfAdvertiseAddrWAN", "tcp://" + address(view));
@@ -136,7 +139,7 @@ public final class AgentRoutes {
                         call.environment().datacenter(),
                         "build",
                         // Nomad reads the version only if a revision follows.
-                        MemberNode.API_VERSION + ":althing",
+                        API_VERSION + ":althing",
                         "acls",
                         call.environment().member().store().auth().isEnabled() ? "1" : "0"))));
         json.addProperty("Status", isAlive ? STATUS_ALIVE : STATUS_FAILED);
@@ -165,7 +168,7 @@ public final class AgentRoutes {
         var version = new JsonObject();
         version.addProperty("SHA", "althing");
         version.addProperty("BuildDate", "");
-        version.addProperty("HumanVersion", MemberNode.API_VERSION);
+        version.addProperty("HumanVersion", API_VERSION);
         version.addProperty("FIPS", "");
         call.respond(version);
     }

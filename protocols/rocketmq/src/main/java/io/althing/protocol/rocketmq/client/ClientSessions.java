@@ -35,7 +35,7 @@ public final class ClientSessions {
 
     /// Begins the telemetry stream of a client. Its first message has the client's settings.
     public StreamObserver<TelemetryCommand> open(ClientCall client, StreamObserver<TelemetryCommand> stream) {
-        var session = new ConnectedClient(stream, access.newLease());
+        var session = new ConnectedClient(stream, access.consumers().newLease());
         ((ServerCallStreamObserver<TelemetryCommand>) stream).setOnCancelHandler(() -> end(client, session, false));
         return new StreamObserver<>() {
             @Override
@@ -135,7 +135,8 @@ public final class ClientSessions {
     }
 
     private ConnectedClient openWithoutStream(ClientCall client) {
-        return open.computeIfAbsent(client, _ -> new ConnectedClient(null, access.newLease()));
+        return open.computeIfAbsent(
+                client, _ -> new ConnectedClient(null, access.consumers().newLease()));
     }
 
     /// Ends the sessions of clients that send no heartbeats any more. Their streams can stay open for very

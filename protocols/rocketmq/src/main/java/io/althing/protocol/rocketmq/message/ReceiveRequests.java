@@ -94,7 +94,7 @@ public final class ReceiveRequests {
             abandoned.complete(null);
             taken.thenAccept(delivery -> {
                 if (delivery != null) {
-                    access.giveBack(client.caller(), new StopWaiting(topic, group, delivery.id()));
+                    access.consumers().giveBack(client.caller(), new StopWaiting(topic, group, delivery.id()));
                 }
             });
         });
@@ -115,7 +115,7 @@ public final class ReceiveRequests {
         var lost = session.lostDelivery(topic, request.getAttemptId());
         var ready = lost == null
                 ? CompletableFuture.completedFuture(null)
-                : access.giveBack(client.caller(), new StopWaiting(topic, group, lost));
+                : access.consumers().giveBack(client.caller(), new StopWaiting(topic, group, lost));
         return ready.thenCompose(_ -> session.lease())
                 .thenCompose(lease -> access.take(
                         client.caller(), take(request, topic, group, PUSH_MILLIS_MAX, lease), waitMillis, abandoned))

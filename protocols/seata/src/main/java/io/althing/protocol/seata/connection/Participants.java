@@ -20,11 +20,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.seata.core.model.BranchStatus;
+import org.apache.seata.core.model.BranchType;
 import org.apache.seata.core.protocol.ResultCode;
 import org.apache.seata.core.protocol.transaction.AbstractBranchEndRequest;
 import org.apache.seata.core.protocol.transaction.AbstractBranchEndResponse;
 import org.apache.seata.core.protocol.transaction.BranchCommitRequest;
 import org.apache.seata.core.protocol.transaction.BranchRollbackRequest;
+import org.apache.seata.core.protocol.transaction.UndoLogDeleteRequest;
 import org.jspecify.annotations.Nullable;
 
 /// The connections through which applications finish branches, and the calls to them. Any thread.
@@ -33,6 +35,8 @@ public final class Participants implements ParticipantCaller {
     /// After so many calls, which take more than a minute even if every second one is an attempt
     /// of a leader without a connection, the branch was finished before.
     private static final int UNKNOWN_BRANCH_ATTEMPTS = 20;
+
+    private static final short UNDO_LOG_DAYS = 7;
 
     private final Map<String, List<ClientConnectionHandler>> byResource = new ConcurrentHashMap<>();
     private final Map<Integer, Call> calls = new ConcurrentHashMap<>();
@@ -73,8 +77,21 @@ public final class Participants implements ParticipantCaller {
         }
     }
 
-    Map<String, List<ClientConnectionHandler>> byResource() {
-        return byResource;
+    /// Tells one application for each database.
+    @Override
+    public void deleteOldUndoLogs() {
+        byResource.forEach((resource, connections) -> {
+            if (resource.startsWith("jdbc:")) {
+                var request = new UndoLogDeleteRequest();
+                request.setResourceId(resource);
+                request.setSaveDays(UNDO_LOG_DAYS);
+                request.setBranchType(BranchType.AT);
+                connections.stream()
+                        .filter(ClientConnectionHandler::isReading)
+                        .findFirst()
+                        .ifPresent(connection -> connection.request(nextId(), request));
+            }
+        });
     }
 
     public int resourceCount() {

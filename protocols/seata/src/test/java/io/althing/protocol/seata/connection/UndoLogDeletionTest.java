@@ -24,7 +24,7 @@ class UndoLogDeletionTest {
             var connection = new ClientConnectionHandler(environment, new ClientConnection("127.0.0.1", ""), channel);
             environment.participants().add(connection, List.of("jdbc:h2:mem:bank", "reserve"));
 
-            new UndoLogDeletion(environment.participants()).run();
+            environment.participants().deleteOldUndoLogs();
 
             channel.runPendingTasks();
             assertThat(channel.outboundMessages()).hasSize(1);

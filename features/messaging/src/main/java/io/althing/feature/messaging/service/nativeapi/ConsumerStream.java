@@ -16,6 +16,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
     private static final int SMALL_BYTES = 64 << 10;
 
     private final MessagingAccess access;
+    private final ScheduledExecutorService timers;
     private final ResponseBudget.Reservation unsent;
     private final Caller caller;
     private final ServerCallStreamObserver<ConsumeResponse> out;
@@ -56,16 +59,18 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
 
     ConsumerStream(
             MessagingAccess access,
+            ScheduledExecutorService timers,
             ResponseBudget.Reservation unsent,
             Caller caller,
             ServerCallStreamObserver<ConsumeResponse> out,
             Consumer<ConsumerStream> ended) {
         this.access = access;
+        this.timers = timers;
         this.unsent = unsent;
         this.caller = caller;
         this.out = out;
         this.ended = ended;
-        this.lease = access.newLease();
+        this.lease = access.consumers().newLease();
         out.setOnCancelHandler(this::end);
         // An interceptor can end the call, too: when this member has lost its leader.
         out.setOnCloseHandler(this::end);
@@ -121,7 +126,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
             } else if (!MessagingAccess.isTemporary(GrpcErrors.of(failure))) {
                 fail(failure);
             } else if (!isOver()) {
-                access.later(SETTLE_AGAIN_MILLIS, () -> send(settlements));
+                timers.schedule(() -> send(settlements), SETTLE_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
             }
         });
     }

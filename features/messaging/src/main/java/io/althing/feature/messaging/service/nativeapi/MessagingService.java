@@ -187,6 +187,7 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
     public StreamObserver<ConsumeRequest> consume(StreamObserver<ConsumeResponse> call) {
         var stream = new ConsumerStream(
                 access,
+                context.timers(),
                 context.responseBudget().open(),
                 AuthenticationInterceptor.currentCaller(),
                 (ServerCallStreamObserver<ConsumeResponse>) call,

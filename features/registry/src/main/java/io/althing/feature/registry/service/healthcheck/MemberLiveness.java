@@ -8,6 +8,7 @@ import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.Health;
+import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.MemberCheck;
 import io.althing.node.ClusterHealth;
 import io.althing.node.Member;
@@ -23,7 +24,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 
-/// Reports the [MemberCheck] of each member by whether that member responds to the messages of consensus.
+/// Reports the [MemberCheck] of each member by whether that member responds to the messages of consensus,
+/// and takes members that were removed from the cluster out of the registry.
 ///
 /// A lease that each member renews would not do: a renewal waits for the apply thread and an expiry
 /// does not, so a stall would end the sessions of members that run.
@@ -56,6 +58,7 @@ public final class MemberLiveness implements Controller {
 
     @Override
     public CompletionStage<Long> reconcile(long nowMillis) {
+        registry.read(this::removals).forEach(removal -> context.write(RegistryModule.MACHINE, removal));
         return context.health().thenCompose(health -> {
             List<RegistryOperation> reports = registry.read(view -> reports(view, health));
             return reports.isEmpty()
@@ -63,6 +66,26 @@ public final class MemberLiveness implements Controller {
                     : context.write(RegistryModule.MACHINE, new RegistryRequest(reports))
                             .handle((_, _) -> ROUND_MILLIS);
         });
+    }
+
+    /// A member that was removed from the cluster would stay critical for ever. Its node stays while
+    /// clients' instances are on it.
+    private List<RegistryRequest> removals(RegistryView view) {
+        List<String> members =
+                context.member().members().stream().map(Member.MemberView::name).toList();
+        List<RegistryRequest> removals = new ArrayList<>();
+        for (var instance : view.instances(MemberCheck.INSTANCE)) {
+            InstanceId id = instance.value().definition().id();
+            var check = members.contains(id.node()) ? null : view.check(new CheckId(id.node(), MemberCheck.NAME));
+            if (check != null && MemberCheck.is(check.value()) && check.value().health() == Health.CRITICAL) {
+                removals.add(RegistryRequest.of(
+                        new RegistryOperation.DeleteCheck(check.value().id(), check.changeRevision()),
+                        view.instanceCountOn(id.node()) == 1
+                                ? new RegistryOperation.DeleteNode(id.node(), RegistryOperation.ANY)
+                                : new RegistryOperation.DeleteInstance(id, RegistryOperation.ANY)));
+            }
+        }
+        return removals;
     }
 
     private List<Check> memberChecks(RegistryView view) {
