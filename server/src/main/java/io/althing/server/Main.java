@@ -6,7 +6,9 @@ import io.althing.node.CorruptDataException;
 import io.althing.node.MemberStartException;
 import io.althing.node.environment.FatalErrorHandler;
 import io.althing.node.recovery.Quarantine;
+import io.althing.platform.feature.Features;
 import io.althing.protocol.etcd.EtcdOptions;
+import io.althing.server.bootstrap.PluginSchemas;
 import io.althing.server.config.EtcdOnlyFlags;
 import io.althing.server.config.ProtocolFlags;
 import io.althing.server.config.ServerConfig;
@@ -91,6 +93,7 @@ public final class Main {
             StandardStreams.out(version());
             return;
         }
+        PluginSchemas.load(Features::stateMachines);
         Settings settings = Settings.read(arguments, System.getenv());
         ServerConfig config = ServerConfigParser.parse(settings);
         AtomicReference<@Nullable AlthingServer> running = new AtomicReference<>();

@@ -38,6 +38,9 @@ public final class Table<K, V> {
     private final ValueCodec<V> valueCodec;
     private final List<Index<K, V, ?>> indexes;
 
+    /// Set when a state machine is created with this table.
+    volatile boolean isListed;
+
     private Table(
             int number, String name, int since, KeyCodec<K> keys, ValueCodec<V> values, List<Index<K, V, ?>> indexes) {
         this.number = number;
@@ -112,7 +115,7 @@ public final class Table<K, V> {
 
     /// @param lease must exist; the row is deleted when it ends. 0 for none
     /// @throws IllegalStateException if the row uses what the cluster's feature level does not have yet.
-    ///     Members of an earlier build would store other bytes
+    ///     Members of an earlier build would store other bytes. Also if no state machine lists this table
     public void put(Workspace keys, K key, V value, long lease) {
         Encoded encodedKey = keyCodec.encode(key);
         Encoded encodedValue = valueCodec.encode(value);
@@ -120,6 +123,10 @@ public final class Table<K, V> {
         if (level > FeatureLevel.FIRST && level > keys.featureLevel()) {
             throw new IllegalStateException("a row of " + name + " needs feature level " + level
                     + ": write it only for an operation of that level, or check Workspace.featureLevel");
+        }
+        if (!isListed) {
+            throw new IllegalStateException("the table " + name + " is written, but its state machine does not list it:"
+                    + " add it to the tables in the constructor");
         }
         updateIndexes(keys, key, value, lease);
         keys.put(encodedKey.bytes(), encodedValue.bytes(), lease);

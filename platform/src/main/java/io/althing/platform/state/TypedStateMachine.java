@@ -45,9 +45,14 @@ public abstract class TypedStateMachine<O> implements StateMachineModule {
                 .distinct()
                 .sorted(Comparator.comparingInt(Table::number))
                 .toList();
-        if (this.tables.stream().map(Table::number).distinct().count() < this.tables.size()) {
-            throw new IllegalArgumentException("two tables of " + name + " have the same number: " + this.tables);
+        for (int i = 1; i < this.tables.size(); i++) {
+            Table<?, ?> table = this.tables.get(i);
+            if (table.number() == this.tables.get(i - 1).number()) {
+                throw new IllegalArgumentException("the tables " + this.tables.get(i - 1) + " and " + table + " of "
+                        + name + " have the same number " + table.number() + ": give the newer one another");
+            }
         }
+        this.tables.forEach(table -> table.isListed = true);
     }
 
     /// Applies an operation. If this throws a [RefusalException] or returns a refusal, the changes are

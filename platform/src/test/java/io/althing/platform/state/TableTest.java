@@ -59,6 +59,14 @@ class TableTest {
     }
 
     @Test
+    void aTableThatItsStateMachineDoesNotListCannotBeWritten() {
+        var forgotten = Table.ofKeys(99, "forgotten", String.class);
+        act(keys -> assertThatThrownBy(() -> forgotten.add(keys, "a"))
+                .hasMessageContaining("the table forgotten is written, but its state machine does not list it"));
+        assertThat(forgotten.all().count(keys())).isZero();
+    }
+
+    @Test
     void anIndexFollowsPutsDeletesAndLeases() {
         apply(Command.GrantLease.ofSeconds(5, 60));
         apply(new Write("a", "ann", ""));
@@ -79,6 +87,7 @@ class TableTest {
     void twoTablesCanShareAnIndex() {
         var drafts = Table.of(200, "drafts", String.class, String.class)
                 .indexedBy(BY_AUTHOR, (name, author) -> List.of(new ByAuthor(author, name)));
+        drafts.isListed = true;
         apply(new Write("a", "ann", ""));
         action = keys -> drafts.put(keys, "b", "ann");
         store.apply(1, ++index, nowMillis, List.of(notes.command(new Notes.Act())));

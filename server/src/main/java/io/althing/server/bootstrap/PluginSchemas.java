@@ -13,7 +13,10 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.ServiceConfigurationError;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /// Keeps a jar from misreading what an earlier version of it has stored. The data directory has the schema
 /// of each state machine that is not part of the server; the build checks those that are.
@@ -24,6 +27,24 @@ public final class PluginSchemas {
     private final Map<Path, List<String>> changed = new TreeMap<>();
 
     private PluginSchemas() {}
+
+    /// Loads the state machines for the first time: the JVM tells only once why a class cannot be initialised.
+    ///
+    /// @throws MemberStartException if a jar declares something wrong, such as a number that is taken
+    public static void load(Supplier<StateMachineModules> installed) throws MemberStartException {
+        try {
+            Objects.requireNonNull(installed.get());
+        } catch (IllegalArgumentException | ExceptionInInitializerError | ServiceConfigurationError e) {
+            Throwable cause = e;
+            while (cause instanceof Error && cause.getCause() != null) {
+                cause = cause.getCause();
+            }
+            throw new MemberStartException(
+                    "a feature cannot be used: "
+                            + (cause instanceof IllegalArgumentException ? cause.getMessage() : cause),
+                    e);
+        }
+    }
 
     /// Compares the schemas with those in a data directory, before its store is opened.
     ///

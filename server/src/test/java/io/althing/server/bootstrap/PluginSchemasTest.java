@@ -36,8 +36,14 @@ class PluginSchemasTest {
     @TempDir
     Path directory;
 
-    private void start(Table<?, ?> table) throws MemberStartException {
-        var plugin = new TypedStateMachine<>(200, "todo", String.class, List.of(table)) {
+    /// Has a constant that cannot be initialised, as a feature would.
+    private static final class Clashing {
+        static final TypedStateMachine<String> MACHINE =
+                plugin("todo", items(Item.class), Table.ofKeys(1, "tags", String.class));
+    }
+
+    private static TypedStateMachine<String> plugin(String name, Table<?, ?>... tables) {
+        return new TypedStateMachine<>(200, name, String.class, List.of(tables)) {
             @Override
             protected ModuleResponse execute(String operation, Workspace keys) {
                 throw new UnsupportedOperationException();
@@ -48,7 +54,22 @@ class PluginSchemasTest {
                 return List.of();
             }
         };
-        PluginSchemas.check(StateMachineModules.of(plugin), directory).store();
+    }
+
+    private void start(Table<?, ?> table) throws MemberStartException {
+        PluginSchemas.check(StateMachineModules.of(plugin("todo", table)), directory)
+                .store();
+    }
+
+    @Test
+    void aNumberThatIsTakenIsAClearError() {
+        assertThatThrownBy(() -> PluginSchemas.load(() -> StateMachineModules.of(Clashing.MACHINE)))
+                .isInstanceOf(MemberStartException.class)
+                .hasMessageStartingWith(
+                        "a feature cannot be used: the tables items and tags of todo have the same number 1");
+        assertThatThrownBy(() -> PluginSchemas.load(() -> StateMachineModules.of(plugin("todo"), plugin("notes"))))
+                .isInstanceOf(MemberStartException.class)
+                .hasMessageContainingAll("todo (number 200", "notes (number 200");
     }
 
     private static <V> Table<Long, V> items(Class<V> type) {

@@ -53,6 +53,8 @@ class TransactionsTest {
         assertThat(ran("tx", "list", "--state", "active").out())
                 .contains("order-2")
                 .doesNotContain("order-1");
+        assertThat(ran("tx", "list", "--limit", "1").err()).contains("--limit shows more");
+        assertThat(ran("tx", "list", "--limit", "2").err()).isEmpty();
         assertThat(ran("tx", "show", "order-1").out())
                 .contains("saga of shop: committing")
                 .contains("pay", "pending, stuck", "worker:bank");

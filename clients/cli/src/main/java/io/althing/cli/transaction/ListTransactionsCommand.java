@@ -51,13 +51,18 @@ final class ListTransactionsCommand extends ClusterCommand {
             throw CommandFailure.misused("--limit must be at least 1, not " + limit);
         }
         State wanted = state();
-        if (commonOptions.isStructured()) {
-            show(althing, wanted, each -> commonOptions.print(json(each)));
-            return;
+        boolean hasMore = commonOptions.isStructured()
+                ? show(althing, wanted, each -> commonOptions.print(json(each)))
+                : showTable(althing, wanted);
+        if (hasMore) {
+            commonOptions.printNote("the list stops at " + limit + " transactions; --limit shows more");
         }
+    }
+
+    private boolean showTable(Althing althing, @Nullable State wanted) {
         try (TextTable textTable =
                 commonOptions.table("TRANSACTION", "KIND", "STATE", "APPLICATION", "BEGAN", "BRANCHES", "STUCK")) {
-            show(
+            return show(
                     althing,
                     wanted,
                     each -> textTable.row(
@@ -85,7 +90,8 @@ final class ListTransactionsCommand extends ClusterCommand {
                         + ", not " + state));
     }
 
-    private void show(Althing althing, @Nullable State wanted, Consumer<TransactionSummary> each) {
+    /// Returns whether the list goes on after the limit.
+    private boolean show(Althing althing, @Nullable State wanted, Consumer<TransactionSummary> each) {
         String next = "";
         int left = limit;
         do {
@@ -96,6 +102,7 @@ final class ListTransactionsCommand extends ClusterCommand {
             left -= page.transactions().size();
             next = page.next();
         } while (!next.isEmpty() && left > 0);
+        return !next.isEmpty();
     }
 
     static JsonObject json(TransactionSummary summary) {

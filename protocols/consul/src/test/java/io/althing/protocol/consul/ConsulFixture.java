@@ -2,6 +2,7 @@ package io.althing.protocol.consul;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import io.althing.feature.registry.service.healthcheck.MemberLiveness;
 import io.althing.feature.registry.service.healthcheck.MemberNode;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
@@ -58,7 +59,7 @@ public final class ConsulFixture implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        context.controllers().start("registry", List.of(MemberNode.SPEC));
+        context.controllers().start("registry", List.of(MemberNode.SPEC, MemberLiveness.SPEC));
         HttpEndpoint endpoint = protocol.httpEndpoints().getFirst();
         port = new ServerBootstrap()
                 .group(loops)

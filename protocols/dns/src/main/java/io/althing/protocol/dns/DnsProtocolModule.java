@@ -57,8 +57,7 @@ public final class DnsProtocolModule implements ProtocolModule {
 
     @Override
     public Protocol start(ProtocolContext context, ProtocolSettings settings) {
-
-        var directory = new RegistryDirectory(context.member(), context.authentication(name()), RegistryLocation.LOCAL);
+        var directory = new RegistryDirectory(context, context.authentication(name()), RegistryLocation.LOCAL);
         var options = DnsOptions.of(
                 settings.get(DOMAINS),
                 Datacenters.of(context).local(),

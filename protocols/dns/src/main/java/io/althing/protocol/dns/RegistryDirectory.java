@@ -7,21 +7,25 @@ import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.node.Member;
+import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.ClientAuthentication;
 import io.althing.platform.permission.RouteAccess;
+import io.althing.platform.read.ReadPermission;
+import io.althing.platform.read.StateAccess;
 import io.althing.platform.settings.GoDuration;
 import io.althing.protocol.consul.query.PreparedSearch;
 import io.althing.protocol.dns.answer.DnsDirectory;
 import io.althing.protocol.dns.answer.DnsResponder;
 import io.althing.store.StoreView;
 import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyRange;
 import java.net.InetAddress;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The registry in this member's own state, which may be behind that of the leader. For one thread.
@@ -31,7 +35,8 @@ final class RegistryDirectory implements DnsDirectory {
     /// Who may send queries.
     static final RouteAccess ACCESS = RouteAccess.USER;
 
-    private final Member member;
+    private final ProtocolContext context;
+    private final StateAccess<?> state;
     private final ClientAuthentication authentication;
     private final RegistryLocation registry;
 
@@ -42,18 +47,20 @@ final class RegistryDirectory implements DnsDirectory {
 
     private boolean wasReadable = true;
 
-    RegistryDirectory(Member member, ClientAuthentication authentication, RegistryLocation registry) {
-        this.member = member;
+    RegistryDirectory(ProtocolContext context, ClientAuthentication authentication, RegistryLocation registry) {
+        this.context = context;
+        this.state = context.access(registry.stateMachine());
         this.authentication = authentication;
         this.registry = registry;
     }
 
-    private RegistryView view() {
-        return registry.view(member.store());
+    /// Reads on the thread of DNS, so that a flood of queries does not delay the reads of other protocols.
+    private <T> T read(Function<RegistryView, T> read) {
+        return state.readNow(keys -> read.apply(registry.view(keys)));
     }
 
     private boolean isReadable(Bytes key) {
-        return member.store().authorizer().checkRead(authentication.anonymous(), KeyRange.single(key)) == null;
+        return state.mayRead(authentication.anonymous(), ReadPermission.of(key));
     }
 
     @Override
@@ -71,20 +78,21 @@ final class RegistryDirectory implements DnsDirectory {
 
     @Override
     public @Nullable DnsDirectory datacenter(String name) {
-        RegistryLocation copy = RegistryLocation.find(name, "", member.store());
+        RegistryLocation copy = read(_ -> Optional.ofNullable(
+                        RegistryLocation.find(name, "", context.member().store())))
+                .orElse(null);
         return copy == null
                 ? null
-                : others.computeIfAbsent(name, _ -> new RegistryDirectory(member, authentication, copy));
+                : others.computeIfAbsent(name, _ -> new RegistryDirectory(context, authentication, copy));
     }
 
     @Override
     public List<ServiceInstance> instances(String service) {
-        RegistryView view = view();
-        return view.spellingsOfService(service).stream()
+        return read(view -> view.spellingsOfService(service).stream()
                 .filter(this::isServiceReadable)
                 .flatMap(spelling -> view.instances(spelling).stream())
                 .map(Registered::value)
-                .toList();
+                .toList());
     }
 
     private boolean isServiceReadable(String service) {
@@ -94,7 +102,12 @@ final class RegistryDirectory implements DnsDirectory {
     /// The queries of other data centres are not copied.
     @Override
     public @Nullable QueryResult query(String name) {
-        StoreView store = member.store();
+        return read(_ -> Optional.ofNullable(query(context.member().store(), name)))
+                .orElse(null);
+    }
+
+    /// A query reads several state machines.
+    private @Nullable QueryResult query(StoreView store, String name) {
         PreparedQuery query = registry.isCopy() ? null : PreparedSearch.find(store, name);
         if (query == null || !isServiceReadable(query.target().service())) {
             return null;
@@ -109,9 +122,10 @@ final class RegistryDirectory implements DnsDirectory {
 
     @Override
     public @Nullable Node node(String name) {
-        RegistryView view = view();
-        Registered<Node> node = view.node(view.spellingOfNode(name));
-        return node != null && isReadable(RegistryView.nodeName(node.value().name())) ? node.value() : null;
+        return read(view -> Optional.ofNullable(view.node(view.spellingOfNode(name))))
+                .map(Registered::value)
+                .filter(node -> isReadable(RegistryView.nodeName(node.name())))
+                .orElse(null);
     }
 
     private Map<InetAddress, List<String>> nodeNames(RegistryView view) {
@@ -131,7 +145,7 @@ final class RegistryDirectory implements DnsDirectory {
 
     @Override
     public List<String> nodesAt(InetAddress address) {
-        return nodeNames(view()).getOrDefault(address, List.of()).stream()
+        return read(this::nodeNames).getOrDefault(address, List.of()).stream()
                 .filter(name -> isReadable(RegistryView.nodeName(name)))
                 .toList();
     }
@@ -139,7 +153,7 @@ final class RegistryDirectory implements DnsDirectory {
     @Override
     public List<InetAddress> servers() {
         List<InetAddress> servers = new ArrayList<>();
-        for (Member.MemberView each : member.members()) {
+        for (Member.MemberView each : context.member().members()) {
             for (String url : each.clientUrls()) {
                 String host = URI.create(url).getHost();
                 InetAddress address = host == null ? null : DnsResponder.address(host.replaceAll("[\\[\\]]", ""));

@@ -111,9 +111,17 @@ final class IdleConsumers {
                 abandoned.add(id);
                 scheduler.after(
                         random.nextLong(2 * SECOND),
-                        () -> ifOpen(connection, () -> connection.consumers.giveBack(Caller.ANONYMOUS, stop)));
+                        () -> ifOpen(connection, () -> giveBack(connection.consumers, stop)));
             }
         });
+    }
+
+    private void giveBack(ConnectedConsumers consumers, MessagingOperation.StopWaiting stop) {
+        if (random.nextInt(4) == 0) {
+            consumers.giveBackLater(Caller.ANONYMOUS, stop);
+        } else {
+            consumers.giveBack(Caller.ANONYMOUS, stop);
+        }
     }
 
     void calm() {

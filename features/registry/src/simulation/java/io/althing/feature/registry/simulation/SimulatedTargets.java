@@ -125,7 +125,7 @@ final class SimulatedTargets implements CheckProbes {
         return switch (scheduler.nowNanos() < lastRegistrationNanos ? random.nextInt(10) : random.nextInt(2, 4)) {
             case 0 -> RegistryRequest.of(new RegistryOperation.DeleteCheck(id, RegistryOperation.ANY));
             case 1 -> register(tcp(new CheckId(member, "loopback"), "127.0.0.1:" + port));
-            case 2 -> registerMember(random.nextInt(4) == 0 ? FORMER_MEMBER : member);
+            case 2 -> registerMember(random.nextBoolean() ? FORMER_MEMBER : member);
             // As the leader does after an outage of the member, for which most runs are too short.
             case 3 -> {
                 var failed = new RegistryOperation.ReportHealth(

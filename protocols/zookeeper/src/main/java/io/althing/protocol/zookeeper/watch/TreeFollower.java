@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// While there are no watches, connections read the latest published state, and changes of the tree
 /// cost nothing here.
 ///
+/// [io.althing.platform.read.StateAccess] cannot do this. It reads the latest state on other threads, which
+/// may be ahead of the events, and it checks roles, whereas each node has an ACL of its own.
+///
 /// Belongs to the event loop of the connections, except for [#published].
 public final class TreeFollower implements AutoCloseable {
     private static final int POLL_BYTES_MAX = 1 << 20;
