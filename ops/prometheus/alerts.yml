@@ -120,6 +120,26 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B left on the disk of its {{ $labels.directory }} directory"
           runbook: "At 1 GiB new data is refused. Compact, free space, or enlarge the disk."
+      - alert: AlthingClockWrong
+        expr: abs(althing_clock_error_seconds{job=~"althing.*"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }}: the clock differs from those of the majority by {{ $value | humanizeDuration }}"
+          runbook: "The cluster ignores this clock. Set it, and check the machine's NTP service."
+      - alert: AlthingClockJumpHeld
+        expr: max by (job) (althing_cluster_time_behind_seconds{job=~"althing.*"}) > 60
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }}: the clocks have jumped ahead by {{ $value | humanizeDuration }}, and the cluster follows within ten minutes"
+          runbook: "If the clocks are wrong, set them now: old messages are deleted by the new time. If they are right, wait, or run `ctl accept-clock-jump`."
+      - alert: AlthingClusterTimeAhead
+        expr: min by (job) (althing_cluster_time_behind_seconds{job=~"althing.*"}) < -60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: the cluster's time is ahead of the members' clocks"
+          runbook: "The clocks were set back: check NTP. Delays and time-outs keep their length; see docs/operations.md."
       - alert: AlthingDatacenterOutdated
         expr: althing_datacenter_age_seconds{job=~"althing.*"} > 120
         for: 1m

@@ -58,6 +58,8 @@ function Alarms(props: { figures: Figures }) {
   const plaintext = props.figures.get('althing_plaintext_listener') ?? [];
   const failures = figure(props.figures, 'althing_apply_failures_total');
   const failedIndex = figure(props.figures, 'althing_apply_last_failure_index');
+  const clockError = figure(props.figures, 'althing_clock_error_seconds') || 0;
+  const behind = figure(props.figures, 'althing_cluster_time_behind_seconds') || 0;
   const quota = figure(props.figures, 'etcd_server_quota_backend_bytes');
   const used = figure(props.figures, 'etcd_mvcc_db_total_size_in_use_in_bytes');
   return (
@@ -84,6 +86,9 @@ function Alarms(props: { figures: Figures }) {
       {failures > 0 && (
         <p class="warn">{t('health.applyFailed', { count: count(failures), index: String(failedIndex) })}</p>
       )}
+      {clockError !== 0 && <p class="warn">{t('health.clockWrong', { time: duration(Math.abs(clockError)) })}</p>}
+      {behind > 0 && <p class="warn">{t('health.clockJump', { time: duration(behind) })}</p>}
+      {behind < 0 && <p class="warn">{t('health.timeAhead', { time: duration(-behind) })}</p>}
       {plaintext.length > 0 && (
         <p class="warn">{t('health.plaintext', { urls: plaintext.map(({ labels }) => labels['url']).join(', ') })}</p>
       )}

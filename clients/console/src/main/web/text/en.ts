@@ -201,6 +201,10 @@ export const en = {
   'health.member': 'Member',
   'health.silent': 'No metrics since',
   'health.state': 'State',
+  'health.clockWrong': 'The clock of this member differs from those of the majority by {time}, and is ignored. Set it.',
+  'health.clockJump':
+    'The clocks have jumped ahead by {time}. The cluster follows within ten minutes: if they are wrong, set them now.',
+  'health.timeAhead': 'The time of the cluster is {time} ahead of the clocks. Delays and time-outs keep their length.',
   'health.noAlarms': 'No alarms.',
   'health.alarm': 'Alarm {kind}.',
   'health.applyStuck': 'This member is stuck and applies no writes. See event=apply_stuck in its log.',

@@ -65,8 +65,7 @@ public final class Archiver implements AutoCloseable {
     }
 
     /// @param backupStorage closed with this archiver
-    /// @param clock labels backups and determines when a full backup is due; correctness does not
-    ///     depend on it
+    /// @param clock labels backups, and determines when a full backup is due and when it expires
     /// @param name of the member, for thread names
     public static Archiver start(
             CommittedLog log,

@@ -159,6 +159,9 @@ final class FullBackupScheduler {
     }
 
     private void deleteExpired() throws IOException {
+        if (log.isClockJumpHeld()) {
+            return;
+        }
         List<String> expired = BackupRetention.expiredObjects(backup.catalog(), clock.instant(), policy.retention());
         for (String name : expired) {
             backup.delete(name);

@@ -83,8 +83,8 @@ public final class ProtocolContext implements AutoCloseable {
         this.slowRequests = new SlowRequests(options.slowAfter().toNanos());
         this.watchExecutor = Executors.newFixedThreadPool(WATCH_THREADS, threads("watch"));
         this.tokenProvider = options.jwt() == null
-                ? new HmacTokenProvider(InstantSource.system(), options.tokenLife())
-                : new JwtTokenProvider(InstantSource.system(), options.jwt());
+                ? new HmacTokenProvider(member.majorityClock(), options.tokenLife())
+                : new JwtTokenProvider(member.majorityClock(), options.jwt());
         this.passwordHasher = new PasswordHasher(options.bcryptCost(), threads("passwords"));
 
         this.backgroundExecutor = new ThreadPoolExecutor(
@@ -257,7 +257,7 @@ public final class ProtocolContext implements AutoCloseable {
         var activity = new ActivityInterceptor(policy, slowRequests, hotKeys, InstantSource.system());
         var access = new AccessInterceptor(policy, member);
         var authentication =
-                new AuthenticationInterceptor(policy, member, authentication(protocol), InstantSource.system());
+                new AuthenticationInterceptor(policy, member, authentication(protocol), member.majorityClock());
         var learner = new LearnerInterceptor(policy, member);
         var leaderRequired = new LeaderRequiredInterceptor(leaderLossMonitor);
         var catchUp = new CatchUpInterceptor(policy, member, modulesReady);

@@ -28,7 +28,6 @@ import io.althing.server.listener.ClientListener;
 import io.althing.server.listener.RunningProtocols;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.UnaryOperator;
@@ -187,7 +186,7 @@ public final class AlthingServer implements AutoCloseable {
                         backupStorage,
                         backup.policy(),
                         member.metrics().backup,
-                        InstantSource.system(),
+                        member.majorityClock(),
                         config.name());
     }
 

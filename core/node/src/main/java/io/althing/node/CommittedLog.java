@@ -21,6 +21,11 @@ public interface CommittedLog {
 
     LogStatus status();
 
+    /// Whether the clocks have jumped ahead and may return, so that nothing must be deleted for its age.
+    default boolean isClockJumpHeld() {
+        return false;
+    }
+
     /// Reads entries from `fromIndex` to `toIndex`, which must be applied: at least one, then up to
     /// `maxBytes`. Empty if they are compacted.
     ///

@@ -12,6 +12,7 @@ import io.althing.store.command.RangePageQuery;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.watch.WatchHub;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -146,6 +147,17 @@ public interface Member {
     /// The time that state machines see: see [io.althing.store.module.Workspace#timeMillis]. Exact on the
     /// leader.
     InstantSource clusterClock();
+
+    /// How the cluster's time relates to the wall clocks of the members.
+    default ClockStatus clockStatus() {
+        return new ClockStatus(clusterClock().millis(), 0, 0, 0);
+    }
+
+    /// The time of day by the clocks of a majority. Use it in place of this machine's clock for
+    /// times that are compared with those of clients or other members, such as a token's expiry.
+    default InstantSource majorityClock() {
+        return () -> Instant.ofEpochMilli(clockStatus().majorityMillis());
+    }
 
     MemberStatus status();
 

@@ -72,6 +72,7 @@ public record StorageQuota(long bytesMax, boolean clearsAlarmAutomatically) {
                     Command.ClearAlarm _,
                     Command.RecordAudit _,
                     Command.MoveLeader _,
+                    Command.AcceptClockJump _,
                     AuthChange _,
                     MembershipChange _ -> 0;
             case Command.Authenticated(var _, var _, var plain) -> cost(plain);

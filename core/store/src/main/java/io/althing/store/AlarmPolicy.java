@@ -56,6 +56,7 @@ final class AlarmPolicy {
                     Command.Audited _,
                     Command.RecordAudit _,
                     Command.MoveLeader _,
+                    Command.AcceptClockJump _,
                     AuthChange _ -> false;
         };
     }
@@ -76,6 +77,7 @@ final class AlarmPolicy {
                     Command.Audited _,
                     Command.RecordAudit _,
                     Command.MoveLeader _,
+                    Command.AcceptClockJump _,
                     AuthChange _ -> false;
         };
     }

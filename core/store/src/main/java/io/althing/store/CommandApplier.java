@@ -185,7 +185,8 @@ final class CommandApplier {
                 var failure = auth.apply(change);
                 yield failure == null ? new CommandResult.Done(pendingState.revision()) : failed(failure);
             }
-            case Command.RecordAudit _, Command.MoveLeader _ -> new CommandResult.Done(pendingState.revision());
+            case Command.RecordAudit _, Command.MoveLeader _, Command.AcceptClockJump _ ->
+                new CommandResult.Done(pendingState.revision());
             case Command.Authenticated _, Command.Audited _ ->
                 throw new StoreInvariant.Violation("an unwrapped command has no user and no audit record");
         };

@@ -6,6 +6,7 @@ import io.althing.store.data.KeyValue;
 import io.althing.store.data.WorkBudget;
 import io.althing.store.keyspace.LeaseEntry;
 import io.althing.store.keyspace.PendingKeyspace;
+import io.althing.store.module.EntryTime;
 import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.Workspace;
 import java.time.Duration;
@@ -87,8 +88,8 @@ final class ModuleWorkspace implements Workspace {
     }
 
     @Override
-    public long timeMillis() {
-        return pendingState.timeMillis();
+    public EntryTime time() {
+        return pendingState.time();
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.althing.store.keyspace.PendingKeyspace;
 import io.althing.store.keyspace.PendingLeases;
 import io.althing.store.keyspace.PendingSource;
 import io.althing.store.keyspace.VersionReader;
+import io.althing.store.module.EntryTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -54,6 +55,8 @@ final class PendingState {
 
     /// See [io.althing.store.module.Workspace#timeMillis]; 0 before the first entry that has one.
     private long timeMillis;
+
+    private EntryTime entryTime = EntryTime.of(0);
 
     private byte[] configuration;
     private AuthState authState;
@@ -105,12 +108,13 @@ final class PendingState {
         hash.add(entryIndex);
     }
 
-    /// @param millis of the entry under way; 0 if it has none
-    void advanceTime(long millis) {
-        if (millis > timeMillis) {
-            timeMillis = millis;
-            hash.add(millis);
+    /// @param time of the entry under way
+    void advanceTime(EntryTime time) {
+        if (time.millis() > timeMillis) {
+            timeMillis = time.millis();
+            hash.add(timeMillis);
         }
+        entryTime = time.atLeast(timeMillis);
     }
 
     /// The budget of the command under way.
@@ -118,8 +122,8 @@ final class PendingState {
         return budget;
     }
 
-    long timeMillis() {
-        return timeMillis;
+    EntryTime time() {
+        return entryTime;
     }
 
     /// Ends a command: its changes become one revision.

@@ -25,6 +25,7 @@ import io.althing.store.keyspace.LeaseEntry;
 import io.althing.store.keyspace.RangeReader;
 import io.althing.store.keyspace.ResultSizeEstimator;
 import io.althing.store.module.ApplySupervisor;
+import io.althing.store.module.EntryTime;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModules;
 import io.althing.store.watch.WatchHub;
@@ -99,19 +100,18 @@ public final class Store implements StoreView, AutoCloseable {
 
     /// Applies one log entry, and throws the exception of a command that fails.
     public List<CommandResult> apply(long term, long index, long timeMillis, List<Command> commands) {
-        return apply(term, index, timeMillis, commands, ApplySupervisor.STRICT);
+        return apply(term, index, EntryTime.of(timeMillis), commands, ApplySupervisor.STRICT);
     }
 
     /// Applies one log entry's commands, in order; one result each. Nothing is visible to readers,
     /// and no result may be returned to a client, before [#publish].
     ///
     /// @param index the entry's index: exactly one above the last applied one
-    /// @param timeMillis see [io.althing.store.module.Workspace#timeMillis]; 0 if the entry has none
     /// @param commands none for entries that only consensus needs
     public List<CommandResult> apply(
-            long term, long index, long timeMillis, List<Command> commands, ApplySupervisor supervisor) {
+            long term, long index, EntryTime time, List<Command> commands, ApplySupervisor supervisor) {
         pendingState.beginEntry(term, index);
-        pendingState.advanceTime(timeMillis);
+        pendingState.advanceTime(time);
         hasUnpublished = true;
         return commandApplier.applyEntry(commands, supervisor);
     }

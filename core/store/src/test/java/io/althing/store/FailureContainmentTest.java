@@ -15,6 +15,7 @@ import io.althing.store.data.KeyRange;
 import io.althing.store.data.StoreInvariant;
 import io.althing.store.engine.EngineClosedException;
 import io.althing.store.engine.MemoryDirectory;
+import io.althing.store.module.EntryTime;
 import io.althing.store.module.KeyspaceOptions;
 import io.althing.store.module.ScriptModule;
 import io.althing.store.module.StateMachineModule;
@@ -89,8 +90,8 @@ class FailureContainmentTest {
     }
 
     private List<CommandResult> apply(Command... commands) {
-        var results =
-                store.apply(1, store.applied().index() + 1, 0, List.of(commands), (step, _) -> failedSteps.add(step));
+        var results = store.apply(
+                1, store.applied().index() + 1, EntryTime.of(0), List.of(commands), (step, _) -> failedSteps.add(step));
         store.publish();
         return results;
     }
@@ -160,7 +161,7 @@ class FailureContainmentTest {
         fault = failure;
         assertThatThrownBy(() -> apply(FAULTY_REQUEST));
         List<Command> ending = List.of(Command.GrantLease.ofSeconds(5, 10), new Command.RevokeLease(5));
-        assertThatThrownBy(() -> open().apply(1, 1, 0, ending, (step, _) -> failedSteps.add(step)));
+        assertThatThrownBy(() -> open().apply(1, 1, EntryTime.of(0), ending, (step, _) -> failedSteps.add(step)));
         assertThat(failedSteps).isEmpty();
     }
 

@@ -133,6 +133,7 @@ final class ReferenceStore {
                     Command.Audited _,
                     Command.RecordAudit _,
                     Command.MoveLeader _,
+                    Command.AcceptClockJump _,
                     AuthChange _,
                     MembershipChange _ -> throw new IllegalArgumentException("no command of the keyspace: " + command);
         };

@@ -24,6 +24,9 @@ final class ControlLoop {
     /// The cluster's time can differ from that of the scheduler, so a long wait is computed again.
     private static final long WAIT_MILLIS_MAX = 60_000;
 
+    /// While a jump of the clocks is held back, the cluster's time can take it at any moment.
+    private static final long HELD_WAIT_MILLIS_MAX = 1_000;
+
     private final ControllerSpec spec;
     private final ControllerEnvironment environment;
     private final ControllerCounts counts;
@@ -122,14 +125,16 @@ final class ControlLoop {
         if (nextMillis <= 0 || nextMillis == Controller.IDLE) {
             return;
         }
-        long dueNanos = context.nanoTime() + TimeUnit.MILLISECONDS.toNanos(nextMillis);
+        boolean isHeld = environment.member().clockStatus().behindMillis() > 0;
+        long waitMillis = isHeld ? Math.min(nextMillis, HELD_WAIT_MILLIS_MAX) : nextMillis;
+        long dueNanos = context.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
         // A timer that is too early costs less than a new one for each change.
         if (timer == null || dueNanos - timerNanos < 0) {
             if (timer != null) {
                 timer.cancel();
             }
             timerNanos = dueNanos;
-            timer = context.schedule(nextMillis, () -> {
+            timer = context.schedule(waitMillis, () -> {
                 timer = null;
                 wake();
             });

@@ -1,11 +1,14 @@
 package io.althing.platform.nativeapi;
 
+import io.althing.api.v1.AcceptClockJumpRequest;
+import io.althing.api.v1.AcceptClockJumpResponse;
 import io.althing.api.v1.MembersGrpc;
 import io.althing.api.v1.MoveLeaderRequest;
 import io.althing.api.v1.MoveLeaderResponse;
 import io.althing.api.v1.NamedMember;
 import io.althing.api.v1.ReplaceMemberRequest;
 import io.althing.api.v1.ReplaceMemberResponse;
+import io.althing.node.ClockStatus;
 import io.althing.node.Member;
 import io.althing.node.Member.MemberView;
 import io.althing.node.MemberIds;
@@ -71,6 +74,17 @@ final class MembersService extends MembersGrpc.MembersImplBase {
                                     call,
                                     () -> UnaryResponses.complete(call, MoveLeaderResponse.getDefaultInstance()))));
         });
+    }
+
+    @Override
+    public void acceptClockJump(AcceptClockJumpRequest request, StreamObserver<AcceptClockJumpResponse> call) {
+        long jumpMillis = Math.max(0, member.clockStatus().behindMillis());
+        var response =
+                AcceptClockJumpResponse.newBuilder().setJumpMillis(jumpMillis).build();
+        member.write(
+                new Command.AcceptClockJump(jumpMillis + ClockStatus.TOLERANCE_MILLIS)
+                        .onBehalfOf(AuthenticationInterceptor.currentCaller()),
+                UnaryResponses.onSuccess(call, _ -> UnaryResponses.complete(call, response)));
     }
 
     /// Finds a member by id, or by name if no other member has the same.

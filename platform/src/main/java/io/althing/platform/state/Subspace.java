@@ -4,6 +4,7 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.data.WorkBudget;
+import io.althing.store.module.EntryTime;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import io.althing.store.watch.KeyEvent;
@@ -138,8 +139,8 @@ public final class Subspace {
         }
 
         @Override
-        public long timeMillis() {
-            return workspace.timeMillis();
+        public EntryTime time() {
+            return workspace.time();
         }
 
         @Override

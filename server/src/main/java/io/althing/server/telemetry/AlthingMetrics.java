@@ -1,5 +1,6 @@
 package io.althing.server.telemetry;
 
+import io.althing.node.ClockStatus;
 import io.althing.node.Member;
 import io.althing.node.maintenance.DiskSpaceMonitor;
 import io.althing.node.metrics.ApplyHealth;
@@ -56,6 +57,7 @@ public final class AlthingMetrics implements MetricsSource {
         NodeMetrics nodeMetrics = member.metrics();
         member(out, member.status(), member.store());
         apply(out, nodeMetrics.applyHealth);
+        clocks(out, member.clockStatus());
         queues(out, nodeMetrics);
         budgets(out, nodeMetrics);
         writes(out, nodeMetrics);
@@ -94,6 +96,13 @@ public final class AlthingMetrics implements MetricsSource {
             out.sample(up, "alarm", kind.name().replace("_", ""));
         }
         out.gauge("althing_leases", "Current leases.").sample(store.leaseCount());
+    }
+
+    private static void clocks(PrometheusText out, ClockStatus clock) {
+        out.gauge("althing_clock_error_seconds", "How far this member's clock is ahead of the majority's.")
+                .sample(clock.ownErrorMillis() / 1e3);
+        out.gauge("althing_cluster_time_behind_seconds", "How far the cluster's time is behind the majority's clocks.")
+                .sample(clock.behindMillis() / 1e3);
     }
 
     private static void queues(PrometheusText out, NodeMetrics nodeMetrics) {

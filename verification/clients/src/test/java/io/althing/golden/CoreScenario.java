@@ -84,6 +84,7 @@ record CoreScenario(Recording log) {
         log.write(new Command.MoveLeader(self));
         log.write(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST));
         log.write(new Command.CheckState());
+        log.write(new Command.AcceptClockJump(1_000));
         log.write(new Command.RaiseAlarm(new MemberAlarm(7, MemberAlarm.Kind.DISK_FULL)));
         log.writeRefused(put("never", 0));
         log.write(new Command.ClearAlarm(new MemberAlarm(7, MemberAlarm.Kind.DISK_FULL)));

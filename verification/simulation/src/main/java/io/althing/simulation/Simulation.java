@@ -14,6 +14,7 @@ import io.althing.simulation.check.RaftSafetyCheck;
 import io.althing.simulation.check.ReplicaCheck;
 import io.althing.simulation.check.RevisionCheck;
 import io.althing.simulation.check.SerializabilityCheck;
+import io.althing.simulation.check.TimeCheck;
 import io.althing.simulation.check.WatchCheck;
 import io.althing.simulation.cluster.FaultInjector;
 import io.althing.simulation.cluster.SimCluster;
@@ -66,6 +67,7 @@ public final class Simulation {
     private final RaftSafetyCheck raftSafety = new RaftSafetyCheck(members);
     private final QuorumCheck quorums = new QuorumCheck();
     private final ReplicaCheck replicas;
+    private final TimeCheck time;
     private final HistoryRecorder keyHistory;
     private final RequestRecorder recorder;
     private final LeaseLockWorkload leaseLockClients;
@@ -89,6 +91,7 @@ public final class Simulation {
         this.cluster =
                 new SimCluster(scheduler, simulationScript.simConditions(), List.of(members, raftSafety, quorums));
         this.replicas = new ReplicaCheck(scheduler);
+        this.time = new TimeCheck(scheduler, simulationScript.simConditions().clockDrift());
         this.keyHistory = HistoryRecorder.ofClientKeys(scheduler);
         for (int module : Features.stateMachines().numbers()) {
             moduleHistories.put(module, HistoryRecorder.ofModule(scheduler, module));
@@ -271,6 +274,7 @@ public final class Simulation {
                     quorums.observe(consensus);
                 }
                 if (replicas.check(member)) {
+                    time.observe(member);
                     keyHistory.observe(member);
                     moduleHistories.values().forEach(module -> module.observe(member));
                     leaseLockClients.observeGrants(member);

@@ -11,13 +11,16 @@ final class MemberFaults {
     private final ThreadPause threadPause = new ThreadPause();
     private @Nullable FaultyNetwork network;
 
+    /// How far the wall clock is ahead.
+    volatile long clockErrorMillis;
+
     /// Returns the environment for the member.
     Environment around(Environment real) {
         FaultyNetwork own = new FaultyNetwork(real.peerNetwork(), real.core());
         network = own;
         return new Environment(
                 real.monotonicClock(),
-                real.wallClock(),
+                () -> real.wallClock().millis() + clockErrorMillis,
                 real.random(),
                 real.disk(),
                 real.engines(),

@@ -312,6 +312,11 @@ public final class TestCluster implements AutoCloseable {
         return new MemberId(member(member).status().memberId());
     }
 
+    /// Sets a member's wall clock ahead of the true time, or behind it, until the member stops.
+    public void shiftClock(int member, Duration error) {
+        faultsOf(member).clockErrorMillis = error.toMillis();
+    }
+
     private MemberFaults faultsOf(int member) {
         return Objects.requireNonNull(faults.get(member));
     }

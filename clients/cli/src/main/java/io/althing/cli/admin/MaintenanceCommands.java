@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
-/// Compaction, defragmentation and transfer of leadership.
+/// Compaction, defragmentation, transfer of leadership, and jumps of the clocks.
 public final class MaintenanceCommands {
     private MaintenanceCommands() {}
 
@@ -27,7 +27,37 @@ public final class MaintenanceCommands {
                         "Compact the history up to a revision: values that were replaced or deleted before can no"
                                 + " longer be read."),
                 Subcommand.of("defrag", () -> new Defrag(terminal), "Defragment the files of members."),
-                Subcommand.of("move-leader", () -> new MoveLeader(terminal), "Transfer leadership to another member."));
+                Subcommand.of("move-leader", () -> new MoveLeader(terminal), "Transfer leadership to another member."),
+                Subcommand.of(
+                        "accept-clock-jump",
+                        () -> new AcceptClockJump(terminal),
+                        "Let the cluster's time take a jump of the clocks that it holds back."));
+    }
+
+    private static final class AcceptClockJump extends ClusterCommand {
+        private final ConfirmOption confirmOption = new ConfirmOption();
+
+        AcceptClockJump(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        public void declare(Arguments arguments) {
+            super.declare(arguments);
+            confirmOption.declare(arguments);
+        }
+
+        @Override
+        protected void execute(Althing althing) {
+            commonOptions.confirm(
+                    "delete the messages and end the transactions that are too old by the members' clocks",
+                    confirmOption.isConfirmed());
+            long millis = althing.membership().acceptClockJump().await().toMillis();
+            commonOptions.print(
+                    millis == 0 ? "no jump is held back" : "accepted a jump of " + millis / 1000 + " s",
+                    "jump_millis",
+                    millis);
+        }
     }
 
     static final class Compact extends ClusterCommand {

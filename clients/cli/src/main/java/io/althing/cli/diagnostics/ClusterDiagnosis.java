@@ -61,6 +61,7 @@ record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isAuthOn, 
                 all.add(encryption(memberReport));
                 all.add(lag(memberReport));
                 all.add(ApplyCheck.of(memberReport));
+                all.addAll(ClusterTimeCheck.of(memberReport));
                 all.addAll(certificates(memberReport));
                 all.addAll(DiskSpaceCheck.of(memberReport, status));
                 all.addAll(backup(memberReport, status));

@@ -1,5 +1,6 @@
 package io.althing.client.admin;
 
+import io.althing.api.v1.AcceptClockJumpRequest;
 import io.althing.api.v1.MembersGrpc;
 import io.althing.api.v1.ReplaceMemberRequest;
 import io.althing.client.rpc.Answer;
@@ -12,6 +13,7 @@ import io.etcd.jetcd.api.MemberListRequest;
 import io.etcd.jetcd.api.MemberPromoteRequest;
 import io.etcd.jetcd.api.MemberRemoveRequest;
 import io.etcd.jetcd.api.MemberUpdateRequest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -101,6 +103,18 @@ public final class Membership {
                 MemberPromoteRequest.newBuilder().setID(id).build(),
                 RetryMode.WRITE,
                 answer -> all(answer.getMembersList()));
+    }
+
+    /// Lets the cluster's time take a jump of the members' clocks that it holds back. Everything that
+    /// is due by the new time happens at once. Needs the role root.
+    ///
+    /// @return the size of the jump; zero if none was held back
+    public Answer<Duration> acceptClockJump() {
+        return rpc.ask(
+                MembersGrpc.getAcceptClockJumpMethod(),
+                AcceptClockJumpRequest.getDefaultInstance(),
+                RetryMode.WRITE,
+                answer -> Duration.ofMillis(answer.getJumpMillis()));
     }
 
     /// Replaces a member, running or lost, by a new one in one change.

@@ -64,7 +64,11 @@ public final class Topic {
     /// Sends a message that is delivered at a time, at most a year from now.
     public Answer<ScheduledMessage> publishAt(Instant time, NewMessage message) {
         return publish(
-                time.toEpochMilli(), List.of(message), response -> new ScheduledMessage(time, response.getScheduled()));
+                time.toEpochMilli(),
+                List.of(message),
+                response -> new ScheduledMessage(
+                        response.getDeliverAtMillis() == 0 ? time : Instant.ofEpochMilli(response.getDeliverAtMillis()),
+                        response.getScheduled()));
     }
 
     private <T> Answer<T> publish(

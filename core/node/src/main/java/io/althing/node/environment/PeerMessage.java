@@ -44,6 +44,12 @@ public sealed interface PeerMessage {
     /// The hash of the sender's state right after the entry at `index`.
     record StateHashReport(long index, long stateHash) implements PeerMessage {}
 
+    /// The sender's clocks. Times are in milliseconds since 1970.
+    ///
+    /// @param clusterMillis the cluster's time; 0 if the sender does not know it yet
+    /// @param holdMillis how much longer the sender holds back a jump of the clocks; 0 if it does not
+    record ClockReport(boolean isLeader, long wallMillis, long clusterMillis, long holdMillis) implements PeerMessage {}
+
     /// A message of a snapshot transfer.
     sealed interface SnapshotTransfer extends PeerMessage {}
 
@@ -107,6 +113,7 @@ public sealed interface PeerMessage {
             case HealthQuery query -> false;
             case HealthReply reply -> false;
             case StateHashReport report -> false;
+            case ClockReport report -> false;
         };
     }
 }

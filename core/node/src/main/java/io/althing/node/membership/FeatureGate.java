@@ -98,6 +98,10 @@ public final class FeatureGate {
                 new ModuleRejection("limits need feature level " + FeatureLevel.BOUNDED_WORK + " and the cluster uses "
                         + membershipState.featureLevel()
                         + ": upgrade all members first, or raise their --feature-level-max");
+            case Command.AcceptClockJump _
+            when membershipState.featureLevel() < FeatureLevel.BOUNDED_WORK ->
+                new ModuleRejection("accepting a jump of the clocks needs feature level " + FeatureLevel.BOUNDED_WORK
+                        + ": upgrade all members first, or wait until the jump has lasted");
             default -> null;
         };
     }

@@ -48,7 +48,7 @@ public final class LogReplay implements AutoCloseable {
     }
 
     private List<CommandResult> apply(LogEntry logEntry, CommandBatch batch, List<Command> commands) {
-        return store.apply(logEntry.term(), logEntry.index(), batch.timeMillis(), commands, new AsMembers(batch));
+        return store.apply(logEntry.term(), logEntry.index(), batch.time(), commands, new AsMembers(batch));
     }
 
     /// Skips what the members have skipped, and goes on after the failures that they have reported.

@@ -8,7 +8,9 @@ import io.althing.node.CorruptDataException;
 import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
 import io.althing.node.environment.Environment;
+import io.althing.node.request.CommandBatch;
 import io.althing.raft.RecoveredState;
+import io.althing.raft.log.EntryKind;
 import io.althing.raft.log.LogEntry;
 import io.althing.raft.log.LogPosition;
 import io.althing.raft.log.SnapshotMetadata;
@@ -147,6 +149,18 @@ public final class StartupRecovery {
                 journal.configurations(),
                 appliedIndex,
                 window);
+    }
+
+    /// Returns the time of the last entry that has one, or 0. After a crash the store is behind the journal.
+    public static long lastTimeMillis(RecoveredState recovered, Store store) {
+        long appliedMillis = store.applied().timeMillis();
+        for (LogEntry entry : recovered.window().reversed()) {
+            if (entry.kind() == EntryKind.COMMAND) {
+                return Math.max(
+                        appliedMillis, CommandBatch.decode(entry.payload()).timeMillis());
+            }
+        }
+        return appliedMillis;
     }
 
     /// Reads entries for a peer; empty if they were compacted meanwhile. Damage found here stops

@@ -1,5 +1,6 @@
 package io.althing.node.request;
 
+import io.althing.store.module.EntryTime;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,15 +8,18 @@ import java.util.List;
 /// Commands of one member that share a log entry.
 ///
 /// Layout: version (1 byte), time, origin, incarnation, batch id (8 bytes each),
-/// count (4), then per command its length (4) and bytes.
+/// count (4), then per command its length (4) and bytes. Version 4, from feature level 2 on, is for
+/// a time that announces a step: when it is taken and its size follow at the end (8 bytes each).
 ///
-/// @param timeMillis when the leader appended it: see [ClusterClock]; 0 on its way to the leader
+/// @param time when the leader appended it: see [ClusterClock]; 0 on its way to the leader
 /// @param origin the member whose clients sent them
 /// @param incarnation drawn at random at each start of that member, so that it does not mistake
 ///     batches from before a restart for its current ones
 /// @param batchId chosen by the origin
-public record CommandBatch(long timeMillis, long origin, long incarnation, long batchId, List<ByteBuffer> commands) {
+public record CommandBatch(EntryTime time, long origin, long incarnation, long batchId, List<ByteBuffer> commands) {
     private static final byte VERSION = 3;
+    private static final byte VERSION_WITH_STEP = 4;
+    private static final int STEP_BYTES = 2 * Long.BYTES;
     private static final int HEAD_BYTES = 1 + 4 * Long.BYTES + Integer.BYTES;
     private static final int COMMAND_HEAD_BYTES = Integer.BYTES;
 
@@ -45,18 +49,36 @@ public record CommandBatch(long timeMillis, long origin, long incarnation, long 
             all.add(new byte[each.limit()]);
             each.get(0, all.getLast());
         }
-        return withTime(encode(origin, incarnation, batchId, all), timeMillis);
+        return withTime(encode(origin, incarnation, batchId, all), time);
     }
 
     /// Tells this batch from others at the same index, in other terms or clusters.
     public int check() {
-        return Long.hashCode(incarnation + batchId + timeMillis);
+        return Long.hashCode(incarnation + batchId + timeMillis());
     }
 
     /// Returns a copy of an encoded batch that has a time. The original stays as it is: the log may have it,
     /// from an earlier term.
     static byte[] withTime(byte[] payload, long millis) {
         return ByteBuffer.wrap(payload.clone()).putLong(1, millis).array();
+    }
+
+    /// As before, for a time that may announce a step.
+    static byte[] withTime(byte[] payload, EntryTime time) {
+        if (time.stepMillis() == 0) {
+            return withTime(payload, time.millis());
+        }
+        return ByteBuffer.allocate(payload.length + STEP_BYTES)
+                .put(payload)
+                .putLong(time.stepAtMillis())
+                .putLong(time.stepMillis())
+                .put(0, VERSION_WITH_STEP)
+                .putLong(1, time.millis())
+                .array();
+    }
+
+    public long timeMillis() {
+        return time.millis();
     }
 
     /// @throws IllegalArgumentException if the bytes are not exactly one batch of a known version
@@ -66,9 +88,9 @@ public record CommandBatch(long timeMillis, long origin, long incarnation, long 
             throw new IllegalArgumentException("batch ends early: " + payload.length + " bytes");
         }
         byte version = in.get();
-        if (version != VERSION) {
-            throw new IllegalArgumentException(
-                    "batch of version " + version + "; this program reads version " + VERSION);
+        if (version != VERSION && version != VERSION_WITH_STEP) {
+            throw new IllegalArgumentException("batch of version " + version + "; this program reads version " + VERSION
+                    + " or " + VERSION_WITH_STEP);
         }
         long timeMillis = in.getLong();
         long origin = in.getLong();
@@ -82,10 +104,19 @@ public record CommandBatch(long timeMillis, long origin, long incarnation, long 
         for (int i = 0; i < count; i++) {
             commands.add(slice(in));
         }
+        EntryTime time = version == VERSION ? EntryTime.of(timeMillis) : withStep(timeMillis, in);
         if (in.hasRemaining()) {
             throw new IllegalArgumentException("batch has " + in.remaining() + " bytes too many");
         }
-        return new CommandBatch(timeMillis, origin, incarnation, batchId, commands);
+        return new CommandBatch(time, origin, incarnation, batchId, commands);
+    }
+
+    private static EntryTime withStep(long timeMillis, ByteBuffer in) {
+        var time = in.remaining() < STEP_BYTES ? null : new EntryTime(timeMillis, in.getLong(), in.getLong());
+        if (time == null || time.stepMillis() <= 0) {
+            throw new IllegalArgumentException("batch lacks the step of its time");
+        }
+        return time;
     }
 
     private static ByteBuffer slice(ByteBuffer in) {

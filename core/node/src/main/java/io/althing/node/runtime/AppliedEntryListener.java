@@ -102,6 +102,13 @@ final class AppliedEntryListener implements Applier.Listener {
     }
 
     @Override
+    public void clockJumpAccepted(long term, long jumpMillisMax) {
+        if (core.leadership().term() == term) {
+            clusterClock.accept(jumpMillisMax);
+        }
+    }
+
+    @Override
     public void alarmRaised(MemberAlarm memberAlarm) {
         if (clusterMembership.isSelf(memberAlarm.memberId()) && memberAlarm.kind() == MemberAlarm.Kind.DIVERGED) {
             String reason = "the state of this member differs from that of the majority (event=state_differs in the"

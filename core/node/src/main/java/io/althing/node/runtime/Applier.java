@@ -59,6 +59,9 @@ final class Applier {
         /// A client requested another leader than that of this term.
         void leaderMoved(long term, long target);
 
+        /// An operator has accepted a jump of the clocks in this term.
+        void clockJumpAccepted(long term, long jumpMillisMax);
+
         void alarmRaised(MemberAlarm memberAlarm);
 
         void configurationApplied(long index, Configuration configuration);
@@ -185,7 +188,7 @@ final class Applier {
                 monitor.commandBegins(commands.size());
                 commands.add(SkipMarks.decode(encoded));
             }
-            results = store.apply(logEntry.term(), logEntry.index(), batch.timeMillis(), commands, monitor);
+            results = store.apply(logEntry.term(), logEntry.index(), batch.time(), commands, monitor);
         } catch (RuntimeException | Error e) {
             monitor.halts(e);
             throw e;
@@ -223,6 +226,8 @@ final class Applier {
                 long hash = store.stateHash();
                 notifications.add(() -> listener.stateChecked(logEntry.index(), hash));
             }
+            case Command.AcceptClockJump(var millis) ->
+                notifications.add(() -> listener.clockJumpAccepted(logEntry.term(), millis));
             case Command.MoveLeader(var target) ->
                 notifications.add(() -> listener.leaderMoved(logEntry.term(), target));
             case Command.RaiseAlarm(var memberAlarm) -> notifications.add(() -> listener.alarmRaised(memberAlarm));

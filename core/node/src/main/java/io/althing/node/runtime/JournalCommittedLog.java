@@ -5,6 +5,7 @@ import io.althing.journal.JournalException;
 import io.althing.node.CommittedLog;
 import io.althing.node.LeaderInfo;
 import io.althing.node.environment.Environment;
+import io.althing.node.request.ClusterClock;
 import io.althing.raft.log.LogEntry;
 import io.althing.store.Store;
 import io.althing.store.engine.Engine;
@@ -21,6 +22,7 @@ final class JournalCommittedLog implements CommittedLog {
     private final RaftLoop core;
     private final LogRetention logRetention;
     private final Supplier<Store> store;
+    private final ClusterClock clock;
 
     JournalCommittedLog(
             long clusterId,
@@ -28,13 +30,20 @@ final class JournalCommittedLog implements CommittedLog {
             Journal journal,
             RaftLoop core,
             LogRetention logRetention,
-            Supplier<Store> store) {
+            Supplier<Store> store,
+            ClusterClock clock) {
         this.clusterId = clusterId;
         this.environment = environment;
         this.journal = journal;
         this.core = core;
         this.logRetention = logRetention;
         this.store = store;
+        this.clock = clock;
+    }
+
+    @Override
+    public boolean isClockJumpHeld() {
+        return clock.status().behindMillis() > 0;
     }
 
     @Override

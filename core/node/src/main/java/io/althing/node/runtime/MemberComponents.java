@@ -9,6 +9,7 @@ import io.althing.node.environment.Environment;
 import io.althing.node.environment.PeerMessage;
 import io.althing.node.environment.SerialSchedulers;
 import io.althing.node.lease.LeaseManager;
+import io.althing.node.maintenance.ClockMonitor;
 import io.althing.node.membership.ClusterMembership;
 import io.althing.node.membership.MemberReplacements;
 import io.althing.node.recovery.DataDirectory;
@@ -24,9 +25,11 @@ import io.althing.raft.RaftEffect;
 import io.althing.raft.RaftEvent;
 import io.althing.raft.RaftInput;
 import io.althing.raft.RaftOptions;
+import io.althing.raft.RecoveredState;
 import io.althing.raft.log.LogEntry;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.Store;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.MembershipChange;
 import java.util.List;
 
@@ -41,6 +44,7 @@ final class MemberComponents {
     private final SnapshotManager snapshotManager;
     private final RemovalShutdown removalShutdown;
     private final ElectionLogger elections;
+    private final ClockMonitor clockMonitor;
     private volatile Store store;
 
     final ClusterClock clusterClock;
@@ -64,17 +68,16 @@ final class MemberComponents {
         this.environment = environment;
         this.store = store;
         this.journal = journal;
-        this.clusterClock = new ClusterClock(
-                environment.wallClock(),
-                environment.monotonicClock(),
-                store.applied().timeMillis());
         this.elections =
                 new ElectionLogger(options.name(), environment.monotonicClock(), environment.metrics().elections);
         long incarnation = environment.random().nextLong();
         var skipped = SkippedCommands.open(
                 environment.disk(), options, journal, store.applied().index());
         this.applyMonitor = newApplyMonitor();
-        Raft raft = newRaft();
+        RecoveredState recovered = StartupRecovery.recovered(journal, store);
+        Raft raft = newRaft(recovered);
+        this.clusterClock = newClusterClock(recovered, raft);
+        this.clockMonitor = new ClockMonitor(clusterClock, raft, environment.peerNetwork());
         WriteQueue writeQueue = newWriteQueue(incarnation);
         ReadIndexQueue readIndexQueue = new ReadIndexQueue(
                 incarnation >>> 1, store.applied().index(), this::requestReadIndex, environment, this::store);
@@ -115,13 +118,24 @@ final class MemberComponents {
                 member::randomId);
     }
 
-    private Raft newRaft() throws MemberStartException {
+    private ClusterClock newClusterClock(RecoveredState recovered, Raft raft) {
+        var clock = new ClusterClock(
+                options.self(),
+                environment.wallClock(),
+                environment.monotonicClock(),
+                StartupRecovery.lastTimeMillis(recovered, store),
+                () -> store.membership().featureLevel() >= FeatureLevel.BOUNDED_WORK);
+        clock.voters(raft.status().configuration().voters());
+        return clock;
+    }
+
+    private Raft newRaft(RecoveredState recovered) {
         return new Raft(
                 options.self(),
                 RaftOptions.withTimes(
                         options.electionTimeout().toNanos(), options.heartbeat().toNanos()),
                 environment.random(),
-                StartupRecovery.recovered(journal, store),
+                recovered,
                 environment.monotonicClock().nanoTime());
     }
 
@@ -197,6 +211,7 @@ final class MemberComponents {
                 memberReplacements,
                 periodicTasks.states,
                 periodicTasks.health,
+                clockMonitor,
                 environment,
                 this::sendToLeader,
                 removalShutdown);
@@ -312,6 +327,7 @@ final class MemberComponents {
         @Override
         public void configurationChanged(RaftEffect.ConfigurationChanged changed) {
             clusterMembership.configuration(changed.configuration());
+            clusterClock.voters(changed.configuration().voters());
         }
 
         @Override
@@ -323,6 +339,7 @@ final class MemberComponents {
         public void tick(long nowNanos) {
             periodicTasks.tick(nowNanos);
             applyMonitor.tick(nowNanos);
+            clockMonitor.tick(nowNanos);
         }
     }
 }

@@ -6,6 +6,7 @@ import io.althing.node.environment.HandshakeRefusal;
 import io.althing.node.environment.PeerListener;
 import io.althing.node.environment.PeerMessage;
 import io.althing.node.lease.LeaseManager;
+import io.althing.node.maintenance.ClockMonitor;
 import io.althing.node.maintenance.StateHashCheck;
 import io.althing.node.membership.ClusterMembership;
 import io.althing.node.membership.HealthQueries;
@@ -28,6 +29,7 @@ final class PeerEventHandler implements PeerListener {
     private final MemberReplacements memberReplacements;
     private final StateHashCheck states;
     private final HealthQueries health;
+    private final ClockMonitor clocks;
     private final Environment environment;
     private final WriteQueue.BatchSender batchSender;
     private final Runnable removalShutdown;
@@ -41,6 +43,7 @@ final class PeerEventHandler implements PeerListener {
             MemberReplacements memberReplacements,
             StateHashCheck states,
             HealthQueries health,
+            ClockMonitor clocks,
             Environment environment,
             WriteQueue.BatchSender batchSender,
             Runnable removalShutdown) {
@@ -51,6 +54,7 @@ final class PeerEventHandler implements PeerListener {
         this.memberReplacements = memberReplacements;
         this.states = states;
         this.health = health;
+        this.clocks = clocks;
         this.environment = environment;
         this.batchSender = batchSender;
         this.removalShutdown = removalShutdown;
@@ -76,6 +80,8 @@ final class PeerEventHandler implements PeerListener {
             case PeerMessage.HealthReply(var requestId, var view) -> core.post(() -> health.onReply(requestId, view));
             case PeerMessage.StateHashReport(var index, var hash) ->
                 core.post(() -> states.reported(from, index, hash));
+            case PeerMessage.ClockReport report ->
+                clocks.received(from, report, from.equals(core.leadership().leader()));
             case PeerMessage.SnapshotTransfer snapshotTransfer -> snapshotManager.on(from, snapshotTransfer);
         }
     }
@@ -83,6 +89,7 @@ final class PeerEventHandler implements PeerListener {
     @Override
     public void connected(MemberId peer) {
         clusterMembership.connected(peer, environment.monotonicClock().nanoTime());
+        clocks.connected(peer);
         core.post(() -> resend(peer));
     }
 

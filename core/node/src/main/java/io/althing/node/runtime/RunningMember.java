@@ -1,6 +1,7 @@
 package io.althing.node.runtime;
 
 import io.althing.journal.Journal;
+import io.althing.node.ClockStatus;
 import io.althing.node.ClusterHealth;
 import io.althing.node.CommittedLog;
 import io.althing.node.Member;
@@ -212,6 +213,11 @@ public final class RunningMember implements Member, AutoCloseable {
     }
 
     @Override
+    public ClockStatus clockStatus() {
+        return components.clusterClock.status();
+    }
+
+    @Override
     public MemberStatus status() {
         return MemberStatusFactory.of(options, core.status(), core.leadership().leaderId(), store().applied());
     }
@@ -229,7 +235,13 @@ public final class RunningMember implements Member, AutoCloseable {
     /// The committed log, for backups.
     public CommittedLog committedLog() {
         return new JournalCommittedLog(
-                options.clusterId(), environment, journal, core, components.logRetention, this::store);
+                options.clusterId(),
+                environment,
+                journal,
+                core,
+                components.logRetention,
+                this::store,
+                components.clusterClock);
     }
 
     @Override

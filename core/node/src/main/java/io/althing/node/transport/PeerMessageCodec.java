@@ -36,6 +36,10 @@ public final class PeerMessageCodec {
     private static final int HEALTH_QUERY = 33;
     private static final int HEALTH_REPLY = 34;
 
+    /// A clock report is written as the reply to a renewal with this id, which no renewal has, so
+    /// older versions ignore it. It cannot wait for a feature level: the first entry needs the time.
+    private static final long CLOCK_REPORT_ID = Long.MIN_VALUE;
+
     private PeerMessageCodec() {}
 
     public static void encode(PeerMessage message, ByteBuf out) {
@@ -65,6 +69,8 @@ public final class PeerMessageCodec {
                         .writeLong(answer.remainingMillis());
             case PeerMessage.StateHashReport(var index, var stateHash) ->
                 out.writeByte(STATE_REPORT).writeLong(index).writeLong(stateHash);
+            case PeerMessage.ClockReport(var isLeader, var wall, var cluster, var hold) ->
+                encode(new PeerMessage.KeepAliveReply(CLOCK_REPORT_ID, isLeader, List.of(wall, cluster, hold)), out);
             case PeerMessage.HealthQuery(var requestId) ->
                 out.writeByte(HEALTH_QUERY).writeLong(requestId);
             case PeerMessage.HealthReply(var requestId, var health) ->
@@ -134,7 +140,7 @@ public final class PeerMessageCodec {
             case FORWARD -> new PeerMessage.Forward(in.readLong(), in.readLong(), readBytes(in));
             case FORWARD_REFUSED -> new PeerMessage.ForwardRefused(in.readLong(), in.readLong());
             case KEEP_ALIVE -> new PeerMessage.KeepAlive(in.readLong(), readLongs(in));
-            case KEEP_ALIVE_REPLY -> new PeerMessage.KeepAliveReply(in.readLong(), in.readBoolean(), readLongs(in));
+            case KEEP_ALIVE_REPLY -> keepAliveReply(in);
             case LEASE_QUERY -> new PeerMessage.LeaseQuery(in.readLong(), in.readLong());
             case LEASE_ANSWER ->
                 new PeerMessage.LeaseQueryReply(in.readLong(), in.readBoolean(), in.readLong(), in.readLong());
@@ -154,6 +160,14 @@ public final class PeerMessageCodec {
             case STATE_REPORT -> new PeerMessage.StateHashReport(in.readLong(), in.readLong());
             default -> throw new IllegalArgumentException("unknown message kind: " + kind);
         };
+    }
+
+    private static PeerMessage keepAliveReply(ByteBuf in) {
+        var reply = new PeerMessage.KeepAliveReply(in.readLong(), in.readBoolean(), readLongs(in));
+        List<Long> values = reply.ttlSeconds();
+        return reply.requestId() == CLOCK_REPORT_ID && values.size() == 3
+                ? new PeerMessage.ClockReport(reply.isLeader(), values.get(0), values.get(1), values.get(2))
+                : reply;
     }
 
     private static SnapshotAckStatus ackStatus(ByteBuf in) {

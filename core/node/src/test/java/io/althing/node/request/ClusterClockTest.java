@@ -2,73 +2,310 @@ package io.althing.node.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.node.ClockStatus;
+import io.althing.raft.membership.MemberId;
+import io.althing.store.module.EntryTime;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterClockTest {
-    private static final long START = 1_000_000;
-    private static final long HOUR = 3_600_000;
+    private static final long START = 1_700_000_000_000L;
+    private static final long SECOND = 1_000;
+    private static final long MINUTE = 60 * SECOND;
+    private static final long DAY = 24 * 60 * MINUTE;
+    private static final long HOLD = ClusterClock.HOLD_MILLIS_MAX;
 
+    private final List<Machine> machines = new ArrayList<>();
     private long passedMillis;
-    private long wallErrorMillis;
-    private final ClusterClock clock =
-            new ClusterClock(() -> START + passedMillis + wallErrorMillis, () -> passedMillis * 1_000_000, 0);
+    private boolean mayAnnounceSteps = true;
+    private int leader;
 
-    private long stamp() {
-        return CommandBatch.decode(clock.stamp(CommandBatch.encode(1, 2, 3, List.of())))
-                .timeMillis();
+    private final class Machine {
+        final MemberId id = new MemberId(machines.size() + 1);
+        long errorMillis;
+        boolean isUp = true;
+        ClusterClock clock = create(0);
+
+        ClusterClock create(long lastMillis) {
+            return new ClusterClock(
+                    id, () -> now() + errorMillis, () -> passedMillis * 1_000_000, lastMillis, () -> mayAnnounceSteps);
+        }
+
+        void start(long lastMillis) {
+            clock = create(lastMillis);
+            clock.voters(machines.stream().map(each -> each.id).collect(Collectors.toSet()));
+        }
+    }
+
+    private long now() {
+        return START + passedMillis;
+    }
+
+    /// Starts a machine for each error of a clock; the first one leads.
+    private void start(long lastMillis, long... errorsMillis) {
+        for (long errorMillis : errorsMillis) {
+            machines.add(new Machine());
+            machines.getLast().errorMillis = errorMillis;
+        }
+        machines.forEach(each -> each.start(lastMillis));
+        exchange();
+        elect(0);
+    }
+
+    private void elect(int next) {
+        leader = next;
+        for (int i = 0; i < machines.size(); i++) {
+            machines.get(i).clock.leads(i == next);
+        }
+    }
+
+    private void exchange() {
+        for (Machine from : machines) {
+            for (Machine to : machines) {
+                if (!from.equals(to) && from.isUp) {
+                    to.clock.reported(from.id, from.clock.report(), from.equals(machines.get(leader)));
+                }
+            }
+        }
+    }
+
+    private void pass(long millis) {
+        for (long end = passedMillis + millis; passedMillis < end; ) {
+            passedMillis += SECOND;
+            exchange();
+            stamp();
+        }
+    }
+
+    private void setAll(long errorMillis) {
+        machines.forEach(each -> each.errorMillis = errorMillis);
+        exchange();
+        stamp();
+    }
+
+    private EntryTime stamp() {
+        byte[] entry = machines.get(leader).clock.stamp(CommandBatch.encode(1, 2, 3, List.of()));
+        EntryTime time = CommandBatch.decode(entry).time();
+        machines.forEach(each -> each.clock.applied(time.millis(), true));
+        return time;
+    }
+
+    private ClockStatus status(int machine) {
+        return machines.get(machine).clock.status();
+    }
+
+    private void assertTimeIsTrue() {
+        assertThat(stamp()).isEqualTo(EntryTime.of(now()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 4", "0, -4", "1, 4", "1, -4"})
+    void oneClockThatJumpsChangesNothingAlsoWhenItsMemberIsElected(int wrong, int days) {
+        start(0, 0, 0, 0);
+        pass(SECOND);
+        machines.get(wrong).errorMillis = days * DAY;
+        assertTimeIsTrue();
+        elect(1);
+        assertTimeIsTrue();
+        pass(2 * HOLD);
+
+        assertTimeIsTrue();
+        assertThat(status(wrong)).isEqualTo(new ClockStatus(now(), 0, 0, days * DAY));
+        assertThat(status(2)).isEqualTo(new ClockStatus(now(), 0, 0, 0));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 4", "0, -4", "1699999990000, 4", "1699999990000, -4"})
+    void aWrongClockOfTheFirstLeaderIsIgnored(long lastMillis, int days) {
+        start(lastMillis, days * DAY, 0, 0);
+
+        assertTimeIsTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, -4})
+    void twoClocksThatDisagreeCorrectNothing(int days) {
+        start(0, 0, 0);
+        machines.getFirst().errorMillis = days * DAY;
+        pass(2 * HOLD);
+
+        assertTimeIsTrue();
+        assertThat(status(0).ownErrorMillis()).isEqualTo(days * DAY);
+        assertThat(status(1).ownErrorMillis()).isZero();
     }
 
     @Test
-    void theFirstLeaderWritesTheTimeOfItsClock() {
-        clock.leads(true);
-        assertThat(stamp()).isEqualTo(START);
-        passedMillis = 10;
-        assertThat(clock.millis()).isEqualTo(START + 10);
-        assertThat(stamp()).isEqualTo(START + 10);
+    void twoClocksStartWithTheEarlierTime() {
+        start(0, 4 * DAY, 0);
+
+        assertTimeIsTrue();
     }
 
     @Test
-    void aLeaderWhoseClockIsAheadContinuesAndRunsFaster() {
-        wallErrorMillis = HOUR;
-        clock.applied(START, true);
-        passedMillis = 1_000;
-        assertThat(clock.millis()).isEqualTo(START + 1_000);
-        clock.leads(true);
-        assertThat(stamp()).isEqualTo(START + 1_000);
-        passedMillis = 3_000;
-        assertThat(stamp()).isEqualTo(START + 4_000);
-        passedMillis = 1_000 + 2 * HOUR;
-        assertThat(stamp()).as("the time of its clock").isEqualTo(START + 1_000 + 3 * HOUR);
+    void oneWrongClockAndOneStoppedMemberChangeNothing() {
+        start(0, 0, 0, 0);
+        machines.getLast().isUp = false;
+        machines.getFirst().errorMillis = 4 * DAY;
+        pass(2 * HOLD);
+
+        assertTimeIsTrue();
     }
 
     @Test
-    void aLeaderWhoseClockIsBehindContinuesAndRunsSlower() {
-        wallErrorMillis = -HOUR;
-        clock.applied(START, true);
-        clock.leads(true);
-        passedMillis = 2_000;
-        assertThat(stamp()).isEqualTo(START + 1_000);
-        passedMillis = 2 * HOUR;
-        assertThat(stamp()).as("the time of its clock").isEqualTo(START + HOUR);
+    void aRestartedMemberTakesTheTimeFromTheOthersBeforeItLeads() {
+        start(0, 0, 0, 0);
+        pass(2 * HOLD);
+        machines.get(1).errorMillis = 4 * DAY;
+        machines.get(1).start(START);
+        exchange();
+        elect(1);
+
+        assertTimeIsTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aJumpOfAllClocksThatEndsInTimeLeavesNoTrace(int members) {
+        start(0, new long[members]);
+        setAll(4 * DAY);
+        pass(HOLD - SECOND);
+        assertThat(stamp().millis()).isEqualTo(now());
+        assertThat(status(0)).isEqualTo(new ClockStatus(now(), 4 * DAY, SECOND, 0));
+
+        setAll(0);
+        pass(HOLD);
+        assertTimeIsTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aJumpThatLastsIsTakenAndDelaysThatBeganMeanwhileKeepTheirLength(int members) {
+        start(0, new long[members]);
+        setAll(4 * DAY);
+        pass(MINUTE);
+        long shortEnd = stamp().after(MINUTE);
+        long longEnd = stamp().after(30 * MINUTE);
+        assertThat(stamp().calendarMillis()).isEqualTo(now() + 4 * DAY);
+
+        pass(MINUTE);
+        assertThat(stamp().millis()).isEqualTo(shortEnd);
+        pass(29 * MINUTE);
+        assertThat(stamp()).isEqualTo(EntryTime.of(longEnd)).isEqualTo(EntryTime.of(now() + 4 * DAY));
     }
 
     @Test
-    void timeDoesNotGoBackWithTheClockOfTheLeader() {
-        clock.leads(true);
-        wallErrorMillis = HOUR;
-        assertThat(stamp()).isEqualTo(START + HOUR);
-        wallErrorMillis = 0;
-        assertThat(stamp()).isEqualTo(START + HOUR);
-        passedMillis = 20;
-        assertThat(stamp()).isEqualTo(START + HOUR + 10);
+    void aNewLeaderDoesNotTakeAJumpBeforeTheAnnouncedTime() {
+        start(0, 0, 0, 0);
+        setAll(4 * DAY);
+        pass(HOLD / 2);
+        long announced = stamp().stepAtMillis();
+        elect(1);
+
+        assertThat(stamp().stepAtMillis()).isGreaterThanOrEqualTo(announced);
+        assertThat(stamp().millis()).isEqualTo(now());
     }
 
     @Test
-    void afterAStopOfAllMembersTheTimeIsThatOfTheClock() {
-        clock.applied(START - HOUR, false);
-        assertThat(clock.millis()).isEqualTo(START);
-        clock.leads(true);
-        assertThat(stamp()).isEqualTo(START);
+    void aRestartedFollowerKnowsWhenTheLeaderTakesAJump() {
+        start(0, 0, 0, 0);
+        setAll(4 * DAY);
+        pass(HOLD / 2);
+        machines.get(1).start(now());
+        pass(SECOND);
+
+        assertThat(status(1)).isEqualTo(status(0));
+    }
+
+    @Test
+    void anOperatorAcceptsOnlyTheJumpThatWasShown() {
+        start(0, 0);
+        setAll(4 * DAY);
+        machines.getFirst().clock.accept(DAY);
+        assertThat(stamp().millis()).isEqualTo(now());
+
+        machines.getFirst().clock.accept(4 * DAY);
+        assertThat(stamp()).isEqualTo(EntryTime.of(now() + 4 * DAY));
+    }
+
+    @Test
+    void afterAShortStopOfAllMembersTheTimeIsThatOfTheClocks() {
+        start(START - HOLD, 0, 0, 0);
+
+        assertTimeIsTrue();
+    }
+
+    @Test
+    void aLongStopOfAllMembersIsHeldBackLikeAJump() {
+        start(START - 30 * DAY, 0, 0, 0);
+        assertThat(stamp()).isEqualTo(new EntryTime(START - 30 * DAY, START - 30 * DAY + HOLD, 30 * DAY));
+
+        pass(HOLD);
+        assertTimeIsTrue();
+    }
+
+    @Test
+    void atTheFirstFeatureLevelNoStepIsAnnounced() {
+        mayAnnounceSteps = false;
+        start(START - 30 * DAY, 0);
+        assertTimeIsTrue();
+
+        setAll(4 * DAY);
+        assertTimeIsTrue();
+    }
+
+    @Test
+    void aMemberContinuesTheTimeOfALeaderThatSendsNoReports() {
+        machines.add(new Machine());
+        machines.add(new Machine());
+        machines.getFirst().errorMillis = 4 * DAY;
+        machines.getFirst().start(START - DAY);
+        machines.getFirst().clock.applied(START, true);
+        passedMillis = MINUTE;
+        elect(0);
+
+        assertTimeIsTrue();
+    }
+
+    @Test
+    void aTimeThatIsDaysAheadKeepsItsSpeedAndConvertsTheTimesOfClients() {
+        start(START + 4 * DAY, 0, 0, 0);
+        long due = status(1).toClusterMillis(now() + 30 * MINUTE, now());
+        assertThat(status(1).behindMillis()).isEqualTo(-4 * DAY);
+        assertThat(status(1).toClusterMillis(now() + 30 * MINUTE, 0)).isEqualTo(due);
+
+        pass(30 * MINUTE);
+        assertThat(due - stamp().millis()).isEqualTo(30 * MINUTE / 100);
+    }
+
+    @Test
+    void theTimesOfClientsAreConvertedOnlyIfTheirClocksHaveJumpedToo() {
+        var held = new ClockStatus(START, 4 * DAY, HOLD, 0);
+        long jumped = START + 4 * DAY;
+
+        assertThat(held.toClusterMillis(jumped + MINUTE, jumped)).isEqualTo(START + MINUTE);
+        assertThat(held.toClusterMillis(jumped + 2 * HOLD, jumped)).isEqualTo(jumped + 2 * HOLD);
+        assertThat(held.toClusterMillis(jumped + MINUTE, START)).isEqualTo(jumped + MINUTE);
+        assertThat(held.toClusterMillis(jumped + MINUTE, 0)).isEqualTo(jumped + MINUTE);
+        assertThat(held.toClusterMillis(0, jumped)).isZero();
+
+        var ahead = new ClockStatus(START, -4 * DAY, 0, 0);
+        assertThat(ahead.toClusterMillis(START + MINUTE, START)).isEqualTo(START + MINUTE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {800, -800})
+    void aSmallDifferenceIsCorrectedGradually(long errorMillis) {
+        start(0, 0);
+        setAll(errorMillis);
+        pass(SECOND);
+        assertThat(stamp().millis()).isEqualTo(now() + Long.signum(errorMillis) * SECOND / 8);
+
+        pass(10 * SECOND);
+        assertThat(stamp().millis()).isEqualTo(now() + errorMillis);
     }
 }

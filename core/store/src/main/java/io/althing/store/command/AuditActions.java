@@ -26,6 +26,7 @@ final class AuditActions {
             case Command.ClearAlarm(var memberAlarm) ->
                 new AuditAction("alarm.clear", member(memberAlarm.memberId()), name(memberAlarm));
             case Command.MoveLeader(var target) -> new AuditAction("leader.move", "to " + member(target), "");
+            case Command.AcceptClockJump(var millis) -> new AuditAction("clock.accept", "up to " + millis + " ms", "");
             case Command.RecordAudit(var auditAction) -> auditAction;
             case Command.Put _,
                     Command.DeleteRange _,

@@ -132,7 +132,8 @@ public final class Authorizer {
                         caller,
                         asked instanceof Command.Authenticated named ? named.otherUsers() : List.of(),
                         moduleRequest);
-            case AuthChange _, Command.RecordAudit _, Command.MoveLeader _ -> checkRoot(caller);
+            case AuthChange _, Command.RecordAudit _, Command.MoveLeader _, Command.AcceptClockJump _ ->
+                checkRoot(caller);
             case Command.Compact _, Command.RaiseAlarm _, Command.ClearAlarm _, MembershipChange.Replace _ ->
                 asked instanceof Command.Authenticated ? checkRoot(caller) : null;
             // Only members propose these.

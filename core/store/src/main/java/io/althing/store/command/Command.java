@@ -29,6 +29,7 @@ public sealed interface Command
                 Command.Batch,
                 Command.RecordAudit,
                 Command.MoveLeader,
+                Command.AcceptClockJump,
                 Command.Authenticated,
                 Command.Audited,
                 AuthChange,
@@ -182,6 +183,12 @@ public sealed interface Command
     ///
     /// @param target a voter
     record MoveLeader(long target) implements Command {}
+
+    /// Changes nothing in the store: when the leader of the entry's term has applied it, the
+    /// cluster's time takes the jump that is held back. Needs feature level 2.
+    ///
+    /// @param jumpMillisMax a larger jump is not the one that the operator has seen, and stays held
+    record AcceptClockJump(long jumpMillisMax) implements Command {}
 
     /// Changes nothing: only the [Audited] around it has an effect.
     record RecordAudit(AuditAction action) implements Command {}

@@ -35,6 +35,7 @@ public final class CommandCodec {
     private static final int AUDITED = 16;
     private static final int RECORD_AUDIT = 17;
     private static final int MOVE_LEADER = 18;
+    private static final int ACCEPT_CLOCK_JUMP = 60;
     private static final int MODULE_REQUEST = 50;
     private static final int BATCH = 52;
     private static final int OTHER_USER = 53;
@@ -71,6 +72,8 @@ public final class CommandCodec {
                 commands.forEach(each -> write(out, each));
             }
             case Command.MoveLeader(var target) -> out.writeByte(MOVE_LEADER).writeVarint(target);
+            case Command.AcceptClockJump(var millis) ->
+                out.writeByte(ACCEPT_CLOCK_JUMP).writeVarint(millis);
             case Command.RecordAudit(var auditAction) -> AuditRecord.write(out.writeByte(RECORD_AUDIT), auditAction);
             case Command.Authenticated(var user, var otherUsers, var plain) -> {
                 otherUsers.forEach(other -> out.writeByte(OTHER_USER).writeText(other));
@@ -151,6 +154,7 @@ public final class CommandCodec {
             case MODULE_REQUEST -> readModuleRequest(in.readByte(), in);
             case BATCH -> readBatch(in);
             case MOVE_LEADER -> new Command.MoveLeader(in.readVarint());
+            case ACCEPT_CLOCK_JUMP -> new Command.AcceptClockJump(in.readVarint());
             case RECORD_AUDIT -> new Command.RecordAudit(AuditRecord.readAction(in));
             case RAISE_ALARM -> new Command.RaiseAlarm(CommandFields.readAlarm(in));
             case CLEAR_ALARM -> new Command.ClearAlarm(CommandFields.readAlarm(in));

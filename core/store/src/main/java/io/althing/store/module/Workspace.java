@@ -13,9 +13,29 @@ public interface Workspace extends KeyspaceView {
     int featureLevel();
 
     /// The time of this request in milliseconds since 1970, the same for all requests of a log entry:
-    /// that of the leader when it appended the entry. It never goes back, also if the next leader's
-    /// clock is behind. It is 0 only in a test that applies commands without a time.
-    long timeMillis();
+    /// the cluster's time when the leader appended the entry. It never goes back, and one wrong clock
+    /// does not change it. Compare deadlines with it; compute them with [#timeAfter]. It is 0 only
+    /// in a test that applies commands without a time.
+    default long timeMillis() {
+        return time().millis();
+    }
+
+    /// The value that [#timeMillis] will have after a delay. It differs from their sum while the
+    /// cluster holds back a jump of its clocks.
+    ///
+    /// @param delayMillis not negative
+    default long timeAfter(long delayMillis) {
+        return time().after(delayMillis);
+    }
+
+    /// The time to record for something that is shown to users, or kept until it has some age. It
+    /// is [#timeMillis] with the jump that the cluster holds back, if there is one.
+    default long calendarMillis() {
+        return time().calendarMillis();
+    }
+
+    /// The time of this log entry, from which the three methods above are derived.
+    EntryTime time();
 
     default void put(Bytes key, Bytes value) {
         put(key, value, 0);

@@ -70,6 +70,7 @@ class CommandCodecTest {
             new Command.Authenticated("", new AuthChange.Disable()),
             new Command.Authenticated("ann", List.of("bob", "eve"), new Command.ModuleRequest(2, List.of(A), true, Z)),
             new Command.MoveLeader(-5),
+            new Command.AcceptClockJump(345_600_000),
             new Command.RecordAudit(new AuditAction("leader.move", "to member 8", "")),
             new Command.Audited(
                     new RequestOrigin(1_700_000_000_000L, -7, "::1"),

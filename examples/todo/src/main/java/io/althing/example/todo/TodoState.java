@@ -49,7 +49,7 @@ final class TodoState extends TypedStateMachine<TodoState.Operation> {
     protected Done execute(Operation operation, Workspace keys) {
         switch (operation) {
             case Add(var text, long dueInMillis) ->
-                ITEMS.put(keys, keys.nextRevision(), new Item(text, keys.timeMillis() + dueInMillis, false));
+                ITEMS.put(keys, keys.nextRevision(), new Item(text, keys.timeAfter(dueInMillis), false));
             case Finish(long id) -> {
                 existing(keys, id);
                 ITEMS.delete(keys, id);

@@ -18,7 +18,6 @@ import io.althing.protocol.apollo.http.ApolloMetrics;
 import io.althing.protocol.apollo.http.ApolloRoute;
 import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.protocol.apollo.openapi.OpenApi;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -36,7 +35,8 @@ final class ApolloProtocol implements Protocol {
         boolean isEncrypted =
                 settings.get(ApolloProtocolModule.LISTEN_URLS).stream().allMatch(ListenUrl::isEncrypted);
         var authentication = context.authentication("apollo");
-        var accessKeys = new AccessKeys(context.member(), authentication, InstantSource.system());
+        var accessKeys = new AccessKeys(
+                context.member(), authentication, context.member().majorityClock());
         var notifications = new NotificationRoutes(
                 context, access, accessKeys, namespaces, settings.get(ApolloProtocolModule.NOTIFICATION_TIMEOUT));
         var sentReleases = SentReleases.of(context);

@@ -32,7 +32,7 @@ final class NacosProtocol implements Protocol {
 
     /// @param organisation whose configuration the clients use
     NacosProtocol(ProtocolContext context, String organisation) {
-        InstantSource clock = InstantSource.system();
+        InstantSource clock = context.member().majorityClock();
         this.requestBytesMax = context.options().requestBytesMax();
         var configs = new NacosConfigs(new ConfigAccess(context), SentReleases.of(context), organisation);
         var authenticator = new NacosAuthenticator(context);

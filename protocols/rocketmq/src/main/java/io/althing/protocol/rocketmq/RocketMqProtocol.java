@@ -46,10 +46,13 @@ final class RocketMqProtocol implements Protocol {
         var settings = new ServerSettings(access);
         this.sessions = new ClientSessions(access, settings);
         this.service = new RocketMqService(
-                new RocketMqAuthenticator(context.member(), context.authentication("rocketmq"), InstantSource.system()),
+                new RocketMqAuthenticator(
+                        context.member(),
+                        context.authentication("rocketmq"),
+                        context.member().majorityClock()),
                 sessions,
                 new TopicRoutes(access, createsTopics),
-                new SendRequests(access, sessions, clock),
+                new SendRequests(access, sessions, context.member()::clockStatus),
                 new ReceiveRequests(access, sessions, settings, context.responseBudget(), clock),
                 new DeliveryRequests(access, sessions, clock),
                 new PullRequests(context, access),

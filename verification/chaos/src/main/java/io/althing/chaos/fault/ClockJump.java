@@ -3,13 +3,15 @@ package io.althing.chaos.fault;
 import io.althing.chaos.cluster.MemberProcess;
 import io.althing.chaos.cluster.WallClocks;
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 
-/// The wall clock of a member jumps, and later back. This must have no effect.
-record ClockJump(MemberProcess victim, WallClocks wallClocks, long seconds) implements Fault {
+/// The wall clocks of members jump, and later back. This must have no effect.
+record ClockJump(List<MemberProcess> victims, WallClocks wallClocks, long seconds) implements Fault {
     @Override
     public String words() {
-        return "set the clock of " + victim.name() + " by " + seconds + " s";
+        return "set the clock of "
+                + String.join(", ", victims.stream().map(MemberProcess::name).toList()) + " by " + seconds + " s";
     }
 
     @Override
@@ -19,11 +21,17 @@ record ClockJump(MemberProcess victim, WallClocks wallClocks, long seconds) impl
 
     @Override
     public void begin() throws IOException {
-        wallClocks.shift(victim.number, seconds);
+        shift(seconds);
     }
 
     @Override
     public void end() throws IOException {
-        wallClocks.shift(victim.number, 0);
+        shift(0);
+    }
+
+    private void shift(long bySeconds) throws IOException {
+        for (MemberProcess victim : victims) {
+            wallClocks.shift(victim.number, bySeconds);
+        }
     }
 }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /// Creates the faults of a plan and chooses their targets, depending on the current leader.
 public final class FaultFactory {
     private static final long MILLI = 1_000_000L;
-    private static final long HOUR_SECONDS = 3_600;
+    private static final long DAY_SECONDS = 86_400;
 
     private final ChaosCluster chaosCluster;
 
@@ -64,13 +64,20 @@ public final class FaultFactory {
                     case SYNC_FAILURE -> new SyncFailure(mostlyLeader, (LoopDeviceDisk) mostlyLeader.memberDisk);
                     case POWER_LOSS -> new PowerLoss(List.of(mostlyLeader));
                     case POWER_LOSS_ALL -> new PowerLoss(chaosCluster.members());
-                    case CLOCK ->
-                        new ClockJump(
-                                mostlyLeader, chaosCluster.clocks(), random.nextLong(-HOUR_SECONDS, HOUR_SECONDS));
+                    case CLOCK -> clockJump(mostlyLeader, random);
                     case ROLLING_RESTART -> new OrderlyRestart(chaosCluster);
                     case HANDOVER -> new LeadershipTransferFault(leader, follower);
                     case REPLACE -> new MemberReplacement(chaosCluster, any);
                 });
+    }
+
+    /// The jump is longer than the retention of messages.
+    private Fault clockJump(MemberProcess victim, RandomGenerator random) {
+        long seconds = random.nextLong(4 * DAY_SECONDS, 10 * DAY_SECONDS);
+        return new ClockJump(
+                random.nextInt(4) == 0 ? chaosCluster.members() : List.of(victim),
+                chaosCluster.clocks(),
+                random.nextBoolean() ? seconds : -seconds);
     }
 
     private static MemberProcess any(List<MemberProcess> memberProcesses, RandomGenerator random) {

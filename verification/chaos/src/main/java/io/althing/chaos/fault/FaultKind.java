@@ -23,7 +23,7 @@ public enum FaultKind {
     SYNC_FAILURE("syncs of a member's disk fail", Needs.DISK),
     POWER_LOSS("a member loses what it has not synced", Needs.DISK),
     POWER_LOSS_ALL("all members lose what they have not synced, at once", Needs.DISK),
-    CLOCK("a member's wall clock jumps", Needs.CLOCK),
+    CLOCK("the wall clock of a member, or of all, jumps by days", Needs.CLOCK),
     ROLLING_RESTART("all members are restarted, one after the other"),
     HANDOVER("leadership is transferred"),
     REPLACE("a member is removed and replaced by a new one");

@@ -38,6 +38,7 @@ public final class TopicLoad implements ClientLoad {
     private final AtomicLong unknown = new AtomicLong();
     private final AtomicLong again = new AtomicLong();
     private long firstNumber;
+    private @Nullable UnexpiredData unexpired;
 
     public TopicLoad(ChaosCluster chaosCluster, AvailabilityProbe availabilityProbe, long seed) {
         this.availabilityProbe = availabilityProbe;
@@ -53,6 +54,7 @@ public final class TopicLoad implements ClientLoad {
     public void start() {
         availabilityProbe.start();
         Polling.await("the topic is created", LIMIT, this::isSetUp);
+        unexpired = UnexpiredData.create(althing, "unexpired");
         consumers.start();
         producers.start();
     }
@@ -71,6 +73,7 @@ public final class TopicLoad implements ClientLoad {
 
     @Override
     public void resume() {
+        unexpired = UnexpiredData.create(althing, "unexpired");
         availabilityProbe.start();
         producers.start();
     }
@@ -88,6 +91,11 @@ public final class TopicLoad implements ClientLoad {
         // The history names what is missing after the limit.
         Polling.isTrueWithin(LIMIT, () -> history(Set.of()).isComplete() && isNothingLeft());
         MessageHistory messageHistory = history(keys());
+        AssertionError early = unexpired == null ? null : unexpired.check();
+        unexpired = null;
+        if (early != null) {
+            throw early;
+        }
         for (PublishedMessage message : messageHistory.sent().values()) {
             (message.isAcknowledged() ? acknowledged : unknown).incrementAndGet();
         }

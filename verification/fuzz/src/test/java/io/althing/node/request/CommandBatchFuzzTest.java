@@ -27,7 +27,7 @@ class CommandBatchFuzzTest {
         List<byte[]> commands =
                 batch.commands().stream().map(CommandBatchFuzzTest::bytes).toList();
         byte[] written = CommandBatch.encode(batch.origin(), batch.incarnation(), batch.batchId(), commands);
-        assertThat(CommandBatch.withTime(written, batch.timeMillis())).isEqualTo(input);
+        assertThat(CommandBatch.withTime(written, batch.time())).isEqualTo(input);
     }
 
     private static byte[] bytes(ByteBuffer buffer) {

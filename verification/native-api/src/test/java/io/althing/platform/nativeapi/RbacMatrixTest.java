@@ -376,6 +376,7 @@ class RbacMatrixTest {
                                 .addPeerURLs("http://127.0.0.1:2")
                                 .build()));
         rules.put("etcdserverpb.Cluster/MemberRemove", new Rule(Needs.ROOT, nothing));
+        rules.put("althing.v1.Members/AcceptClockJump", new Rule(Needs.ROOT, nothing));
         rules.put("althing.v1.Members/Replace", new Rule(Needs.ROOT, nothing));
         nativeRules(rules);
         rules.put("etcdserverpb.Cluster/MemberPromote", new Rule(Needs.ROOT, nothing));

@@ -110,6 +110,7 @@ public final class FaultInjector {
                 cluster.leader().map(networkPartitions::isolate).orElse(false);
             case CLOG -> clog(victim, cluster.member((int) (amount % 8) + 1), amount / 8);
             case HEAL -> heal();
+            case CLOCK_JUMP -> ClockFaults.jump(cluster, victim, amount, this::say);
             case FAILED_SYNC ->
                 whileUp(victim, () -> {
                     say("makes the next sync of " + name + " fail");

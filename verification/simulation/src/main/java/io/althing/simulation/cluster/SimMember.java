@@ -63,6 +63,9 @@ public final class SimMember {
     private boolean isLeaving;
     private long wallErrorMillis;
 
+    /// What a fault has added to the wall clock.
+    long wallJumpMillis;
+
     /// Why this machine is not usable any more, or null. A cluster survives the loss of a minority.
     private @Nullable String outOfOrder;
 
@@ -231,7 +234,7 @@ public final class SimMember {
 
     /// The time since 1970 by the clock of this machine.
     public long wallMillis() {
-        return scheduler.nowMillis() + wallErrorMillis;
+        return scheduler.nowMillis() + wallErrorMillis + wallJumpMillis;
     }
 
     /// Ends the process in the middle of any task.

@@ -265,6 +265,10 @@ public final class SimNetwork {
                 return;
             }
             Socket target = connection.target;
+            if (message instanceof PeerMessage.ClockReport) {
+                report(target, message);
+                return;
+            }
             if (target == null || target.simProcess.isOver()) {
                 lost++;
                 scheduler.after(1, () -> reset(connection));
@@ -286,6 +290,15 @@ public final class SimNetwork {
                 long lateNanos = random.nextBoolean() ? 0 : random.nextLong(LATE_NANOS);
                 ByteBuf again = bytes.copy();
                 scheduler.after(lateNanos, () -> transmit(connection, target, again, true, 20));
+            }
+        }
+
+        /// Clock reports draw no random numbers, so that they do not shift the events of committed scripts.
+        private void report(@Nullable Socket target, PeerMessage message) {
+            if (target != null) {
+                long atNanos = faults.startNanos(self, target.self) + conditions.latencyNanos();
+                ByteBuf bytes = FrameCodec.encode(message, Unpooled.buffer(64));
+                scheduler.after(atNanos - scheduler.nowNanos(), () -> receive(frameReader, bytes, target));
             }
         }
 

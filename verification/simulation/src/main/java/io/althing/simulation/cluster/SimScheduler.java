@@ -51,8 +51,12 @@ public final class SimScheduler {
 
     /// By how much the wall clock of a member is ahead in one run of its process.
     long wallErrorMillis(long member, int run) {
-        long max = WALL_ERRORS_MILLIS[randomness.of("wall clocks", 0).nextInt(WALL_ERRORS_MILLIS.length)];
-        return randomness.of("wall clocks of " + member, run).nextLong(max);
+        return randomness.of("wall clocks of " + member, run).nextLong(wallErrorMillisMax());
+    }
+
+    /// By how much a wall clock that no fault has set can be ahead.
+    public long wallErrorMillisMax() {
+        return WALL_ERRORS_MILLIS[randomness.of("wall clocks", 0).nextInt(WALL_ERRORS_MILLIS.length)];
     }
 
     public Randomness randomness() {

@@ -98,6 +98,28 @@ final class FaultGenerator {
         if (random.nextInt(4) == 0) {
             slowLeases();
         }
+        if (random.nextInt(3) == 0) {
+            clockJumps();
+        }
+    }
+
+    /// Lets wall clocks jump by up to ten days, half of them back again. The first may be wrong from the
+    /// start, and some jumps hit all members at once.
+    private void clockJumps() {
+        long atNanos = random.nextBoolean() ? 0 : random.nextLong(simConditions.safetyNanos());
+        while (atNanos < simConditions.safetyNanos()) {
+            long hours = random.nextLong(24, 240);
+            long endNanos = random.nextBoolean() ? atNanos + drawWait(3_000 * MILLI) + 1 : 0;
+            boolean isForAll = random.nextInt(4) == 0;
+            int first = isForAll ? 1 : random.nextInt(simConditions.members() + 1);
+            for (int member = first; member <= (isForAll ? simConditions.members() : first); member++) {
+                scheduledFaults.add(new ScheduledFault(atNanos, SimFaultKind.CLOCK_JUMP, member, hours));
+                if (endNanos != 0 && endNanos < simConditions.safetyNanos()) {
+                    scheduledFaults.add(new ScheduledFault(endNanos, SimFaultKind.CLOCK_JUMP, member, 0));
+                }
+            }
+            atNanos += drawWait(5_000 * MILLI) + 1;
+        }
     }
 
     private List<SimFaultKind> repertoire() {
@@ -109,6 +131,7 @@ final class FaultGenerator {
                     || simFaultKind == SimFaultKind.HEAL
                     || simFaultKind == SimFaultKind.WIPE_ON_ACKNOWLEDGEMENT
                     || simFaultKind == SimFaultKind.SLOW_LEASES
+                    || simFaultKind == SimFaultKind.CLOCK_JUMP
                     || (simFaultKind.isDamage() ? !hasDamage : hasDamage && simFaultKind == SimFaultKind.RECONFIGURE);
             if (!isExcluded && random.nextBoolean()) {
                 drawn.add(simFaultKind);

@@ -67,7 +67,10 @@ public enum SimFaultKind {
     /// too.
     TRANSFER,
     /// Demotes the target member to a learner or removes it; or restores all members.
-    RECONFIGURE;
+    RECONFIGURE,
+    /// Sets the wall clock of a machine so many hours ahead, or behind if the amount is odd, also for
+    /// later runs of its process. The amount 0 sets it right again.
+    CLOCK_JUMP;
 
     private static final Set<SimFaultKind> DAMAGE =
             EnumSet.of(WIPE, WIPE_ON_ACKNOWLEDGEMENT, BIT_FLIP, READ_ERROR, LOSE_FILE, MISDIRECTED_WRITE);

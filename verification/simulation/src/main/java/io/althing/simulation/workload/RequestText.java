@@ -42,6 +42,7 @@ final class RequestText {
             case Command.Batch(var commands) ->
                 commands.stream().map(each -> of(each, null)).collect(Collectors.joining(" and ", "all of ", ""));
             case Command.Authenticated(var user, var _, var plain) -> "as " + user + ", " + of(plain, null);
+            case Command.AcceptClockJump(var millis) -> "accept a jump of the clocks by " + millis + " ms";
             case Command.MoveLeader(var target) -> "move leadership to " + target;
             case Command.RecordAudit recordAudit -> recordAudit.toString();
             case Command.Audited audited -> of(audited.command(), null) + ", with an audit record";

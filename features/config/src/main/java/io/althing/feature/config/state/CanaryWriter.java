@@ -46,7 +46,7 @@ final class CanaryWriter {
                 current.release(),
                 start.rule(),
                 start.haltAfterFailures(),
-                afterMillis == 0 ? 0 : note.millis() + afterMillis,
+                afterMillis == 0 ? 0 : keys.timeAfter(afterMillis),
                 "");
         CURRENT.put(keys, id, current.with(canary));
     }

@@ -36,7 +36,8 @@ final class ClientReportWriter {
             deleteOldest(REPORT_ADDRESSES.where(id, client.ip()), CLIENTS_AT_ADDRESS_MAX);
             deleteOldest(REPORT_ADDRESSES.where(id), CLIENTS_MAX);
         }
-        var stored = new ClientReport(client, report.release(), report.status(), report.message(), keys.timeMillis());
+        var stored =
+                new ClientReport(client, report.release(), report.status(), report.message(), keys.calendarMillis());
         REPORTS.put(keys, new ReportKey(id, client.id()), stored, report.lease());
     }
 

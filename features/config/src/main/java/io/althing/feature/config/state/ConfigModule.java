@@ -33,7 +33,7 @@ public final class ConfigModule extends TypedStateMachine<ConfigRequest> {
         if (earlier != 0) {
             return new ConfigChanged(earlier);
         }
-        var writer = new ConfigWriter(keys, new ChangeNote(request.user(), keys.timeMillis(), request.reason()));
+        var writer = new ConfigWriter(keys, new ChangeNote(request.user(), keys.calendarMillis(), request.reason()));
         request.operations().forEach(writer::execute);
         AppliedRequests.add(keys, request.number());
         return new ConfigChanged(keys.revision());

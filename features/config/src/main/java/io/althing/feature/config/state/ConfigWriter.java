@@ -26,11 +26,9 @@ final class ConfigWriter {
     private final ReleaseWriter releases;
     private final DraftWriter drafts;
     private final CanaryWriter canaries;
-    private final ChangeNote note;
 
     ConfigWriter(Workspace keys, ChangeNote note) {
         this.keys = keys;
-        this.note = note;
         this.reader = new ConfigReader(keys);
         this.releases = new ReleaseWriter(keys, note);
         this.drafts = new DraftWriter(keys, releases, note);
@@ -82,7 +80,7 @@ final class ConfigWriter {
     /// The timers are indexes, so each ends with the change of its draft or canary.
     private void runDue() {
         var allDue = Stream.of(DUE_DRAFTS, DUE_CANARIES)
-                .flatMap(timers -> timers.all().through(note.millis()).keys(keys, DUE_MAX).stream())
+                .flatMap(timers -> timers.all().through(keys.timeMillis()).keys(keys, DUE_MAX).stream())
                 .sorted(Comparator.comparingLong(Due::dueMillis))
                 .limit(DUE_MAX)
                 .toList();

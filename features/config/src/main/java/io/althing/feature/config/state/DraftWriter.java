@@ -88,7 +88,7 @@ final class DraftWriter {
         var draft = draft(release.namespace(), release.draft());
         var schedule = new ScheduledRelease(release.atMillis(), release.checkedSettings(), note);
         check(draft, schedule);
-        if (release.atMillis() <= note.millis()) {
+        if (release.atMillis() <= keys.timeMillis()) {
             release(draft, note);
         } else {
             put(draft.withSchedule(schedule, ""));

@@ -95,7 +95,7 @@ public final class MessagingAccess implements AutoCloseable {
     /// Refuses messages for a time too far ahead. Also refuses new messages before they exhaust the quota of
     /// the cluster, whose alarm would refuse keys, leases and consumers, too. [#send] calls it.
     public void admit(MessagingRequest request) {
-        request.checkDelays(clock.millis());
+        request.checkDelays(Math.max(clock.millis(), member.majorityClock().millis()));
         long quotaBytes = context.options().quotaBytes();
         long usedBytes = member.store().liveBytes();
         if (quotaBytes > 0

@@ -1,5 +1,6 @@
 package io.althing.feature.messaging.state;
 
+import io.althing.store.module.Workspace;
 import java.time.Duration;
 
 /// Ends of the delays that clients ask for. They can ask for any: without a limit the end can be
@@ -14,7 +15,12 @@ final class Delays {
 
     private Delays() {}
 
-    static long end(long nowMillis, long delayMillis, long delayMillisMax) {
-        return nowMillis + Math.clamp(delayMillis, 0, delayMillisMax);
+    /// Returns the end of a delay that begins now.
+    static long end(Workspace keys, long delayMillis, long delayMillisMax) {
+        return keys.timeAfter(Math.clamp(delayMillis, 0, delayMillisMax));
+    }
+
+    static long end(long startMillis, long delayMillis, long delayMillisMax) {
+        return startMillis + Math.clamp(delayMillis, 0, delayMillisMax);
     }
 }

@@ -51,7 +51,7 @@ final class DeliveryWriter {
     List<Boolean> reject(List<Handle> handles, long delayMillis) {
         return remove(handles, entry -> {
             long delay = delayMillis < 0 ? dispatcher.group.delayMillis(entry.attempt()) : delayMillis;
-            fail(entry, delay == 0 ? 0 : Delays.end(keys.timeMillis(), delay, Delays.RETRY_MAX));
+            fail(entry, delay == 0 ? 0 : Delays.end(keys, delay, Delays.RETRY_MAX));
         });
     }
 
@@ -150,7 +150,7 @@ final class DeliveryWriter {
                             + " acknowledged");
         }
         save(delivery);
-        long expiresMillis = Delays.end(keys.timeMillis(), expiresAfterMillis, Delays.ANSWER_MAX);
+        long expiresMillis = Delays.end(keys, expiresAfterMillis, Delays.ANSWER_MAX);
         dispatcher.save(id, new StoredDelivery(expiresMillis, List.of(entry)), stored.lease());
         return new Handle(id, handle.position(), expiresMillis);
     }

@@ -139,7 +139,7 @@ final class Dispatcher {
             return null;
         }
         bytesLeft -= taken.bytes();
-        long expiresMillis = Delays.end(keys.timeMillis(), demand.expiresAfterMillis(), Delays.ANSWER_MAX);
+        long expiresMillis = Delays.end(keys, demand.expiresAfterMillis(), Delays.ANSWER_MAX);
         save(id, new StoredDelivery(expiresMillis, taken.entries()), demand.deliveryLease());
         return new Delivery(id, expiresMillis, taken.messages());
     }

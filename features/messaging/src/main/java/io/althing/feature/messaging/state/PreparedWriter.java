@@ -37,10 +37,10 @@ final class PreparedWriter {
             }
             throw MessagingRefusal.exists(prepare.id());
         }
-        long checkMillis = Delays.end(keys.timeMillis(), prepare.checkAfterMillis(), Delays.ANSWER_MAX);
+        long checkMillis = Delays.end(keys, prepare.checkAfterMillis(), Delays.ANSWER_MAX);
         PREPARED.put(
                 keys, prepare.id(), new Open(prepare.topic(), prepare.sender(), prepare.message(), 0, checkMillis));
-        new DueTask.ForgetPrepared(prepare.id()).runAt(keys.timeMillis() + KEPT_MILLIS, keys);
+        new DueTask.ForgetPrepared(prepare.id()).runAt(keys.timeAfter(KEPT_MILLIS), keys);
     }
 
     /// Returns the message that has to be delivered now; null for none.
@@ -69,7 +69,7 @@ final class PreparedWriter {
         if (!(PREPARED.get(keys, id) instanceof Open open) || open.checks() != checks) {
             throw decided(id);
         }
-        long checkMillis = keys.timeMillis() + CHECK_MILLIS;
+        long checkMillis = keys.timeAfter(CHECK_MILLIS);
         PREPARED.put(
                 keys,
                 id,

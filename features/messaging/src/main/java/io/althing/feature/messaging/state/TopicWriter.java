@@ -164,9 +164,9 @@ final class TopicWriter {
             return false;
         }
         if (known == null) {
-            new DueTask.ForgetProducer(producer).runAt(keys.timeMillis() + PRODUCER_MILLIS, keys);
+            new DueTask.ForgetProducer(producer).runAt(keys.timeAfter(PRODUCER_MILLIS), keys);
         }
-        PRODUCERS.put(keys, producer, window.with(sequence, keys.timeMillis()));
+        PRODUCERS.put(keys, producer, window.with(sequence, keys.calendarMillis()));
         return true;
     }
 

@@ -27,7 +27,7 @@ public record RegistryMetrics(Member member) implements MetricsSource {
     }
 
     private void writeMetrics(PrometheusText out, List<Datacenter> datacenters) {
-        long now = System.currentTimeMillis();
+        long now = member.clusterClock().millis();
         out.gauge(
                 "althing_datacenter_age_seconds",
                 "Time since the copy of another data centre's services was last known to equal its source.");

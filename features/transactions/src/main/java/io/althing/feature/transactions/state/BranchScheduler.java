@@ -45,7 +45,7 @@ final class BranchScheduler {
         }
         if (transaction.open == 0) {
             transaction.state = isForward ? TransactionState.COMMITTED : TransactionState.ROLLED_BACK;
-            transaction.endedMillis = Math.max(1, log.nowMillis());
+            transaction.endedMillis = Math.max(1, log.calendarMillis());
             transaction.next = 0;
         }
         log.save(transaction);

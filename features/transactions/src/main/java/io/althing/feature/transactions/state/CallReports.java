@@ -61,7 +61,7 @@ final class CallReports {
             case FAILED -> {
                 transaction.checks++;
                 transaction.checkMillis =
-                        log.nowMillis() + transaction.stored().retry().delayMillis(transaction.checks);
+                        log.timeAfter(transaction.stored().retry().delayMillis(transaction.checks));
                 transaction.reason = outcome.answer();
                 log.save(transaction);
             }
@@ -90,7 +90,7 @@ final class CallReports {
         }
         branch.failures++;
         var retry = transaction.stored().retry();
-        branch.dueMillis = log.nowMillis() + retry.delayMillis(branch.failures);
+        branch.dueMillis = log.timeAfter(retry.delayMillis(branch.failures));
         log.save(transaction, branch);
         if (isStep && retry.forwardAttempts() != 0 && branch.failures >= retry.forwardAttempts()) {
             String failure = "step " + branch.name + " has failed " + branch.failures + " times";

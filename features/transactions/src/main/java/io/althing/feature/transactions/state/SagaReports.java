@@ -54,7 +54,7 @@ final class SagaReports {
         transaction.next = 0;
         branch.stage = isForward ? Stage.FORWARD : Stage.BACKWARD;
         branch.failures = 0;
-        branch.dueMillis = log.nowMillis() + transaction.stored().retry().firstDelayMillis();
+        branch.dueMillis = log.timeAfter(transaction.stored().retry().firstDelayMillis());
     }
 
     /// An application can continue or compensate a saga that has ended. Calls never begin again: after

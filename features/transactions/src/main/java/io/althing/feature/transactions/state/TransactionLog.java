@@ -24,6 +24,16 @@ final class TransactionLog {
         return keys.timeMillis();
     }
 
+    /// See [Workspace#timeAfter].
+    long timeAfter(long delayMillis) {
+        return keys.timeAfter(delayMillis);
+    }
+
+    /// See [Workspace#calendarMillis].
+    long calendarMillis() {
+        return keys.calendarMillis();
+    }
+
     /// The due time of what is due at once.
     long atOnce() {
         return Math.max(1, nowMillis() - CLOCK_DIFFERENCE_MILLIS);

@@ -83,14 +83,14 @@ final class TransactionWriter {
             }
             return;
         }
-        long deadline = begin.timeoutMillis() == 0 ? 0 : log.nowMillis() + begin.timeoutMillis();
+        long deadline = begin.timeoutMillis() == 0 ? 0 : log.timeAfter(begin.timeoutMillis());
         var transaction = new TransactionEntry(new Transaction(
                 begin.transaction(),
                 begin.kind(),
                 TransactionState.ACTIVE,
                 begin.application(),
                 user,
-                log.nowMillis(),
+                deadline == 0 ? log.calendarMillis() : deadline - begin.timeoutMillis(),
                 deadline,
                 begin.retry(),
                 begin.check(),

@@ -6,6 +6,7 @@ import io.althing.feature.zookeeper.state.TreeTables.NodeKey;
 import io.althing.platform.state.Empty;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
+import io.althing.store.module.EntryTime;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,7 @@ final class TreeWriter {
     private final Workspace keys;
     private final ZnodeTree tree;
     private final Quotas quotas;
-    private final long timeMillis;
+    private final EntryTime time;
     private final long zxid;
     private final List<TreeEvent> events = new ArrayList<>(1);
     private boolean hasChanges;
@@ -46,7 +47,7 @@ final class TreeWriter {
         this.keys = keys;
         this.tree = new ZnodeTree(keys);
         this.quotas = new Quotas(keys, tree);
-        this.timeMillis = keys.timeMillis();
+        this.time = keys.time();
         this.zxid = tree.zxidOffset() + keys.nextRevision();
     }
 
@@ -113,7 +114,8 @@ final class TreeWriter {
         validPath(path);
         require(tree.node(path) == null, ZooKeeperError.NODE_EXISTS);
         require(parent.kind() != NodeKind.EPHEMERAL, ZooKeeperError.NO_CHILDREN_FOR_EPHEMERALS);
-        var node = NodeRecord.created(zxid, timeMillis, create, acl, session);
+        var node = NodeRecord.created(
+                zxid, changeMillis(create.kind() == NodeKind.TTL ? create.ttlMillis() : 0), create, acl, session);
         quotas.check(path, node.dataLength(), 1);
 
         var childCounts = new ChildCounts(0, 0, zxid);
@@ -167,7 +169,7 @@ final class TreeWriter {
         quotas.check(path, addedBytes, 0);
         int version = nextVersion(node.content().version(), setData.version());
 
-        var changed = node.withContent(Content.of(zxid, timeMillis, version, data));
+        var changed = node.withContent(Content.of(zxid, changeMillis(node.ttlMillis()), version, data));
         var childCounts = tree.childCounts(path, node);
         putWithData(path, changed, data);
         schedule(path, dueMillis(node, childCounts), dueMillis(changed, childCounts));
@@ -208,7 +210,7 @@ final class TreeWriter {
     List<String> deleteDue() {
         var deleted = new ArrayList<String>();
         int characters = 0;
-        for (String path : tree.dueNodes(timeMillis, DUE_NODES_MAX)) {
+        for (String path : tree.dueNodes(time.millis(), DUE_NODES_MAX)) {
             if (characters >= DUE_CHARACTERS_MAX) {
                 break;
             }
@@ -408,5 +410,10 @@ final class TreeWriter {
         ZooKeeperError error() {
             return error;
         }
+    }
+
+    /// Returns the time to record for a change. The TTL of a node, if it has one, is counted from it.
+    private long changeMillis(long ttlMillis) {
+        return ttlMillis > 0 ? time.after(ttlMillis) - ttlMillis : time.calendarMillis();
     }
 }

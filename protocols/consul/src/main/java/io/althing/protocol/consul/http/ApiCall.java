@@ -176,7 +176,8 @@ public final class ApiCall {
 
     private void addAge(HttpHeaders headers) {
         StoreView store = environment.member().store();
-        long ageMillis = registry.ageMillis(store, System.currentTimeMillis());
+        long ageMillis =
+                registry.ageMillis(store, environment.member().clusterClock().millis());
         boolean hasSource = registry.isCopy()
                 ? ageMillis <= CONFIRMED_MILLIS_MAX
                 : environment.member().status().leaderId() != 0;

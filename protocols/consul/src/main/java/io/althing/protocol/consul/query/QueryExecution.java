@@ -42,7 +42,8 @@ final class QueryExecution {
             result.add("DNS", QueryJson.dns(query));
             result.addProperty("Datacenter", datacenter);
             result.addProperty("Failovers", found.failovers());
-            long ageMillis = registry.ageMillis(store, System.currentTimeMillis());
+            long ageMillis = registry.ageMillis(
+                    store, call.environment().member().clusterClock().millis());
             call.respond(call.json(result).with("X-Consul-LastContact", Long.toString(ageMillis)));
         });
     }

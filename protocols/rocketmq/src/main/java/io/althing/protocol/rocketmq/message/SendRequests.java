@@ -18,6 +18,7 @@ import io.althing.feature.messaging.state.MessagingOperation.Publish;
 import io.althing.feature.messaging.state.MessagingResponse.Published;
 import io.althing.feature.messaging.state.MessagingResponse.Result;
 import io.althing.feature.messaging.state.model.Message;
+import io.althing.node.ClockStatus;
 import io.althing.protocol.rocketmq.client.ClientCall;
 import io.althing.protocol.rocketmq.client.ClientSessions;
 import io.althing.protocol.rocketmq.wire.MessageCodec;
@@ -26,9 +27,9 @@ import io.althing.protocol.rocketmq.wire.ResourceNames;
 import io.althing.protocol.rocketmq.wire.StatusException;
 import io.althing.protocol.rocketmq.wire.Statuses;
 import io.althing.protocol.rocketmq.wire.WireTimes;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /// What producers do: send messages, decide about transactional ones, and recall delayed ones.
 public final class SendRequests {
@@ -37,9 +38,9 @@ public final class SendRequests {
 
     private final MessagingAccess access;
     private final ClientSessions sessions;
-    private final InstantSource clock;
+    private final Supplier<ClockStatus> clock;
 
-    public SendRequests(MessagingAccess access, ClientSessions sessions, InstantSource clock) {
+    public SendRequests(MessagingAccess access, ClientSessions sessions, Supplier<ClockStatus> clock) {
         this.access = access;
         this.sessions = sessions;
         this.clock = clock;
@@ -70,8 +71,10 @@ public final class SendRequests {
                     : CHECK_AFTER_MILLIS;
             return new Prepare(message.id(), topic, message, Math.max(1, checkAfterMillis), client.clientId());
         }
-        long deliverAtMillis = MessageCodec.deliveryMillis(system);
-        if (deliverAtMillis < 0 || deliverAtMillis > clock.millis() + Publish.DELAY_MILLIS_MAX) {
+        ClockStatus now = clock.get();
+        long deliverAtMillis = now.toClusterMillis(MessageCodec.deliveryMillis(system), message.bornMillis());
+        if (deliverAtMillis < 0
+                || deliverAtMillis > Math.max(now.clusterMillis(), now.majorityMillis()) + Publish.DELAY_MILLIS_MAX) {
             throw new StatusException(Code.ILLEGAL_DELIVERY_TIME, "a message can be delivered within a year");
         }
         return new Publish(topic, List.of(message), "", 0, deliverAtMillis);

@@ -29,6 +29,7 @@ import io.althing.feature.config.service.ConfigAccess;
 import io.althing.feature.config.state.ConfigOperation;
 import io.althing.feature.config.state.ConfigPermission;
 import io.althing.feature.config.state.model.ConfigClient;
+import io.althing.node.ClockStatus;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.grpc.GrpcErrors;
@@ -44,6 +45,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// althing.v1.Configs.
 public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements AutoCloseable {
@@ -51,10 +53,12 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
     private static final String CANARY = "canary";
 
     private final ConfigAccess access;
+    private final Supplier<ClockStatus> clock;
     private final Set<ConfigWatch> watches = ConcurrentHashMap.newKeySet();
     private final ScheduledFuture<?> ticks;
 
     public ConfigsService(ProtocolContext context, ConfigAccess access) {
+        this.clock = context.member()::clockStatus;
         this.access = access;
         this.ticks = context.timers()
                 .scheduleAtFixedRate(
@@ -282,7 +286,7 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
                         new ConfigOperation.ReleaseDraft(
                                 ConfigMessages.namespace(request.getNamespace()),
                                 request.getDraft(),
-                                request.getAtMillis(),
+                                clock.get().toClusterMillis(request.getAtMillis(), 0),
                                 0)));
     }
 

@@ -40,7 +40,7 @@ final class CommitCall {
     private CommitCall() {}
 
     static CompletableFuture<CommitResponse> send(
-            Member member, MessagingAccess access, Caller caller, CommitRequest request, long nowMillis) {
+            Member member, MessagingAccess access, Caller caller, CommitRequest request) {
         var commands = new ArrayList<Command>();
         if (request.getKeysCount() > 0) {
             commands.add(keys(request.getKeysList()));
@@ -50,7 +50,7 @@ final class CommitCall {
         }
         if (request.getMessagesCount() > 0) {
             var messages = request.getMessagesList().stream()
-                    .map(each -> MessagingMessages.publish(each, nowMillis))
+                    .map(each -> MessagingMessages.publish(each, member.clockStatus()))
                     .toArray(MessagingOperation[]::new);
             var publish = MessagingRequest.of(messages);
             commands.add(MessagingModule.MACHINE.command(publish));

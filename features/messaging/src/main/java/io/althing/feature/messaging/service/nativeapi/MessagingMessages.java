@@ -14,6 +14,7 @@ import io.althing.feature.messaging.state.model.Position;
 import io.althing.feature.messaging.state.model.StoredMessage;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.node.ClockStatus;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.grpc.RequiredField;
 import java.util.List;
@@ -85,7 +86,10 @@ final class MessagingMessages {
         return orDefault(wire, ifZero);
     }
 
-    static MessagingOperation.Publish publish(PublishRequest request, long nowMillis) {
+    static MessagingOperation.Publish publish(PublishRequest request, ClockStatus clock) {
+        long nowMillis = clock.majorityMillis();
+        long sentMillis =
+                request.getMessagesCount() == 0 ? 0 : request.getMessages(0).getBornMillis();
         return new MessagingOperation.Publish(
                 request.getTopic(),
                 request.getMessagesList().stream()
@@ -93,7 +97,7 @@ final class MessagingMessages {
                         .toList(),
                 request.getProducer(),
                 request.getSequence(),
-                request.getDeliverAtMillis());
+                clock.toClusterMillis(request.getDeliverAtMillis(), sentMillis));
     }
 
     private static Message message(TopicMessage message, long nowMillis) {

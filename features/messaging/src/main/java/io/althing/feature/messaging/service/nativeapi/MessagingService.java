@@ -154,18 +154,21 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
     @Override
     public void publish(PublishRequest request, StreamObserver<PublishResponse> call) {
         respond(call, caller -> {
-            var publish = MessagingMessages.publish(request, System.currentTimeMillis());
-            return access.send(caller, Published.class, publish).thenApply(this::response);
+            var publish = MessagingMessages.publish(request, context.member().clockStatus());
+            long movedMillis =
+                    publish.deliverAtMillis() == request.getDeliverAtMillis() ? 0 : publish.deliverAtMillis();
+            return access.send(caller, Published.class, publish).thenApply(done -> response(done, movedMillis));
         });
     }
 
-    private PublishResponse response(Published published) {
+    private PublishResponse response(Published published, long deliverAtMillis) {
         return PublishResponse.newBuilder()
                 .setRevision(context.member().store().revision())
                 .addAllPositions(published.positions().stream()
                         .map(MessagingMessages::wire)
                         .toList())
                 .setScheduled(published.scheduled())
+                .setDeliverAtMillis(deliverAtMillis)
                 .setRepeated(published.isRepeated())
                 .build();
     }
@@ -180,7 +183,7 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
 
     @Override
     public void commit(CommitRequest request, StreamObserver<CommitResponse> call) {
-        respond(call, caller -> CommitCall.send(context.member(), access, caller, request, System.currentTimeMillis()));
+        respond(call, caller -> CommitCall.send(context.member(), access, caller, request));
     }
 
     @Override

@@ -71,12 +71,16 @@ public final class DatacentersService extends DatacentersGrpc.DatacentersImplBas
         UnaryResponses.complete(call, response.build());
     }
 
-    private static io.althing.api.v1.Datacenter message(Datacenter datacenter, StoreView store) {
+    private io.althing.api.v1.Datacenter message(Datacenter datacenter, StoreView store) {
         var totals = RegistryLocation.copyOf(datacenter.name()).view(store).totals();
         return io.althing.api.v1.Datacenter.newBuilder()
                 .setName(datacenter.name())
                 .setHasCopy(datacenter.hasCopy())
-                .setAgeMillis(datacenter.hasCopy() ? datacenter.ageMillis(System.currentTimeMillis()) : 0)
+                .setAgeMillis(
+                        datacenter.hasCopy()
+                                ? datacenter.ageMillis(
+                                        context.member().clusterClock().millis())
+                                : 0)
                 .setRoundTripMicros(datacenter.roundTripMicros())
                 .setServices(totals.services())
                 .setInstances(totals.instances())

@@ -209,7 +209,9 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
 
     private SubscribeResponse.Builder response() {
         return SubscribeResponse.newBuilder()
-                .setStaleMillis(registry.ageMillis(context.member().store(), System.currentTimeMillis()));
+                .setStaleMillis(registry.ageMillis(
+                        context.member().store(),
+                        context.member().clusterClock().millis()));
     }
 
     /// Repeats the revision if nothing was sent since the last call, so that the client knows that its

@@ -212,7 +212,8 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
                                 + datacenter + ": `ctl datacenters` lists those that are followed"),
                         "NO_SUCH_DATACENTER");
             }
-            long staleMillis = location.ageMillis(store, System.currentTimeMillis());
+            long staleMillis =
+                    location.ageMillis(store, context.member().clusterClock().millis());
             return context.access(location.stateMachine())
                     .read(
                             caller,

@@ -1,0 +1,44 @@
+package io.althing.cli.diagnostics;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// Reports what a member has found when it compared the cluster's time with the members' clocks.
+final class ClusterTimeCheck {
+    private static final String CHECK = "cluster-time";
+
+    private ClusterTimeCheck() {}
+
+    /// Returns no finding if the clocks agree.
+    static List<Finding> of(MemberReport member) {
+        List<Finding> all = new ArrayList<>();
+        double error = seconds(member, "althing_clock_error_seconds");
+        if (error != 0) {
+            all.add(Finding.warning(
+                    CHECK,
+                    member.name(),
+                    "its clock is " + difference(error) + " those of the majority, and is ignored",
+                    "set the clock of this machine, and check its NTP service"));
+        }
+        double behind = seconds(member, "althing_cluster_time_behind_seconds");
+        if (behind != 0) {
+            all.add(Finding.warning(
+                    CHECK,
+                    member.name(),
+                    "the cluster's time is " + difference(-behind) + " the clocks of the majority",
+                    behind > 0
+                            ? "a jump is held back for ten minutes at most. If the clocks are wrong, set them now;"
+                                    + " if they are right, wait, or run `ctl accept-clock-jump`"
+                            : "the clocks were set back: check NTP. Delays and time-outs keep their length"));
+        }
+        return all;
+    }
+
+    private static double seconds(MemberReport member, String metric) {
+        return member.metrics().with(metric, "").values().stream().findFirst().orElse(0.0);
+    }
+
+    private static String difference(double aheadSeconds) {
+        return Math.round(Math.abs(aheadSeconds)) + (aheadSeconds > 0 ? " s ahead of" : " s behind");
+    }
+}

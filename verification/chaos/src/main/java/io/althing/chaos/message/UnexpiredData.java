@@ -1,0 +1,45 @@
+package io.althing.chaos.message;
+
+import io.althing.client.Althing;
+import io.althing.client.messaging.NewMessage;
+import io.althing.client.messaging.TopicSettings;
+import io.althing.client.transaction.TransactionOptions;
+import io.althing.client.transaction.TransactionSummary;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/// Data that only a wrong time can change while faults run: a message that no group consumes, one with
+/// a long delay, and an open transaction with a long time-out.
+record UnexpiredData(Althing althing, String topic, String transaction) {
+    private static final Duration LONG = Duration.ofHours(1);
+
+    /// @param topic must not exist
+    static UnexpiredData create(Althing althing, String topic) {
+        althing.messagingAdmin().create(TopicSettings.of(topic).queues(1)).await();
+        althing.topic(topic).publish(NewMessage.of("kept")).await();
+        althing.topic(topic)
+                .publishAt(Instant.now().plus(LONG), NewMessage.of("delayed"))
+                .await();
+        var options = TransactionOptions.of("chaos").timeout(LONG);
+        return new UnexpiredData(
+                althing, topic, althing.transactions().with(options).tcc().id());
+    }
+
+    /// Returns what has happened too early, or null, and deletes the topic.
+    @Nullable
+    AssertionError check() {
+        var queue = althing.messagingAdmin().topic(topic).await().queues().getFirst();
+        var state = althing.transactions().describe(transaction).await().state();
+        althing.messagingAdmin().deleteTopic(topic).await();
+        if (queue.firstOffset() != 0) {
+            return new AssertionError("a message was deleted before its retention had passed");
+        }
+        if (queue.nextOffset() != 1) {
+            return new AssertionError("a message with a delay of an hour came too early");
+        }
+        return state == TransactionSummary.State.ACTIVE
+                ? null
+                : new AssertionError("a transaction with a time-out of an hour is " + state);
+    }
+}

@@ -1,0 +1,105 @@
+package io.althing.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.client.Althing;
+import io.althing.client.Waiting;
+import io.althing.client.messaging.NewMessage;
+import io.althing.client.messaging.Topic;
+import io.althing.client.messaging.TopicSettings;
+import io.althing.client.transaction.TransactionOptions;
+import io.althing.client.transaction.TransactionSummary.State;
+import io.althing.testkit.TestCluster;
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Real members whose wall clocks jump by more than the retention of messages.
+@Timeout(180)
+class ClockJumpTest {
+    private static final Duration JUMP = Duration.ofDays(4);
+
+    private static Topic topicWithMessage(Althing althing, String name) {
+        althing.messagingAdmin().create(TopicSettings.of(name).queues(1)).await();
+        althing.topic(name).publish(NewMessage.of("kept")).await();
+        return althing.topic(name);
+    }
+
+    private static String openTransaction(Althing althing) {
+        return althing.transactions()
+                .with(TransactionOptions.of("test").timeout(Duration.ofHours(1)))
+                .tcc()
+                .id();
+    }
+
+    private static State state(Althing althing, String transaction) {
+        return althing.transactions().describe(transaction).await().state();
+    }
+
+    private static long messages(Althing althing, String topic) {
+        return althing.messagingAdmin().topic(topic).await().messages();
+    }
+
+    /// Also makes the leader do all work of messaging that is due.
+    private static void assertShortDelayIsKept(Althing althing, Duration clientError) {
+        althing.messagingAdmin().create(TopicSettings.of("delayed")).await();
+        Topic topic = althing.topic("delayed");
+        long beganNanos = System.nanoTime();
+        Instant now = Instant.now().plus(clientError);
+        topic.publishAt(now.plusMillis(600), NewMessage.of("soon").sentAt(now)).await();
+        var cancelled = topic.publishAt(
+                        now.plusSeconds(300), NewMessage.of("never").sentAt(now))
+                .await();
+        topic.publishAt(now.plusSeconds(1_800), NewMessage.of("later").sentAt(now))
+                .await();
+
+        assertThat(topic.take("group", 10, Duration.ofSeconds(30)).await()).hasSize(1);
+        assertThat(Duration.ofNanos(System.nanoTime() - beganNanos)).isGreaterThan(Duration.ofMillis(500));
+        topic.cancel(cancelled).await();
+    }
+
+    @Test
+    void aWrongClockOfTheLeaderChangesNothingAndIsReported() {
+        try (TestCluster cluster = TestCluster.start(3);
+                Althing althing = cluster.connect()) {
+            topicWithMessage(althing, "old");
+            String transaction = openTransaction(althing);
+
+            cluster.shiftClock(cluster.leader(), JUMP);
+
+            assertShortDelayIsKept(althing, Duration.ZERO);
+            assertThat(messages(althing, "old")).isOne();
+            assertThat(state(althing, transaction)).isEqualTo(State.ACTIVE);
+            assertThat(CliRunner.of(cluster).run("doctor").out()).contains("s ahead of those of the majority");
+        }
+    }
+
+    @Test
+    void aSingleMemberHoldsBackAJumpAndKeepsWhatBeganMeanwhile() {
+        try (TestCluster cluster = TestCluster.start(1);
+                Althing althing = cluster.connect()) {
+            CliRunner ctl = CliRunner.of(cluster);
+            topicWithMessage(althing, "old");
+            String oldTransaction = openTransaction(althing);
+            assertThat(ctl.run("accept-clock-jump", "--yes").out()).contains("no jump is held back");
+
+            cluster.shiftClock(0, JUMP);
+
+            topicWithMessage(althing, "new");
+            String newTransaction = openTransaction(althing);
+            assertShortDelayIsKept(althing, JUMP);
+            assertThat(messages(althing, "old")).isOne();
+            assertThat(state(althing, oldTransaction)).isEqualTo(State.ACTIVE);
+            assertThat(ctl.run("doctor").out()).contains("ctl accept-clock-jump");
+
+            assertThat(ctl.run("accept-clock-jump", "--yes").out()).contains("accepted a jump of 345");
+
+            Waiting.until(() -> messages(althing, "old") == 0 && state(althing, oldTransaction) == State.ROLLED_BACK);
+            assertThat(messages(althing, "new")).isOne();
+            assertThat(messages(althing, "delayed")).isOne();
+            assertThat(state(althing, newTransaction)).isEqualTo(State.ACTIVE);
+            assertThat(ctl.run("audit").out()).contains("clock.accept");
+        }
+    }
+}
