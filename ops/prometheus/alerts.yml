@@ -85,7 +85,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }}: {{ $value | humanize }} writes are queued"
-          runbook: "At 100000 queued writes further ones are refused. Look at the write latency by stage, and find the clients that write most."
+          runbook: "From about 80000 queued writes on, the clients that send most are told to try later. Look at the write latency by stage, and find the clients that write most."
   - name: althing-space
     rules:
       - alert: AlthingQuotaNear

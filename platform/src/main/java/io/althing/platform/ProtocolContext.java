@@ -19,6 +19,7 @@ import io.althing.platform.grpc.LeaderLossMonitor;
 import io.althing.platform.grpc.LeaderRequiredInterceptor;
 import io.althing.platform.grpc.LearnerInterceptor;
 import io.althing.platform.grpc.ResponseBudget;
+import io.althing.platform.grpc.WriteSourceInterceptor;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.read.StateAccess;
 import io.althing.platform.read.StateReaders;
@@ -263,7 +264,14 @@ public final class ProtocolContext implements AutoCloseable {
         var catchUp = new CatchUpInterceptor(policy, member, modulesReady);
         return services.stream()
                 .map(service -> ServerInterceptors.intercept(
-                        service, access, activity, authentication, learner, leaderRequired, catchUp))
+                        service,
+                        new WriteSourceInterceptor(),
+                        access,
+                        activity,
+                        authentication,
+                        learner,
+                        leaderRequired,
+                        catchUp))
                 .toList();
     }
 

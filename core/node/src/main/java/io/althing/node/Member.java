@@ -25,6 +25,7 @@ public interface Member {
     /// Replicates a command and calls back once this member has applied it.
     ///
     /// After [Outcome.Unavailable] with `isDefinite` unset the command may still take effect.
+    /// [WriteSource] says which commands keep their order.
     void write(Command command, Consumer<Outcome<CommandResult>> reply);
 
     /// Replicates commands in one log entry: all of them are applied, in this order, or none. For
@@ -38,7 +39,7 @@ public interface Member {
 
     /// Like [#write], for a command whose effect is not awaited, such as joining a long queue. It
     /// shares the log entry of the next command from this member, or is written by itself a few
-    /// milliseconds later. Commands from this member keep their order.
+    /// milliseconds later. It keeps its place among the commands of its [WriteSource].
     void writeDeferred(Command command, Consumer<Outcome<CommandResult>> reply);
 
     /// Reads linearizably: the result was current at some moment after this call.

@@ -11,6 +11,7 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModule;
+import io.althing.store.module.WorkClass;
 import io.althing.store.module.Workspace;
 import java.util.Comparator;
 import java.util.List;
@@ -75,6 +76,12 @@ public abstract class TypedStateMachine<O> implements StateMachineModule {
         return true;
     }
 
+    /// Returns how urgent an operation is on its way into the log. Choose [WorkClass#LIVENESS] only for
+    /// operations that are cheap to apply.
+    protected WorkClass workClassOf(O operation) {
+        return WorkClass.ORDINARY;
+    }
+
     /// Describes an operation for the audit log; returns null to leave it out.
     protected @Nullable AuditAction auditOf(O operation) {
         return null;
@@ -126,6 +133,16 @@ public abstract class TypedStateMachine<O> implements StateMachineModule {
     @Override
     public final String name() {
         return name;
+    }
+
+    @Override
+    public final WorkClass workClass(Command.ModuleRequest request) {
+        try {
+            return workClassOf(operationOf(request));
+        } catch (IllegalArgumentException _) {
+            // Applying the request reports that it is not an operation.
+            return WorkClass.ORDINARY;
+        }
     }
 
     @Override

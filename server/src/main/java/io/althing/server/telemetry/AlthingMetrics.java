@@ -16,11 +16,13 @@ import io.althing.server.config.PlaintextListener;
 import io.althing.server.limit.ConnectionLimits;
 import io.althing.store.StoreView;
 import io.althing.store.cluster.MemberAlarm;
+import io.althing.store.module.WorkClass;
 import io.althing.store.watch.WatchHub;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
@@ -142,6 +144,22 @@ public final class AlthingMetrics implements MetricsSource {
                 .sample(nodeMetrics.syncBytes);
         out.histogram("althing_read_index_seconds", "From a request to the leader until linearizable reads are served.")
                 .sample(nodeMetrics.readIndex);
+        out.gauge("althing_writes_waiting", "Commands that wait at this member for their turn.");
+        for (WorkClass each : WorkClass.values()) {
+            out.sample(nodeMetrics.of(each).waiting.get(), "class", label(each));
+        }
+        out.histogram("althing_write_wait_seconds", "How long writes waited at this member for their turn.");
+        for (WorkClass each : WorkClass.values()) {
+            out.sample(nodeMetrics.of(each).waits, "class", label(each));
+        }
+        out.counter("althing_writes_refused_total", "Commands that were refused because too many were waiting.");
+        for (WorkClass each : WorkClass.values()) {
+            out.sample(nodeMetrics.of(each).refused.sum(), "class", label(each));
+        }
+    }
+
+    private static String label(WorkClass workClass) {
+        return workClass.name().toLowerCase(Locale.ROOT);
     }
 
     private static void elections(PrometheusText out, ElectionMetrics electionMetrics) {

@@ -7,6 +7,7 @@ import io.althing.bench.coordination.SessionStormTrial;
 import io.althing.bench.coordination.SessionTrial;
 import io.althing.bench.message.ConsumerModelTrial;
 import io.althing.bench.message.DelayedMessageTrial;
+import io.althing.bench.message.FloodTrial;
 import io.althing.bench.message.MessageTrial;
 import io.althing.bench.message.StalledConsumerTrial;
 import io.althing.bench.subscription.ConfigReleaseTrial;
@@ -52,6 +53,7 @@ public final class Trials {
             new ConsumerModelTrial(),
             new StalledConsumerTrial(),
             new DelayedMessageTrial(),
+            new FloodTrial(),
             new TccTrial(),
             new ConfigReleaseTrial(),
             new RegistryTrial(),

@@ -13,6 +13,11 @@ public sealed interface PeerMessage {
     /// A batch of commands for the leader of `term`, to be appended in that term or never.
     record Forward(long term, long batchId, byte[] payload) implements PeerMessage {}
 
+    /// A batch of bulk work, which the leader may hold back. Sent from feature level 2 on.
+    ///
+    /// @param user the same number for all batches of a user
+    record ForwardBulk(int user, Forward forward) implements PeerMessage {}
+
     /// The batch was not appended in `term` and will not be.
     record ForwardRefused(long term, long batchId) implements PeerMessage {}
 
@@ -104,7 +109,8 @@ public sealed interface PeerMessage {
             case SnapshotRequest order -> false;
             case SnapshotProgress news -> false;
             case Consensus consensus -> false;
-            case Forward forward -> false;
+            // One connection keeps the batches of a member in order.
+            case Forward _, ForwardBulk _ -> false;
             case ForwardRefused refused -> false;
             case KeepAlive request -> false;
             case KeepAliveReply reply -> false;

@@ -2,7 +2,10 @@ package io.althing.node.metrics;
 
 import io.althing.raft.membership.MemberId;
 import io.althing.store.command.CommandResult.Failure;
+import io.althing.store.module.WorkClass;
+import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -108,6 +111,7 @@ public final class NodeMetrics {
 
     public final ArchiveMetrics backup = new ArchiveMetrics();
 
+    private final Map<WorkClass, WorkClassMetrics> workClasses = new EnumMap<>(WorkClass.class);
     private final Map<String, LongAdder> failedPromotions = new ConcurrentHashMap<>();
     private final Map<MemberId, Histogram> roundTrips = new ConcurrentHashMap<>();
     private final Map<String, Histogram> batchDurations = new ConcurrentHashMap<>();
@@ -119,6 +123,13 @@ public final class NodeMetrics {
     /// @param slowApplyNanos an entry that takes longer to apply counts as slow
     public NodeMetrics(long slowApplyNanos) {
         this.slowApplyNanos = slowApplyNanos;
+        for (WorkClass each : WorkClass.values()) {
+            workClasses.put(each, new WorkClassMetrics());
+        }
+    }
+
+    public WorkClassMetrics of(WorkClass workClass) {
+        return Objects.requireNonNull(workClasses.get(workClass));
     }
 
     public void promotionFailed(String reason) {

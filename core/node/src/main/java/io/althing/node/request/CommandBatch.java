@@ -81,6 +81,11 @@ public record CommandBatch(EntryTime time, long origin, long incarnation, long b
         return time.millis();
     }
 
+    /// Returns the number of commands in an encoded batch.
+    static int count(byte[] payload) {
+        return ByteBuffer.wrap(payload).getInt(HEAD_BYTES - Integer.BYTES);
+    }
+
     /// @throws IllegalArgumentException if the bytes are not exactly one batch of a known version
     public static CommandBatch decode(byte[] payload) {
         ByteBuffer in = ByteBuffer.wrap(payload);

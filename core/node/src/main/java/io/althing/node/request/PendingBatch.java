@@ -20,6 +20,7 @@ public final class PendingBatch {
     public final byte[] payload;
     public final long arrivedNanos;
     final long deadlineNanos;
+    final WaitingWrites.Selection selection;
     private final List<Consumer<Outcome<CommandResult>>> replies;
     private final List<WriteLatencyMetrics.Listener> latencyListeners;
 
@@ -37,14 +38,21 @@ public final class PendingBatch {
             byte[] payload,
             long arrivedNanos,
             long deadlineNanos,
+            WaitingWrites.Selection selection,
             List<Consumer<Outcome<CommandResult>>> replies,
             List<WriteLatencyMetrics.Listener> latencyListeners) {
         this.id = id;
         this.payload = payload;
         this.arrivedNanos = arrivedNanos;
         this.deadlineNanos = deadlineNanos;
+        this.selection = selection;
         this.replies = replies;
         this.latencyListeners = latencyListeners;
+    }
+
+    /// The user whose commands a bulk batch has, empty if anonymous; null for other batches.
+    public @Nullable String bulkUser() {
+        return selection.bulkUser();
     }
 
     /// The number of requests in the batch.

@@ -56,6 +56,8 @@ public final class ReceivedBatches {
     /// This member leads `newTerm` from now on.
     public void leads(long newTerm) {
         ledTerm = newTerm;
+        // Those that were held back when an earlier leadership ended.
+        proposed.clear();
     }
 
     /// A refusal means that the batch was not appended in its term and never will be. Only the
@@ -64,6 +66,18 @@ public final class ReceivedBatches {
     /// until an entry of a later term is applied. After a wrong refusal it would write the batch
     /// twice.
     public void received(MemberId from, PeerMessage.Forward forward) {
+        received(from, forward, propose);
+    }
+
+    /// The same for a bulk batch, which is proposed when it is its turn.
+    public void received(MemberId from, PeerMessage.ForwardBulk bulk, BulkAdmission admission) {
+        received(
+                from,
+                bulk.forward(),
+                proposal -> admission.add(bulk.user(), proposal.payload(), () -> propose.accept(proposal)));
+    }
+
+    private void received(MemberId from, PeerMessage.Forward forward, Consumer<RaftInput.Proposal> next) {
         if (forward.term() != ledTerm || forward.term() < term) {
             return;
         }
@@ -77,7 +91,7 @@ public final class ReceivedBatches {
         // This member's own batches have positive numbers.
         long proposalId = --lastProposalId;
         proposed.put(proposalId, new Origin(from, forward.term(), forward.batchId()));
-        propose.accept(new RaftInput.Proposal(proposalId, forward.term(), forward.payload()));
+        next.accept(new RaftInput.Proposal(proposalId, forward.term(), forward.payload()));
     }
 
     public void accepted(long proposalId) {

@@ -6,8 +6,9 @@ import io.althing.node.environment.MonotonicClock;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.node.metrics.WriteLatencyMetrics;
 import io.althing.store.command.Command;
-import io.althing.store.command.CommandCodec;
 import io.althing.store.command.CommandResult;
+import io.althing.store.data.Limit;
+import io.althing.store.module.StateMachineModules;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,56 +27,51 @@ import org.jspecify.annotations.Nullable;
 /// its term come before. Only then is it sent again, to the new leader. So a change of leaders
 /// delays clients but causes neither errors nor duplicate writes.
 ///
-/// All methods but [#submit] and [#claim] are for the core thread.
+/// [WaitingWrites] decides which commands go next.
+///
+/// All methods but [#submit], [#claim] and [#applied] are for the core thread.
 public final class WriteQueue {
-    /// If this many batches are open, further commands wait and form larger batches: the slower the
-    /// log, the larger the batches.
-    private static final int ADDRESSED_MAX = 4;
-
     /// How long a deferred command waits for others to share an entry with.
     public static final long DEFER_NANOS = 5_000_000L;
 
-    private static final int BATCH_BYTES_MAX = 1 << 20;
-    private static final int BATCH_COMMANDS_MAX = 2048;
-    private static final int WAITING_MAX = 100_000;
-    private static final long WAITING_BYTES_MAX =
-            Math.min(128L << 20, Runtime.getRuntime().maxMemory() / 4);
+    @Limit(
+            of = "writes that wait at a member, each counted with 1 KiB more; at most a quarter of the heap",
+            unit = Limit.Unit.BYTES,
+            beyond = "try later: from 3/4 of it for one connection, from 7/8 for one user")
+    private static final long WAITING_COST_MAX = 128L << 20;
+
+    /// If a batch was applied so recently, requests wait for their turn and not for a leader.
+    private static final long PROGRESS_NANOS = 500_000_000L;
 
     /// Sends a batch to the leader of its term.
     public interface BatchSender {
         void send(PendingBatch batch);
     }
 
-    /// @param commands share one batch
-    /// @param isDeferred whether it may wait for other commands
-    /// @param replies one for each command
-    private record Request(
-            List<byte[]> commands,
-            int sizeBytes,
-            boolean isDeferred,
-            long deadlineNanos,
-            List<Consumer<Outcome<CommandResult>>> replies,
-            WriteLatencyMetrics.@Nullable Listener latencyListener) {}
-
     private final long self;
     private final long incarnation;
     private final MonotonicClock clock;
     private final long timeoutNanos;
+    private final StateMachineModules modules;
     private final NodeMetrics nodeMetrics;
     private final BatchSender batchSender;
-    private final ConcurrentLinkedQueue<Request> arrived = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<WriteRequest> arrived = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waiting = new AtomicInteger();
 
     /// Arrived commands that are not deferred.
     private final AtomicInteger urgent = new AtomicInteger();
 
-    private final AtomicLong waitingBytes = new AtomicLong();
+    private final AtomicLong waitingCost = new AtomicLong();
+    private final long waitingCostMax =
+            Math.min(WAITING_COST_MAX, Runtime.getRuntime().maxMemory() / 4);
     private final ConcurrentHashMap<Long, PendingBatch> open = new ConcurrentHashMap<>();
-    private final ArrayDeque<Request> queued = new ArrayDeque<>();
+    private final WaitingWrites queued = new WaitingWrites(waitingCostMax);
     private final ArrayDeque<PendingBatch> inOrder = new ArrayDeque<>();
     private final ArrayDeque<PendingBatch> unaddressed = new ArrayDeque<>();
+    private final RecentUsers recentUsers;
     private long lastBatchId;
-    private int addressed;
+    private boolean hasProgressed;
+    private long progressNanos;
     private boolean isBlocked;
 
     /// @param timeoutNanos time from the arrival of a command to its deadline
@@ -84,16 +80,19 @@ public final class WriteQueue {
             long incarnation,
             MonotonicClock clock,
             long timeoutNanos,
+            StateMachineModules modules,
             NodeMetrics nodeMetrics,
             BatchSender batchSender) {
         this.self = self;
         this.incarnation = incarnation;
         this.clock = clock;
         this.timeoutNanos = timeoutNanos;
+        this.modules = modules;
+        this.recentUsers = new RecentUsers(clock.nanoTime());
         this.nodeMetrics = nodeMetrics;
         nodeMetrics.queue("writes", waiting::get);
         nodeMetrics.queue("batches", open::size);
-        nodeMetrics.budget("writes", waitingBytes::get, WAITING_BYTES_MAX);
+        nodeMetrics.budget("writes", waitingCost::get, waitingCostMax);
         this.batchSender = batchSender;
         // A random start: the leader may remember batches from before this member's restart, and
         // must not take new ones for repetitions of them.
@@ -122,29 +121,40 @@ public final class WriteQueue {
             long deadlineNanos,
             int commandMaxBytes,
             List<Consumer<Outcome<CommandResult>>> replies) {
-        List<byte[]> encoded = commands.stream().map(CommandCodec::encode).toList();
-        int sizeBytes = 0;
+        var request = WriteRequest.of(
+                commands, modules, isDeferred, deadlineNanos, replies, nodeMetrics.writeLatencyMetrics.newListener());
         boolean isTooLarge = false;
-        for (byte[] each : encoded) {
-            sizeBytes += each.length;
+        for (byte[] each : request.commands()) {
             isTooLarge |= each.length > commandMaxBytes;
         }
-        if (isTooLarge || waiting.get() >= WAITING_MAX || waitingBytes.get() >= WAITING_BYTES_MAX) {
-            nodeMetrics.failedWrites.add(encoded.size());
-            refuse(replies, isTooLarge ? Reason.TOO_LARGE : Reason.OVERLOADED);
+        // Only for a core thread that does not keep up: it refuses the senders of floods before this.
+        boolean isFull = waitingCost.get() >= waitingCostMax;
+        count(request, 1);
+        if (isTooLarge || isFull) {
+            refuse(request, isTooLarge ? Reason.TOO_LARGE : Reason.OVERLOADED);
             return;
         }
-        waiting.getAndAdd(encoded.size());
-        waitingBytes.addAndGet(sizeBytes);
         if (!isDeferred) {
             urgent.getAndIncrement();
         }
-        arrived.add(new Request(
-                encoded, sizeBytes, isDeferred, deadlineNanos, replies, nodeMetrics.writeLatencyMetrics.newListener()));
+        arrived.add(request);
     }
 
-    private static void refuse(List<Consumer<Outcome<CommandResult>>> replies, Reason reason) {
-        replies.forEach(reply -> reply.accept(new Outcome.Unavailable<>(reason, true)));
+    /// @param sign 1 if the request begins to wait, -1 if it stops
+    private void count(WriteRequest request, int sign) {
+        int commands = sign * request.commands().size();
+        waiting.addAndGet(commands);
+        waitingCost.addAndGet(sign * request.cost());
+        nodeMetrics.of(request.workClass()).waiting.addAndGet(commands);
+    }
+
+    private void refuse(WriteRequest request, Reason reason) {
+        count(request, -1);
+        nodeMetrics.failedWrites.add(request.commands().size());
+        if (reason == Reason.OVERLOADED) {
+            nodeMetrics.of(request.workClass()).refused.add(request.commands().size());
+        }
+        request.refuse(reason);
     }
 
     /// Removes a batch that was applied, on the apply thread; null if it belongs to another member
@@ -154,9 +164,18 @@ public final class WriteQueue {
         return batch.origin() == self && batch.incarnation() == incarnation ? open.remove(batch.batchId()) : null;
     }
 
+    /// Notes the users of an applied batch of any member, on the apply thread.
+    public void applied(List<Command> commands) {
+        recentUsers.applied(commands, clock.nanoTime());
+    }
+
     /// Sends waiting batches to the leader of `term`, as far as the limits allow.
     public void dispatch(long term, long nowNanos) {
-        while (!isBlocked && addressed < ADDRESSED_MAX) {
+        queued.setShared(recentUsers.areSeveral(nowNanos));
+        if (!queued.isEmpty() || isUrgent(nowNanos)) {
+            collectArrived();
+        }
+        while (!isBlocked) {
             PendingBatch batch = unaddressed.poll();
             if (batch == null) {
                 batch = gather(nowNanos);
@@ -168,7 +187,6 @@ public final class WriteQueue {
             }
             batch.addressedTerm = term;
             batch.addressedNanos = clock.nanoTime();
-            addressed++;
             batchSender.send(batch);
         }
     }
@@ -179,49 +197,48 @@ public final class WriteQueue {
     }
 
     private boolean isUrgent(long nowNanos) {
-        Request first = arrived.peek();
+        WriteRequest first = arrived.peek();
         return first != null && (urgent.get() > 0 || nowNanos - arrivedNanos(first) >= DEFER_NANOS);
     }
 
-    private long arrivedNanos(Request request) {
-        return request.deadlineNanos - timeoutNanos;
+    private long arrivedNanos(WriteRequest request) {
+        return request.deadlineNanos() - timeoutNanos;
     }
 
     private @Nullable PendingBatch gather(long nowNanos) {
-        if (isUrgent(nowNanos)) {
-            collectArrived();
-        }
-        if (queued.isEmpty()) {
+        WaitingWrites.Selection selection = queued.next();
+        if (selection == null) {
             return null;
         }
         List<byte[]> commands = new ArrayList<>();
         List<Consumer<Outcome<CommandResult>>> replies = new ArrayList<>();
         List<WriteLatencyMetrics.Listener> latencyListeners = new ArrayList<>(0);
-        long deadlineNanos = queued.peek().deadlineNanos;
+        long deadlineNanos = selection.requests.getFirst().deadlineNanos();
         long arrivedNanos = nowNanos;
-        int sizeBytes = 0;
-        while (!queued.isEmpty() && commands.size() < BATCH_COMMANDS_MAX) {
-            if (!commands.isEmpty() && sizeBytes + queued.peek().sizeBytes > BATCH_BYTES_MAX) {
-                break;
-            }
-            Request request = queued.remove();
-            if (!request.isDeferred && arrivedNanos - arrivedNanos(request) > 0) {
+        for (WriteRequest request : selection.requests) {
+            if (!request.isDeferred() && arrivedNanos - arrivedNanos(request) > 0) {
                 arrivedNanos = arrivedNanos(request);
             }
-            commands.addAll(request.commands);
-            replies.addAll(request.replies);
-            if (request.latencyListener != null) {
-                latencyListeners.add(request.latencyListener);
+            if (deadlineNanos - request.deadlineNanos() > 0) {
+                deadlineNanos = request.deadlineNanos();
             }
-            sizeBytes += request.sizeBytes;
+            commands.addAll(request.commands());
+            replies.addAll(request.replies());
+            if (request.latencyListener() != null) {
+                latencyListeners.add(request.latencyListener());
+            }
+            count(request, -1);
+            nodeMetrics.of(request.workClass()).waits.observe(Math.max(0, nowNanos - arrivedNanos(request)));
         }
-        removeWaiting(commands.size(), sizeBytes);
+        // The payload has a copy of their bytes.
+        selection.requests.clear();
         long id = ++lastBatchId;
         PendingBatch batch = new PendingBatch(
                 id,
                 CommandBatch.encode(self, incarnation, id, commands),
                 arrivedNanos,
                 deadlineNanos,
+                selection,
                 replies,
                 latencyListeners);
         open.put(id, batch);
@@ -230,25 +247,34 @@ public final class WriteQueue {
     }
 
     private void collectArrived() {
-        for (Request request = arrived.poll(); request != null; request = arrived.poll()) {
-            queued.add(request);
-            if (!request.isDeferred) {
+        for (WriteRequest request = arrived.poll(); request != null; request = arrived.poll()) {
+            if (!request.isDeferred()) {
                 urgent.getAndDecrement();
+            }
+            if (!queued.add(request)) {
+                refuse(request, Reason.OVERLOADED);
             }
         }
     }
 
-    private void removeWaiting(int count, long sizeBytes) {
-        waiting.addAndGet(-count);
-        waitingBytes.addAndGet(-sizeBytes);
-    }
-
     /// This many of this member's batches were applied and answered.
     public void finished(int count) {
-        addressed -= count;
         isBlocked = false;
-        while (!inOrder.isEmpty() && !open.containsKey(inOrder.peek().id)) {
-            inOrder.remove();
+        if (count > 0) {
+            hasProgressed = true;
+            progressNanos = clock.nanoTime();
+            removeClosed();
+        }
+    }
+
+    private void removeClosed() {
+        for (int left = inOrder.size(); left > 0; left--) {
+            PendingBatch batch = inOrder.remove();
+            if (open.containsKey(batch.id)) {
+                inOrder.add(batch);
+            } else {
+                queued.closed(batch.selection);
+            }
         }
     }
 
@@ -270,7 +296,6 @@ public final class WriteQueue {
 
     private void refused(PendingBatch batch) {
         batch.addressedTerm = 0;
-        addressed--;
         unaddressed.addFirst(batch);
         isBlocked = true;
     }
@@ -290,7 +315,6 @@ public final class WriteQueue {
             }
             if (batch.addressedTerm != 0 && batch.addressedTerm < term) {
                 batch.addressedTerm = 0;
-                addressed--;
             }
             if (batch.addressedTerm == 0) {
                 unaddressed.add(batch);
@@ -314,32 +338,29 @@ public final class WriteQueue {
     public void snapshotInstalled() {
         for (PendingBatch batch : inOrder) {
             if (batch.addressedTerm != 0 && open.remove(batch.id, batch)) {
-                addressed--;
                 nodeMetrics.failedWrites.add(batch.count());
                 batch.fail(Reason.LEADER_CHANGED, false);
             }
         }
-        finished(0);
+        removeClosed();
+        isBlocked = false;
     }
 
-    /// Fails the commands whose time has run out.
+    /// Fails the commands whose time has run out. While the log advances, a command that still waits
+    /// for its turn after half of its time is refused: its client can safely try again later, whereas in
+    /// a batch it could time out with an unknown outcome, and with it all other commands of that batch.
     public void expire(long nowNanos) {
         collectArrived();
-        while (!queued.isEmpty() && queued.peek().deadlineNanos - nowNanos <= 0) {
-            Request request = queued.remove();
-            removeWaiting(request.commands.size(), request.sizeBytes);
-            nodeMetrics.failedWrites.add(request.commands.size());
-            refuse(request.replies, Reason.TIMED_OUT);
-        }
-        while (!inOrder.isEmpty()) {
-            PendingBatch batch = inOrder.peek();
-            if (open.containsKey(batch.id)) {
-                if (batch.deadlineNanos - nowNanos > 0) {
-                    break;
-                }
+        for (PendingBatch batch : inOrder) {
+            if (batch.deadlineNanos - nowNanos <= 0) {
                 abandon(batch, Reason.TIMED_OUT);
             }
-            inOrder.remove();
+        }
+        removeClosed();
+        boolean isAdvancing = hasProgressed && nowNanos - progressNanos < PROGRESS_NANOS;
+        long lastDeadlineNanos = isAdvancing ? nowNanos + timeoutNanos / 2 : nowNanos;
+        for (WriteRequest request : queued.removeWhile(each -> each.deadlineNanos() - lastDeadlineNanos <= 0)) {
+            refuse(request, isAdvancing ? Reason.OVERLOADED : Reason.TIMED_OUT);
         }
         isBlocked = false;
     }
@@ -347,9 +368,6 @@ public final class WriteQueue {
     private void abandon(PendingBatch batch, Reason reason) {
         if (open.remove(batch.id, batch)) {
             boolean wasAddressed = batch.addressedTerm != 0;
-            if (wasAddressed) {
-                addressed--;
-            }
             nodeMetrics.failedWrites.add(batch.count());
             batch.fail(reason, !wasAddressed);
         }
@@ -358,10 +376,7 @@ public final class WriteQueue {
     /// The member stops: answers all waiting commands.
     public void stop() {
         collectArrived();
-        for (Request request : queued) {
-            refuse(request.replies, Reason.STOPPED);
-        }
-        queued.clear();
+        queued.removeWhile(_ -> true).forEach(request -> refuse(request, Reason.STOPPED));
         for (PendingBatch batch : inOrder) {
             abandon(batch, Reason.STOPPED);
         }

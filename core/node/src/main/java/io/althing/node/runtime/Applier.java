@@ -173,6 +173,7 @@ final class Applier {
         for (long lease : store.takeModuleLeases()) {
             notifications.add(() -> notifyOfLease(lease, logEntry.index()));
         }
+        writeQueue.applied(commands);
         PendingBatch own = writeQueue.claim(batch);
         if (own != null) {
             replies.add(new Reply(own, logEntry.index(), committedNanos, commandResults));

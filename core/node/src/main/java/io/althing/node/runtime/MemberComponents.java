@@ -150,6 +150,7 @@ final class MemberComponents {
                 incarnation,
                 environment.monotonicClock(),
                 options.requestTimeoutNanos(),
+                environment.modules(),
                 environment.metrics(),
                 this::sendToLeader);
     }
@@ -252,12 +253,20 @@ final class MemberComponents {
 
     private void sendToLeader(PendingBatch batch) {
         LeaderInfo leaderInfo = core.leadership();
+        String bulkUser = batch.bulkUser();
         if (leaderInfo.isSelf()) {
-            core.propose(new RaftInput.Proposal(batch.id, batch.addressedTerm, batch.payload));
+            var proposal = new RaftInput.Proposal(batch.id, batch.addressedTerm, batch.payload);
+            if (bulkUser == null) {
+                core.propose(proposal);
+            } else {
+                core.bulkAdmission.add(bulkUser.hashCode(), batch.payload, () -> core.propose(proposal));
+            }
         } else if (leaderInfo.leader() != null) {
-            environment
-                    .peerNetwork()
-                    .send(leaderInfo.leader(), new PeerMessage.Forward(batch.addressedTerm, batch.id, batch.payload));
+            var forward = new PeerMessage.Forward(batch.addressedTerm, batch.id, batch.payload);
+            PeerMessage message = bulkUser != null && store.membership().featureLevel() >= FeatureLevel.BOUNDED_WORK
+                    ? new PeerMessage.ForwardBulk(bulkUser.hashCode(), forward)
+                    : forward;
+            environment.peerNetwork().send(leaderInfo.leader(), message);
         }
     }
 

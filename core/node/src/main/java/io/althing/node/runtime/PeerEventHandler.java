@@ -70,6 +70,8 @@ final class PeerEventHandler implements PeerListener {
                 core.postInput(new RaftInput.Received(from, inner));
             }
             case PeerMessage.Forward forward -> core.post(() -> core.receivedBatches.received(from, forward));
+            case PeerMessage.ForwardBulk bulk ->
+                core.post(() -> core.receivedBatches.received(from, bulk, core.bulkAdmission));
             case PeerMessage.ForwardRefused(var term, var batchId) ->
                 core.post(() -> core.writeQueue.refused(term, batchId));
             case PeerMessage.KeepAlive request -> leases.onKeepAlive(from, request);

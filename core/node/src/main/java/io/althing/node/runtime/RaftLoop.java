@@ -5,6 +5,7 @@ import io.althing.node.environment.BatchingQueue;
 import io.althing.node.environment.Cancellable;
 import io.althing.node.environment.Environment;
 import io.althing.node.environment.PeerMessage;
+import io.althing.node.request.BulkAdmission;
 import io.althing.node.request.ReadIndexQueue;
 import io.althing.node.request.ReceivedBatches;
 import io.althing.node.request.WriteQueue;
@@ -80,6 +81,7 @@ final class RaftLoop {
     final WriteQueue writeQueue;
     final ReadIndexQueue readIndexQueue;
     final ReceivedBatches receivedBatches;
+    final BulkAdmission bulkAdmission;
     final HeartbeatRoundTrips heartbeats;
 
     /// Written on the core thread, read on any.
@@ -104,6 +106,7 @@ final class RaftLoop {
         this.writeQueue = writeQueue;
         this.readIndexQueue = readIndexQueue;
         this.receivedBatches = new ReceivedBatches(environment.peerNetwork(), this::propose);
+        this.bulkAdmission = new BulkAdmission(() -> raft.status().last().index(), environment.metrics());
         this.heartbeats = new HeartbeatRoundTrips(environment.metrics());
         this.status = raft.status();
         this.nextExpiryNanos = environment.monotonicClock().nanoTime();
@@ -210,6 +213,7 @@ final class RaftLoop {
         if (leaderInfo.isSelf()) {
             receivedBatches.leads(leaderInfo.term());
         }
+        bulkAdmission.clear();
         writeQueue.unblock();
         effectHandler.roleChanged(leaderInfo);
     }
@@ -220,7 +224,10 @@ final class RaftLoop {
     void notifyApplied(long term, long index, int ownBatches) {
         // Before the check: a request that arrives after the check finds the item in the queue.
         batchingQueue.putWithoutWaking(() -> applied(term, index, ownBatches));
-        if (term > notifiedTerm || writeQueue.pendingCount() > 0 || readIndexQueue.isAwaited()) {
+        if (term > notifiedTerm
+                || writeQueue.pendingCount() > 0
+                || bulkAdmission.isHolding()
+                || readIndexQueue.isAwaited()) {
             notifiedTerm = term;
             batchingQueue.wake();
         }
@@ -237,6 +244,7 @@ final class RaftLoop {
         step(new RaftInput.Applied(index));
         readIndexQueue.applied(index);
         writeQueue.finished(ownBatches);
+        bulkAdmission.applied(index);
         if (isNewTerm) {
             writeQueue.termApplied(term);
         }
@@ -261,6 +269,8 @@ final class RaftLoop {
             writeQueue.dispatch(leaderInfo.term(), nowNanos);
             readIndexQueue.dispatch(nowNanos);
         }
+        // After the other batches, which so come first in the log.
+        bulkAdmission.admit();
         if (writeQueue.hasOnlyDeferred()) {
             wakeForDeferred();
         }

@@ -28,6 +28,7 @@ import io.althing.store.command.RangePageQuery;
 import io.althing.store.command.RangeQuery;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -80,14 +81,8 @@ public final class RunningMember implements Member, AutoCloseable {
                 reply.accept(new Outcome.Answered<>(Collections.nCopies(commands.size(), refused)));
                 return;
             }
-            raiseAlarms(command, false);
         }
-        core.writeQueue.submit(
-                commands,
-                false,
-                deadlineNanos(),
-                options.commandMaxBytes(),
-                CollectedResults.replies(commands.size(), reply));
+        enqueue(commands, false, CollectedResults.replies(commands.size(), reply));
         core.wake();
     }
 
@@ -103,16 +98,21 @@ public final class RunningMember implements Member, AutoCloseable {
             reply.accept(new Outcome.Answered<>(new CommandResult.ModuleResult(store().revision(), rejection)));
             return;
         }
-        raiseAlarms(command, isDeferred);
-        core.writeQueue.submit(command, isDeferred, deadlineNanos(), options.commandMaxBytes(), reply);
+        enqueue(List.of(command), isDeferred, List.of(reply));
     }
 
-    /// Log order: the alarm must be raised before a write that exceeds the quota.
-    private void raiseAlarms(Command command, boolean isDeferred) {
-        for (Command alarmCommand : options.storageQuota()
-                .alarmCommands(command, store(), options.self().value())) {
-            core.writeQueue.submit(alarmCommand, isDeferred, deadlineNanos(), options.commandMaxBytes(), outcome -> {});
+    /// An alarm must be raised before a write that exceeds the quota, so it joins the write's request.
+    private void enqueue(List<Command> commands, boolean isDeferred, List<Consumer<Outcome<CommandResult>>> replies) {
+        List<Command> all = new ArrayList<>(commands.size());
+        for (Command command : commands) {
+            all.addAll(options.storageQuota()
+                    .alarmCommands(command, store(), options.self().value()));
         }
+        List<Consumer<Outcome<CommandResult>>> allReplies = new ArrayList<>(all.size() + replies.size());
+        all.forEach(_ -> allReplies.add(_ -> {}));
+        all.addAll(commands);
+        allReplies.addAll(replies);
+        core.writeQueue.submit(all, isDeferred, deadlineNanos(), options.commandMaxBytes(), allReplies);
     }
 
     @Override

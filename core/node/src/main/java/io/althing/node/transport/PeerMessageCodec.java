@@ -22,6 +22,7 @@ import java.util.List;
 public final class PeerMessageCodec {
     private static final int FORWARD = 20;
     private static final int FORWARD_REFUSED = 21;
+    private static final int FORWARD_BULK = 40;
     private static final int KEEP_ALIVE = 22;
     private static final int KEEP_ALIVE_REPLY = 23;
     private static final int LEASE_QUERY = 24;
@@ -45,10 +46,9 @@ public final class PeerMessageCodec {
     public static void encode(PeerMessage message, ByteBuf out) {
         switch (message) {
             case PeerMessage.Consensus(var inner) -> RaftMessageCodec.encode(inner, out);
-            case PeerMessage.Forward(var term, var batchId, var payload) -> {
-                out.writeByte(FORWARD).writeLong(term).writeLong(batchId);
-                writeBytes(out, payload);
-            }
+            case PeerMessage.Forward forward -> writeForward(out.writeByte(FORWARD), forward);
+            case PeerMessage.ForwardBulk(var user, var forward) ->
+                writeForward(out.writeByte(FORWARD_BULK).writeInt(user), forward);
             case PeerMessage.ForwardRefused(var term, var batchId) ->
                 out.writeByte(FORWARD_REFUSED).writeLong(term).writeLong(batchId);
             case PeerMessage.KeepAlive(var requestId, var leaseIds) -> {
@@ -106,6 +106,10 @@ public final class PeerMessageCodec {
         }
     }
 
+    private static void writeForward(ByteBuf out, PeerMessage.Forward forward) {
+        writeBytes(out.writeLong(forward.term()).writeLong(forward.batchId()), forward.payload());
+    }
+
     private static void encode(PeerMessage.SnapshotBegin begin, ByteBuf out) {
         LogPosition position = begin.point().position();
         out.writeByte(SNAPSHOT_BEGIN).writeLong(begin.transferId()).writeLong(begin.term());
@@ -138,6 +142,7 @@ public final class PeerMessageCodec {
     private static PeerMessage decode(int kind, ByteBuf in) {
         return switch (kind) {
             case FORWARD -> new PeerMessage.Forward(in.readLong(), in.readLong(), readBytes(in));
+            case FORWARD_BULK -> new PeerMessage.ForwardBulk(in.readInt(), (PeerMessage.Forward) decode(FORWARD, in));
             case FORWARD_REFUSED -> new PeerMessage.ForwardRefused(in.readLong(), in.readLong());
             case KEEP_ALIVE -> new PeerMessage.KeepAlive(in.readLong(), readLongs(in));
             case KEEP_ALIVE_REPLY -> keepAliveReply(in);

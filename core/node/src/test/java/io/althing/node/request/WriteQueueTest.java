@@ -9,6 +9,7 @@ import io.althing.node.recovery.LogEntryHandler;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
+import io.althing.store.module.StateMachineModules;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,8 @@ class WriteQueueTest {
 
     private final List<PendingBatch> sent = new ArrayList<>();
     private final List<Outcome<CommandResult>> outcomes = new ArrayList<>();
-    private final WriteQueue writeQueue = new WriteQueue(1, 99, () -> 0, 0, new NodeMetrics(0), sent::add);
+    private final WriteQueue writeQueue =
+            new WriteQueue(1, 99, () -> 0, 0, StateMachineModules.NONE, new NodeMetrics(0), sent::add);
 
     private void submit(long deadlineNanos) {
         submit("k", false, deadlineNanos);

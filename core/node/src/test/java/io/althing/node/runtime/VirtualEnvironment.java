@@ -7,6 +7,8 @@ import io.althing.node.environment.PeerListener;
 import io.althing.node.environment.PeerMessage;
 import io.althing.node.environment.PeerNetwork;
 import io.althing.node.environment.SerialScheduler;
+import io.althing.raft.RaftMessage;
+import io.althing.raft.log.LogEntry;
 import io.althing.raft.membership.MemberId;
 import java.util.Comparator;
 import java.util.List;
@@ -41,6 +43,9 @@ final class VirtualEnvironment {
     final RandomGenerator random;
     private long nowNanos = 1;
     private long sequence;
+
+    /// The time that a link needs for each byte of entries and batches.
+    long nanosPerByte;
 
     VirtualEnvironment(long seed) {
         random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
@@ -171,12 +176,23 @@ final class VirtualEnvironment {
             }
             long atNanos = nowNanos + LINK_NANOS_MIN + random.nextLong(LINK_NANOS_SPREAD);
             atNanos = Math.max(atNanos, lastArrival.getOrDefault(to, 0L) + 1);
+            atNanos += nanosPerByte * sizeOf(message);
             lastArrival.put(to, atNanos);
             add(atNanos - nowNanos, target.memberRun, () -> {
                 if (!isIsolated && !target.isIsolated && target.events != null) {
                     target.events.received(self, message);
                 }
             });
+        }
+
+        private static long sizeOf(PeerMessage message) {
+            return switch (message) {
+                case PeerMessage.Forward forward -> forward.payload().length;
+                case PeerMessage.ForwardBulk bulk -> sizeOf(bulk.forward());
+                case PeerMessage.Consensus(RaftMessage.AppendRequest append) ->
+                    append.entries().stream().mapToLong(LogEntry::sizeBytes).sum();
+                default -> 0;
+            };
         }
 
         /// Every address is used by one member only.

@@ -99,6 +99,7 @@ class PeerMessageCodecTest {
                 append(),
                 begin(),
                 new PeerMessage.Forward(number(), -number(), bytes()),
+                new PeerMessage.ForwardBulk((int) number(), new PeerMessage.Forward(number(), number(), bytes())),
                 new PeerMessage.ForwardRefused(number(), number()),
                 new PeerMessage.KeepAlive(number(), numbers()),
                 new PeerMessage.KeepAliveReply(number(), random.nextBoolean(), numbers()),

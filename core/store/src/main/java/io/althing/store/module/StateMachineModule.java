@@ -31,6 +31,12 @@ public interface StateMachineModule {
         return FeatureLevel.FIRST;
     }
 
+    /// How urgent the request is. The member lowers the class of a large request by itself. Called on
+    /// any thread, before the request is proposed.
+    default WorkClass workClass(Command.ModuleRequest request) {
+        return WorkClass.ORDINARY;
+    }
+
     /// Applies a request, or refuses it: the response says why, and nothing has changed. After
     /// an exception the store takes the changes back, refuses the request and reports a defect.
     ///

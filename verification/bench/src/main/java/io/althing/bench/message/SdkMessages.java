@@ -50,11 +50,15 @@ final class SdkMessages implements MessageClient {
 
     /// Members refuse topics until the whole cluster supports them.
     static void createTopic(Althing althing, String name) throws IOException {
+        createTopic(althing, TopicSettings.of(name));
+    }
+
+    static void createTopic(Althing althing, TopicSettings settings) throws IOException {
         TimedWait.until(
                 "creating a topic",
                 SERVE_SECONDS,
                 () -> althing.messagingAdmin()
-                        .create(TopicSettings.of(name))
+                        .create(settings)
                         .future()
                         .handle((_, failure) -> failure == null)
                         .join(),

@@ -27,6 +27,7 @@ public enum MessageKind {
         return switch (message) {
             case PeerMessage.Consensus(var inner) -> this == of(inner);
             case PeerMessage.Forward forward -> this == FORWARD;
+            case PeerMessage.ForwardBulk bulk -> this == FORWARD;
             case PeerMessage.ForwardRefused refused -> this == FORWARD;
             case PeerMessage.SnapshotAck ack -> this == SNAPSHOT_VERDICT;
             case PeerMessage.SnapshotProgress news -> this == SNAPSHOT_VERDICT;

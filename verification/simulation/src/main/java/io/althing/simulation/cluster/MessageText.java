@@ -12,6 +12,7 @@ final class MessageText {
             case PeerMessage.Consensus(var inner) -> of(inner);
             case PeerMessage.Forward(var term, var id, var payload) ->
                 "forwards a batch of writes to the leader of term " + term;
+            case PeerMessage.ForwardBulk(var user, var forward) -> of(forward) + ", as bulk";
             case PeerMessage.ForwardRefused(var term, var id) -> "did not take the batch in term " + term;
             case PeerMessage.KeepAlive(var id, var leases) -> "asks to keep leases alive: " + leases;
             case PeerMessage.KeepAliveReply(var id, var isLeader, var seconds) ->

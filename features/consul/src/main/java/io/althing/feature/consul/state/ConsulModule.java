@@ -20,6 +20,7 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.AsciiCase;
 import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.WorkClass;
 import io.althing.store.module.Workspace;
 import java.util.List;
 import java.util.Objects;
@@ -192,6 +193,18 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
     }
 
     /// Clients can delete, and end and create sessions, while there is no space.
+    @Override
+    protected WorkClass workClassOf(ConsulRequest request) {
+        return switch (request) {
+            case ConsulRequest.CreateSession _, ConsulRequest.DestroySession _ -> WorkClass.LIVENESS;
+            case ConsulRequest.Execute(var operations)
+            when operations.stream()
+                    .allMatch(each -> each.verb() == KvOperation.Verb.LOCK || each.verb() == KvOperation.Verb.UNLOCK) ->
+                WorkClass.LIVENESS;
+            default -> WorkClass.ORDINARY;
+        };
+    }
+
     @Override
     protected boolean takesSpace(ConsulRequest request) {
         return switch (request) {

@@ -14,6 +14,7 @@ import io.althing.store.cluster.AuditAction;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceOptions;
 import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.WorkClass;
 import io.althing.store.module.Workspace;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +83,14 @@ public final class CoordinationModule extends TypedStateMachine<CoordinationRequ
     @Override
     protected List<RangePermission> permissionsOf(CoordinationRequest request, KeyspaceView keys) {
         return RangePermission.writing(request.names());
+    }
+
+    @Override
+    protected WorkClass workClassOf(CoordinationRequest request) {
+        return request instanceof CoordinationRequest.ChangeCounter
+                        || request instanceof CoordinationRequest.TakePermits
+                ? WorkClass.ORDINARY
+                : WorkClass.LIVENESS;
     }
 
     @Override

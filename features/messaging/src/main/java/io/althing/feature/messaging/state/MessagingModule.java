@@ -20,6 +20,7 @@ import io.althing.store.cluster.AuditAction;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.WorkClass;
 import io.althing.store.module.Workspace;
 import java.util.List;
 import java.util.Objects;
@@ -120,6 +121,18 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
     }
 
     /// What is stored can be consumed, and its retention shortened, while there is no space for more.
+    @Override
+    protected WorkClass workClassOf(MessagingRequest request) {
+        for (MessagingOperation each : request.operations()) {
+            if (each instanceof MessagingOperation.Publish
+                    || each instanceof MessagingOperation.Prepare
+                    || each instanceof MessagingOperation.ReplayDeadLetters) {
+                return WorkClass.BULK;
+            }
+        }
+        return WorkClass.ORDINARY;
+    }
+
     @Override
     protected boolean takesSpace(MessagingRequest request) {
         return request.operations().stream()

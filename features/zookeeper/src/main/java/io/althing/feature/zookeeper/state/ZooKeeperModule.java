@@ -8,6 +8,7 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceOptions;
 import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.WorkClass;
 import io.althing.store.module.Workspace;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -158,6 +159,15 @@ public final class ZooKeeperModule extends TypedStateMachine<ZooKeeperRequest> {
     }
 
     /// A client can connect and delete while there is no space.
+    @Override
+    protected WorkClass workClassOf(ZooKeeperRequest request) {
+        return switch (request) {
+            case ZooKeeperRequest.CreateSession _, ZooKeeperRequest.AttachSession _, ZooKeeperRequest.CloseSession _ ->
+                WorkClass.LIVENESS;
+            default -> WorkClass.ORDINARY;
+        };
+    }
+
     @Override
     protected boolean takesSpace(ZooKeeperRequest request) {
         return request instanceof ZooKeeperRequest.Write write

@@ -2,6 +2,7 @@ package io.althing.protocol.zookeeper.connection;
 
 import io.althing.feature.zookeeper.state.ZooKeeperError;
 import io.althing.node.Outcome;
+import io.althing.node.WriteSource;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.protocol.zookeeper.wire.ErrorCode;
 import io.althing.protocol.zookeeper.wire.OpCode;
@@ -267,7 +268,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
     /// @param attempt calls back with the outcome. Repeated while the member has too much to do:
     ///     clients that were disconnected would only come back
     <T> void submit(Consumer<Consumer<Outcome<T>>> attempt, Consumer<T> next) {
-        attempt.accept(outcome -> environment.eventLoop().execute(() -> {
+        Consumer<Outcome<T>> reply = outcome -> environment.eventLoop().execute(() -> {
             if (outcome instanceof Outcome.Answered<T>(var value)) {
                 next.accept(value);
             } else if (!isClosed && outcome.equals(new Outcome.Unavailable<T>(Outcome.Reason.OVERLOADED, true))) {
@@ -275,7 +276,8 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
             } else {
                 close();
             }
-        }));
+        });
+        WriteSource.run(channel, () -> attempt.accept(reply));
     }
 
     /// Memory of requests that wait, and of responses that the client has not read.

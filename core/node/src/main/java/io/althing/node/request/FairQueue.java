@@ -1,0 +1,58 @@
+package io.althing.node.request;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.PriorityQueue;
+
+/// A queue whose owners get equal shares by cost, however many items each of them adds. The items of
+/// one owner keep their order. This is start-time fair queueing (Goyal, Vin and Cheng, 1996).
+final class FairQueue<T> {
+    private record Entry<T>(long start, long sequence, T item) implements Comparable<Entry<T>> {
+        @Override
+        public int compareTo(Entry<T> other) {
+            return start == other.start ? Long.compare(sequence, other.sequence) : Long.compare(start, other.start);
+        }
+    }
+
+    private final PriorityQueue<Entry<T>> entries = new PriorityQueue<>();
+
+    /// The virtual time at which the last item of each owner ends.
+    private final Map<Object, Long> ends = new HashMap<>();
+
+    private long virtualTime;
+    private long sequence;
+    private int purgeAtSize;
+
+    void add(Object owner, long cost, T item) {
+        if (ends.size() >= purgeAtSize) {
+            if (entries.isEmpty()) {
+                ends.clear();
+            }
+            ends.values().removeIf(end -> end <= virtualTime);
+            purgeAtSize = 2 * ends.size() + 64;
+        }
+        long start = Math.max(virtualTime, ends.getOrDefault(owner, 0L));
+        ends.put(owner, start + cost);
+        entries.add(new Entry<>(start, sequence++, item));
+    }
+
+    boolean isEmpty() {
+        return entries.isEmpty();
+    }
+
+    /// Returns the next item; there must be one.
+    T next() {
+        return entries.element().item;
+    }
+
+    T remove() {
+        Entry<T> entry = entries.remove();
+        virtualTime = entry.start;
+        return entry.item;
+    }
+
+    void clear() {
+        entries.clear();
+        ends.clear();
+    }
+}

@@ -1,0 +1,330 @@
+package io.althing.node.request;
+
+import io.althing.store.data.Limit;
+import io.althing.store.module.WorkClass;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Requests that are not in a batch yet, and the choice of those for the next batch. Used on the core
+/// thread only.
+///
+/// Each sender has a queue, and takes its turn in the class of its first request. So a sender's
+/// requests keep their order, and a flood delays only what its own sender sends after it.
+///
+/// Bulk has batches of its own, each of one user, which the leader may hold back ([BulkAdmission]).
+/// Therefore all requests of a sender count as bulk while one of its bulk batches is open.
+final class WaitingWrites {
+    /// If this many batches are open, further commands wait and form larger batches: the slower the
+    /// log, the larger the batches. Bulk does not count.
+    private static final int BATCHES_MAX = 4;
+
+    private static final int BATCH_BYTES_MAX = 256 << 10;
+    private static final int BATCH_COMMANDS_MAX = 2048;
+
+    /// Further batches for liveness only. They are small, so that a flood of locks gains little by them.
+    private static final int LIVENESS_BATCHES_MAX = 2;
+
+    private static final long LIVENESS_BATCH_COST_MAX = 64 << 10;
+
+    /// More than the leader admits, so that it has the next batch of each user at hand.
+    private static final long USER_BULK_COST_MAX = 1 << 20;
+
+    private static final long BULK_BATCH_COST_MAX = BulkAdmission.IN_FLIGHT_COST_MAX / 3;
+
+    /// For all users together.
+    private static final int BULK_BATCHES_MAX = 64;
+
+    private static final long BULK_COST_MAX = 16 << 20;
+
+    /// Only the leader can share the log among the users of all members, and it does so for bulk. A
+    /// user that has the cluster to itself needs no share, and is faster with large batches.
+    @Limit(
+            of = "outstanding writes of a user at a member, while other users write too",
+            beyond = "they have the priority of messages")
+    private static final int USER_COMMANDS_MAX = 256;
+
+    private record Taken(Flow flow, WorkClass workClass, int commands) {}
+
+    /// The requests of one batch. They count as in flight until it is [#closed].
+    static final class Selection {
+        final List<WriteRequest> requests = new ArrayList<>();
+        private final List<Taken> taken = new ArrayList<>();
+        private final WorkClass slot;
+        private int commands;
+        private int sizeBytes;
+
+        /// @param slot the class whose limit of open batches it counts against
+        private Selection(WorkClass slot) {
+            this.slot = slot;
+        }
+
+        private boolean isBulk() {
+            return slot == WorkClass.BULK;
+        }
+
+        /// The user of a bulk batch; null for other batches.
+        @Nullable
+        String bulkUser() {
+            return isBulk() ? taken.getFirst().flow.sender.user() : null;
+        }
+
+        private long cost() {
+            return WriteRequest.costOf(commands, sizeBytes);
+        }
+    }
+
+    private static final class User {
+        final FairQueue<Flow> bulk = new FairQueue<>();
+
+        /// Commands that wait or are in flight.
+        private final Map<WorkClass, Integer> outstanding = new EnumMap<>(WorkClass.class);
+
+        long waitingCost;
+        int flows;
+        int bulkBatches;
+        long bulkCost;
+        boolean isInRotation;
+
+        /// Two batches may always be open, and more than [#BATCHES_MAX] only if they are large.
+        boolean mayOpenBulk() {
+            boolean areLarge = bulkCost >= bulkBatches * BULK_BATCH_COST_MAX / 2;
+            return bulkBatches < 2 || bulkCost < USER_BULK_COST_MAX && (bulkBatches < BATCHES_MAX || areLarge);
+        }
+
+        void count(WorkClass workClass, int commands) {
+            outstanding.merge(workClass, commands, Integer::sum);
+        }
+    }
+
+    /// The requests of one sender. While it has any, it is in exactly one fair queue.
+    private static final class Flow {
+        final WriteRequest.Sender sender;
+        final User user;
+        final ArrayDeque<WriteRequest> requests = new ArrayDeque<>(4);
+        long waitingCost;
+        int inFlight;
+        int bulkInFlight;
+
+        Flow(WriteRequest.Sender sender, User user) {
+            this.sender = sender;
+            this.user = user;
+        }
+    }
+
+    private final long costMax;
+    private final Map<WriteRequest.Sender, Flow> flows = new LinkedHashMap<>();
+    private final Map<String, User> users = new HashMap<>();
+    private final FairQueue<Flow> liveness = new FairQueue<>();
+    private final FairQueue<Flow> ordinary = new FairQueue<>();
+
+    /// Users that have bulk waiting and may open another batch.
+    private final ArrayDeque<User> bulkRotation = new ArrayDeque<>();
+
+    private long waitingCost;
+    private boolean isShared;
+    private int batches;
+    private int livenessBatches;
+    private int bulkBatches;
+    private long bulkCost;
+
+    /// @param costMax of all requests that wait
+    WaitingWrites(long costMax) {
+        this.costMax = costMax;
+    }
+
+    /// Adds a request, unless its sender or its user has too much waiting. Their limits are multiples
+    /// of the space that is left (dynamic thresholds, Choudhury and Hahne, 1998): floods never take all
+    /// of it, however many there are, and a client that has little waiting is not refused.
+    boolean add(WriteRequest request) {
+        WriteRequest.Sender sender = request.sender();
+        Flow flow = flows.get(sender);
+        if (flow == null) {
+            flow = new Flow(sender, users.computeIfAbsent(sender.user(), _ -> new User()));
+            flow.user.flows++;
+            flows.put(sender, flow);
+        }
+        long free = Math.max(0, costMax - waitingCost);
+        if (flow.waitingCost > 3 * free
+                || flow.user.waitingCost > 7 * free && request.workClass() != WorkClass.LIVENESS) {
+            return false;
+        }
+        flow.requests.add(request);
+        charge(flow, request.cost());
+        flow.user.count(request.workClass(), request.commands().size());
+        if (flow.requests.size() == 1) {
+            schedule(flow);
+        }
+        return true;
+    }
+
+    /// Sets whether several users write to the cluster.
+    void setShared(boolean value) {
+        isShared = value;
+    }
+
+    private void charge(Flow flow, long cost) {
+        flow.waitingCost += cost;
+        flow.user.waitingCost += cost;
+        waitingCost += cost;
+    }
+
+    private void schedule(Flow flow) {
+        WriteRequest first = flow.requests.peek();
+        if (first == null) {
+            return;
+        }
+        boolean isFlood = isShared
+                && !flow.sender.user().isEmpty()
+                && flow.user.outstanding.getOrDefault(first.workClass(), 0) > USER_COMMANDS_MAX;
+        if (first.workClass() == WorkClass.BULK || isFlood || flow.bulkInFlight > 0) {
+            flow.user.bulk.add(flow, first.cost(), flow);
+            rotate(flow.user);
+        } else {
+            (first.workClass() == WorkClass.LIVENESS ? liveness : ordinary)
+                    .add(flow.sender.owner(), first.cost(), flow);
+        }
+    }
+
+    private void rotate(User user) {
+        if (!user.isInRotation && !user.bulk.isEmpty() && user.mayOpenBulk()) {
+            user.isInRotation = true;
+            bulkRotation.add(user);
+        }
+    }
+
+    boolean isEmpty() {
+        return waitingCost == 0;
+    }
+
+    /// Removes the requests of the next batch; null if none may be sent now.
+    @Nullable
+    Selection next() {
+        if (batches < BATCHES_MAX && !(liveness.isEmpty() && ordinary.isEmpty())) {
+            return nextShared();
+        }
+        if (livenessBatches < LIVENESS_BATCHES_MAX && !liveness.isEmpty()) {
+            var selection = new Selection(WorkClass.LIVENESS);
+            while (fits(liveness, selection, LIVENESS_BATCH_COST_MAX)) {
+                take(liveness.remove(), selection);
+            }
+            livenessBatches++;
+            return selection;
+        }
+        boolean hasSpace = bulkBatches < BULK_BATCHES_MAX && bulkCost < BULK_COST_MAX;
+        return hasSpace && !bulkRotation.isEmpty() ? nextBulk(bulkRotation.remove()) : null;
+    }
+
+    /// Liveness goes first, but leaves half of the batch to ordinary requests.
+    private Selection nextShared() {
+        var selection = new Selection(WorkClass.ORDINARY);
+        while (selection.commands < BATCH_COMMANDS_MAX) {
+            boolean isFirstHalf =
+                    selection.commands < BATCH_COMMANDS_MAX / 2 && selection.sizeBytes < BATCH_BYTES_MAX / 2;
+            FairQueue<Flow> queue = ordinary.isEmpty() || isFirstHalf && !liveness.isEmpty() ? liveness : ordinary;
+            if (!fits(queue, selection, WriteRequest.costOf(selection.commands + 1, BATCH_BYTES_MAX))) {
+                break;
+            }
+            take(queue.remove(), selection);
+        }
+        batches++;
+        return selection;
+    }
+
+    private Selection nextBulk(User user) {
+        var selection = new Selection(WorkClass.BULK);
+        while (fits(user.bulk, selection, BULK_BATCH_COST_MAX)) {
+            take(user.bulk.remove(), selection);
+        }
+        user.bulkBatches++;
+        user.bulkCost += selection.cost();
+        bulkBatches++;
+        bulkCost += selection.cost();
+        user.isInRotation = false;
+        rotate(user);
+        return selection;
+    }
+
+    /// The first request of a batch always fits.
+    private static boolean fits(FairQueue<Flow> queue, Selection selection, long costMax) {
+        return !queue.isEmpty()
+                && (selection.requests.isEmpty()
+                        || selection.cost() + queue.next().requests.element().cost() <= costMax);
+    }
+
+    private void take(Flow flow, Selection selection) {
+        WriteRequest request = flow.requests.remove();
+        charge(flow, -request.cost());
+        flow.inFlight++;
+        flow.bulkInFlight += selection.isBulk() ? 1 : 0;
+        selection.taken.add(
+                new Taken(flow, request.workClass(), request.commands().size()));
+        selection.requests.add(request);
+        selection.commands += request.commands().size();
+        selection.sizeBytes += request.sizeBytes();
+        schedule(flow);
+    }
+
+    /// The batch was applied, or given up.
+    void closed(Selection selection) {
+        for (Taken each : selection.taken) {
+            each.flow.inFlight--;
+            each.flow.bulkInFlight -= selection.isBulk() ? 1 : 0;
+            each.flow.user.count(each.workClass, -each.commands);
+        }
+        switch (selection.slot) {
+            case LIVENESS -> livenessBatches--;
+            case ORDINARY -> batches--;
+            case BULK -> {
+                User user = selection.taken.getFirst().flow.user;
+                user.bulkBatches--;
+                user.bulkCost -= selection.cost();
+                bulkBatches--;
+                bulkCost -= selection.cost();
+                rotate(user);
+            }
+        }
+    }
+
+    /// Removes and returns the first requests of each sender, as long as they meet a condition, and
+    /// forgets idle senders.
+    List<WriteRequest> removeWhile(Predicate<WriteRequest> condition) {
+        List<WriteRequest> removed = new ArrayList<>();
+        for (var each = flows.values().iterator(); each.hasNext(); ) {
+            Flow flow = each.next();
+            while (!flow.requests.isEmpty() && condition.test(flow.requests.element())) {
+                WriteRequest request = flow.requests.remove();
+                removed.add(request);
+                charge(flow, -request.cost());
+                flow.user.count(request.workClass(), -request.commands().size());
+            }
+            if (flow.requests.isEmpty() && flow.inFlight == 0) {
+                each.remove();
+                if (--flow.user.flows == 0) {
+                    users.remove(flow.sender.user());
+                }
+            }
+        }
+        if (!removed.isEmpty()) {
+            scheduleAgain();
+        }
+        return removed;
+    }
+
+    private void scheduleAgain() {
+        liveness.clear();
+        ordinary.clear();
+        bulkRotation.clear();
+        for (User user : users.values()) {
+            user.bulk.clear();
+            user.isInRotation = false;
+        }
+        flows.values().forEach(this::schedule);
+    }
+}

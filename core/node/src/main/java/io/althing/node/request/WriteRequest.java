@@ -1,0 +1,141 @@
+package io.althing.node.request;
+
+import io.althing.node.Outcome;
+import io.althing.node.WriteSource;
+import io.althing.node.metrics.WriteLatencyMetrics;
+import io.althing.store.command.Command;
+import io.althing.store.command.CommandCodec;
+import io.althing.store.command.CommandResult;
+import io.althing.store.command.MembershipChange;
+import io.althing.store.data.Limit;
+import io.althing.store.module.StateMachineModule;
+import io.althing.store.module.StateMachineModules;
+import io.althing.store.module.WorkClass;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Commands that share a batch, with their class of work and their sender.
+///
+/// @param isDeferred whether it may wait for other commands
+/// @param replies one for each command
+record WriteRequest(
+        List<byte[]> commands,
+        int sizeBytes,
+        WorkClass workClass,
+        Sender sender,
+        boolean isDeferred,
+        long deadlineNanos,
+        List<Consumer<Outcome<CommandResult>>> replies,
+        WriteLatencyMetrics.@Nullable Listener latencyListener) {
+    @Limit(
+            of = "size of a command that has the priority of locks and sessions",
+            unit = Limit.Unit.BYTES,
+            beyond = "it has the priority of ordinary writes")
+    static final int LIVENESS_BYTES_MAX = 2 << 10;
+
+    @Limit(
+            of = "size of a command that has the priority of ordinary writes",
+            unit = Limit.Unit.BYTES,
+            beyond = "it has the priority of messages")
+    static final int ORDINARY_BYTES_MAX = 8 << 10;
+
+    /// For commands that share a batch, together.
+    private static final int ORDINARY_REQUEST_BYTES_MAX = 128 << 10;
+
+    /// What a command costs besides its bytes, in memory while it waits and in time when it is applied.
+    private static final int COMMAND_COST = 1 << 10;
+
+    /// The requests of one sender keep their order: see [WriteSource].
+    ///
+    /// @param user empty for an anonymous caller and for a member
+    /// @param group 0 for a connection
+    record Sender(String user, int connection, int group) {
+        private static final int MEMBER_GROUP = -1;
+
+        /// The owner of a fair share: the user, or the connection if there is no user.
+        Object owner() {
+            return user.isEmpty() ? this : user;
+        }
+
+        static Sender of(Command command, WorkClass workClass) {
+            Command unaudited = command instanceof Command.Audited audited ? audited.command() : command;
+            String user = unaudited instanceof Command.Authenticated known ? known.user() : "";
+            int connection = WriteSource.current();
+            if (connection != WriteSource.NONE) {
+                return new Sender(user, connection, 0);
+            }
+            if (unaudited instanceof Command.ExpireLeases || unaudited instanceof MembershipChange) {
+                return new Sender(user, connection, MEMBER_GROUP);
+            }
+            int module = command.unwrap() instanceof Command.ModuleRequest request ? request.module() : 0;
+            return new Sender(user, connection, 2 * module + (workClass == WorkClass.LIVENESS ? 1 : 0));
+        }
+    }
+
+    /// Encodes and classifies commands, on the thread of their caller. The last one names the user.
+    static WriteRequest of(
+            List<Command> commands,
+            StateMachineModules modules,
+            boolean isDeferred,
+            long deadlineNanos,
+            List<Consumer<Outcome<CommandResult>>> replies,
+            WriteLatencyMetrics.@Nullable Listener latencyListener) {
+        List<byte[]> encoded = new ArrayList<>(commands.size());
+        int sizeBytes = 0;
+        WorkClass workClass = WorkClass.LIVENESS;
+        for (Command command : commands) {
+            byte[] bytes = CommandCodec.encode(command);
+            encoded.add(bytes);
+            sizeBytes += bytes.length;
+            // Only the leader sends expiries, which are large when many leases end together.
+            if (!(command instanceof Command.ExpireLeases)) {
+                boolean isLarge = bytes.length > ORDINARY_BYTES_MAX || sizeBytes > ORDINARY_REQUEST_BYTES_MAX;
+                workClass = workClass
+                        .atMost(isLarge ? WorkClass.BULK : declaredClass(command, modules))
+                        .atMost(sizeBytes > LIVENESS_BYTES_MAX ? WorkClass.ORDINARY : WorkClass.LIVENESS);
+            }
+        }
+        Sender sender = Sender.of(commands.getLast(), workClass);
+        return new WriteRequest(
+                encoded, sizeBytes, workClass, sender, isDeferred, deadlineNanos, replies, latencyListener);
+    }
+
+    private static WorkClass declaredClass(Command command, StateMachineModules modules) {
+        return switch (command) {
+            case Command.ModuleRequest request -> {
+                StateMachineModule module = modules.find(request.module());
+                yield module == null ? WorkClass.ORDINARY : module.workClass(request);
+            }
+            case Command.Batch(var commands) ->
+                commands.stream()
+                        .map(each -> declaredClass(each, modules))
+                        .reduce(WorkClass.LIVENESS, WorkClass::atMost);
+            case Command.Authenticated _, Command.Audited _ -> declaredClass(command.unwrap(), modules);
+            case Command.GrantLease _,
+                    Command.RevokeLease _,
+                    Command.ExpireLeases _,
+                    Command.CheckState _,
+                    Command.RaiseFeatureLevel _,
+                    Command.RaiseAlarm _,
+                    Command.ClearAlarm _,
+                    Command.MoveLeader _,
+                    MembershipChange _ -> WorkClass.LIVENESS;
+            default -> WorkClass.ORDINARY;
+        };
+    }
+
+    /// Returns what commands cost, in bytes.
+    static long costOf(int commands, long sizeBytes) {
+        return sizeBytes + (long) commands * COMMAND_COST;
+    }
+
+    long cost() {
+        return costOf(commands.size(), sizeBytes);
+    }
+
+    void refuse(Outcome.Reason reason) {
+        replies.forEach(reply -> reply.accept(new Outcome.Unavailable<>(reason, true)));
+    }
+}

@@ -1,0 +1,41 @@
+package io.althing.platform.grpc;
+
+import io.althing.node.WriteSource;
+import io.grpc.Attributes;
+import io.grpc.ForwardingServerCallListener;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.inprocess.InProcessSocketAddress;
+
+/// Assigns the writes of a call's handler to the call's connection: see [WriteSource].
+public final class WriteSourceInterceptor implements ServerInterceptor {
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        // All calls of a connection have the same object.
+        Attributes connection = call.getAttributes();
+        if (connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InProcessSocketAddress) {
+            // The gateway has one connection for all of its clients.
+            return next.startCall(call, headers);
+        }
+        return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+            @Override
+            public void onMessage(Q message) {
+                WriteSource.run(connection, () -> super.onMessage(message));
+            }
+
+            @Override
+            public void onHalfClose() {
+                WriteSource.run(connection, super::onHalfClose);
+            }
+
+            @Override
+            public void onCancel() {
+                WriteSource.run(connection, super::onCancel);
+            }
+        };
+    }
+}

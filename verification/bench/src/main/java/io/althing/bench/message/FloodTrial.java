@@ -1,0 +1,228 @@
+package io.althing.bench.message;
+
+import io.althing.bench.client.LatencyRecorder;
+import io.althing.bench.client.TimedWait;
+import io.althing.bench.load.LoadProfile;
+import io.althing.bench.system.BenchCluster;
+import io.althing.bench.system.SystemApi;
+import io.althing.bench.trial.Measurement;
+import io.althing.bench.trial.Scale;
+import io.althing.bench.trial.Trial;
+import io.althing.client.Althing;
+import io.althing.client.admin.Access;
+import io.althing.client.admin.Permission;
+import io.althing.client.kv.Keys;
+import io.althing.client.messaging.NewMessage;
+import io.althing.client.messaging.TopicSettings;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/// Measures how much a flood of one user delays the lock of another, and how two floods share the
+/// cluster. Authentication is on.
+public final class FloodTrial implements Trial {
+    private static final String TOPIC = "flood";
+    private static final String PASSWORD = "bench";
+    private static final double LIMIT_SECONDS = 120;
+
+    /// The warm-up of all loads but the first.
+    private static final double WARM_SECONDS = 1;
+
+    private static final Flood SMALL_MESSAGES = messages("2,000 of 1 KiB", 2_000, 1 << 10);
+    private static final Flood PUTS = new Flood(
+            "2,000 puts",
+            2_000,
+            client -> client.kv()
+                    .put("key/" + ThreadLocalRandom.current().nextInt(10_000), "v".repeat(256))
+                    .future());
+    private static final List<Flood> FLOODS = List.of(
+            SMALL_MESSAGES, messages("256 of 64 KiB", 256, 64 << 10), messages("64 of 1 MB", 64, 1_000_000), PUTS);
+
+    private record Flood(String name, int outstanding, Function<Althing, CompletableFuture<?>> request) {}
+
+    private static Flood messages(String name, int outstanding, int bytes) {
+        byte[] body = new byte[bytes];
+        ThreadLocalRandom.current().nextBytes(body);
+        return new Flood(
+                name,
+                outstanding,
+                client -> client.topic(TOPIC).publish(NewMessage.of(body)).future());
+    }
+
+    @Override
+    public String label() {
+        return "neighbours";
+    }
+
+    @Override
+    public String title(Scale scale) {
+        return "a lock beside floods of another user";
+    }
+
+    @Override
+    public Set<SystemApi> apis() {
+        return EnumSet.of(SystemApi.ALTHING);
+    }
+
+    @Override
+    public List<Measurement> run(BenchCluster benchCluster, Scale scale) throws IOException {
+        List<String> endpoints = benchCluster.endpoints();
+        prepare(endpoints);
+        List<Althing> clients = new ArrayList<>();
+        try {
+            clients.add(connect(endpoints.getFirst(), "locker"));
+            clients.add(connect(endpoints.getLast(), "light"));
+            endpoints.forEach(endpoint -> clients.add(connect(endpoint, "heavy")));
+            return measure(scale.loadProfile(), clients.get(0), clients.get(1), clients.subList(2, clients.size()));
+        } finally {
+            clients.forEach(Althing::close);
+            try (Althing root = connect(endpoints.getFirst(), "root")) {
+                root.access().disable().await();
+            }
+        }
+    }
+
+    private static void prepare(List<String> endpoints) throws IOException {
+        try (Althing admin = SdkMessages.open(endpoints)) {
+            // Floods would exceed the quota of the cluster otherwise.
+            SdkMessages.createTopic(admin, TopicSettings.of(TOPIC).retentionBytes(128 << 20));
+            Access access = admin.access();
+            for (String user : List.of("root", "locker", "light", "heavy")) {
+                access.addUser(user, PASSWORD).await();
+                access.addRole(user).await();
+                access.grantRole(user, user).await();
+                for (String prefix : List.of("lock", "topic/", "key/")) {
+                    access.grant(user, new Permission(Permission.Kind.WRITE, Keys.prefix(prefix)))
+                            .await();
+                }
+            }
+            access.enable().await();
+        }
+    }
+
+    private static Althing connect(String endpoint, String user) {
+        return Althing.connect(
+                List.of(endpoint), SdkMessages.options().login(user, PASSWORD).callbacks(Runnable::run));
+    }
+
+    /// @param heavy clients of one user, one at each member
+    private static List<Measurement> measure(LoadProfile profile, Althing locker, Althing light, List<Althing> heavy)
+            throws IOException {
+        Supplier<Loop> lock = () -> new Loop(
+                1,
+                () -> locker.locks()
+                        .lock("lock")
+                        .acquire()
+                        .future()
+                        .thenCompose(grant -> grant.release().future()));
+        // Lets the JVMs compile their code.
+        Loop.measure(0, profile.warmUpSeconds(), List.of(lock.get(), loop(SMALL_MESSAGES, 1, List.of(light))));
+        double warmUp = Math.min(profile.warmUpSeconds(), WARM_SECONDS);
+        Loop alone = lock.get();
+        Loop.measure(warmUp, profile.seconds(), List.of(alone));
+        List<Measurement> all = new ArrayList<>();
+        all.add(Measurement.lower("lock alone: p50 ms", alone.latencies.millis(50)));
+        all.add(Measurement.lower("lock alone: p99 ms", alone.latencies.millis(99)));
+        for (Flood flood : FLOODS) {
+            Loop floodAlone = loop(flood, 1, List.of(heavy.getLast()));
+            Loop.measure(warmUp, profile.seconds(), List.of(floodAlone));
+            Loop flooding = loop(flood, 1, List.of(heavy.getLast()));
+            Loop beside = lock.get();
+            Loop.measure(warmUp, profile.seconds(), List.of(flooding, beside));
+            String name = flood.name + ": ";
+            double p99 = beside.latencies.millis(99);
+            double rate = floodAlone.latencies.perSecond();
+            all.add(Measurement.lower(name + "lock p50 ms", beside.latencies.millis(50)));
+            all.add(Measurement.lower(name + "lock p99 ms", p99));
+            all.add(Measurement.lower(name + "times the p99 alone", p99 / alone.latencies.millis(99)));
+            all.add(Measurement.higher(name + "requests/s alone", rate));
+            all.add(Measurement.higher(
+                    name + "% of that beside the lock", 100 * flooding.latencies.perSecond() / rate));
+        }
+        for (Flood flood : List.of(SMALL_MESSAGES, PUTS)) {
+            Loop many = loop(flood, 1, heavy);
+            Loop few = loop(flood, 5, List.of(light));
+            Loop.measure(warmUp, profile.seconds(), List.of(many, few));
+            all.add(Measurement.informational(
+                    flood.name + " at all members: times the rate of a user with 400 at one",
+                    many.latencies.perSecond() / few.latencies.perSecond()));
+        }
+        return all;
+    }
+
+    /// @param divisor of the number of outstanding requests
+    private static Loop loop(Flood flood, int divisor, List<Althing> clients) {
+        List<Supplier<CompletableFuture<?>>> requests = new ArrayList<>();
+        clients.forEach(client -> requests.add(() -> flood.request.apply(client)));
+        return new Loop(flood.outstanding / divisor, requests);
+    }
+
+    /// Keeps a number of requests outstanding.
+    private static final class Loop {
+        final LatencyRecorder latencies = new LatencyRecorder("responses");
+        private final List<CompletableFuture<?>> ends = new ArrayList<>();
+        private final int outstanding;
+        private final List<Supplier<CompletableFuture<?>>> requests;
+        private volatile boolean isOver;
+
+        Loop(int outstanding, Supplier<CompletableFuture<?>> request) {
+            this(outstanding, List.of(request));
+        }
+
+        Loop(int outstanding, List<Supplier<CompletableFuture<?>>> requests) {
+            this.outstanding = outstanding;
+            this.requests = requests;
+        }
+
+        static void measure(double warmUpSeconds, double seconds, List<Loop> loops) throws IOException {
+            loops.forEach(Loop::start);
+            TimedWait.pause(warmUpSeconds);
+            loops.forEach(loop -> loop.latencies.begins());
+            MeasuredTime.measure(
+                    seconds,
+                    () -> loops.stream()
+                            .allMatch(loop -> loop.latencies.hasResults()
+                                    || loop.ends.stream().anyMatch(CompletableFuture::isDone)));
+            for (Loop loop : loops) {
+                loop.latencies.ends();
+                loop.isOver = true;
+            }
+            for (Loop loop : loops) {
+                TimedWait.get(
+                        "the last responses",
+                        LIMIT_SECONDS,
+                        CompletableFuture.allOf(loop.ends.toArray(CompletableFuture<?>[]::new)));
+            }
+        }
+
+        private void start() {
+            for (int i = 0; i < outstanding; i++) {
+                var end = new CompletableFuture<Boolean>();
+                ends.add(end);
+                next(requests.get(i % requests.size()), end);
+            }
+        }
+
+        private void next(Supplier<CompletableFuture<?>> request, CompletableFuture<Boolean> end) {
+            long sentNanos = System.nanoTime();
+            request.get().whenComplete((_, failure) -> {
+                if (failure != null) {
+                    end.completeExceptionally(failure);
+                } else if (isOver) {
+                    end.complete(true);
+                } else {
+                    synchronized (latencies) {
+                        latencies.record(sentNanos);
+                    }
+                    next(request, end);
+                }
+            });
+        }
+    }
+}
