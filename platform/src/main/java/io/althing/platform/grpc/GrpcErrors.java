@@ -158,10 +158,8 @@ public final class GrpcErrors {
                         "the responses in progress use all memory reserved for them (--max-ranges-bytes): try again");
             case INTERNAL_ERROR -> withReason(Status.INTERNAL.withDescription(APPLY_FAILED), failure.name());
             case CANCELLED -> error(Status.CANCELLED, "althing: the client cancelled the request");
-            case STEP_LIMIT, READ_LIMIT, WRITE_LIMIT ->
-                withReason(Status.INVALID_ARGUMENT.withDescription(failure.budgetText()), failure.name());
-            case LEASE_FULL ->
-                withReason(Status.FAILED_PRECONDITION.withDescription(failure.budgetText()), failure.name());
+            case STEP_LIMIT, READ_LIMIT, WRITE_LIMIT -> invalid("althing: " + failure.budgetText());
+            case LEASE_FULL -> failedPrecondition("althing: " + failure.budgetText());
             case ENTRY_FULL -> of(new Outcome.Unavailable<>(Outcome.Reason.OVERLOADED, true));
             case APPLIED_WITHOUT_RESPONSE ->
                 responseTooLarge("the request was executed, but its response would be too large");

@@ -25,6 +25,17 @@ class LeaseTimersTest {
     }
 
     @Test
+    void anExpiryThatWasLeftForALaterEntryIsProposedAgainAtOnce() {
+        clock.promote(2, -SECOND);
+        List.of(1, 2, 3).forEach(id -> clock.granted(Lease.ofSeconds(id, id < 3 ? 5 : 60), 0));
+        assertThat(clock.takeExpired(5 * SECOND)).containsExactly(1L, 2L);
+        clock.postponed(2, 5 * SECOND);
+        clock.postponed(3, 5 * SECOND);
+        assertThat(clock.idleNanos(5 * SECOND)).isZero();
+        assertThat(clock.takeExpired(5 * SECOND)).containsExactly(2L);
+    }
+
+    @Test
     void aLeaseMayLastForMilliseconds() {
         clock.promote(2, -SECOND);
         clock.granted(new Lease(1, Duration.ofMillis(1_500)), 0);

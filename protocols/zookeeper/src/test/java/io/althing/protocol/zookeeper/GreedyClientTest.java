@@ -1,10 +1,12 @@
 package io.althing.protocol.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.EOFException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
@@ -15,6 +17,8 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.proto.AddWatchRequest;
 import org.apache.zookeeper.proto.ExistsRequest;
 import org.apache.zookeeper.proto.RequestHeader;
@@ -119,6 +123,21 @@ class GreedyClientTest {
                 writer.multi(changes);
             }
             assertThat(client.rest().length()).isLessThan(requests * changesInOneRequest * path.length());
+        }
+    }
+
+    @Test
+    void aTransactionOfManyChecksOfALongAclIsRefused() throws Exception {
+        var acl = new ArrayList<>(ZooDefs.Ids.OPEN_ACL_UNSAFE);
+        IntStream.range(1, 1_000)
+                .forEach(user -> acl.add(new ACL(ZooDefs.Perms.ALL, new Id("digest", user + ":hash"))));
+        try (var server = new ZooKeeperFixture()) {
+            var client = server.client();
+            client.create("/a", null, acl, CreateMode.PERSISTENT);
+            assertThatThrownBy(() -> client.multi(Collections.nCopies(49_000, Op.check("/a", 0))))
+                    .isInstanceOf(KeeperException.BadArgumentsException.class);
+            assertThat(client.multi(Collections.nCopies(100, Op.check("/a", 0))))
+                    .hasSize(100);
         }
     }
 
