@@ -151,7 +151,7 @@ class CertificateLoginTest {
 
     private String posted(TlsTestServer member, Issued shown) throws Exception {
         String body = "{\"key\":\"YQ==\"}";
-        String request = "POST /v3/kv/range HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: "
+        String request = "POST /v3/kv/range HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: "
                 + body.length() + "\r\n\r\n" + body;
         try (Socket socket =
                         authority.clientContext(shown).getSocketFactory().createSocket("127.0.0.1", member.port());

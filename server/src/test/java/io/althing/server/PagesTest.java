@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.althing.node.MemberStartException;
+import io.althing.platform.endpoint.BrowserRules;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.config.UsageException;
-import io.althing.server.listener.HttpAccessFilter;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -43,7 +43,7 @@ class PagesTest {
         try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
             socket.setSoTimeout(30_000);
             String more = headers.length == 0 ? "" : String.join("\r\n", headers) + "\r\n";
-            String host = more.contains("Host:") ? "" : "Host: x\r\n";
+            String host = more.contains("Host:") ? "" : "Host: localhost\r\n";
             String request = method + " " + path + " HTTP/1.1\r\n" + host + more
                     + "Connection: close\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
             socket.getOutputStream().write(request.getBytes(UTF_8));
@@ -124,9 +124,9 @@ class PagesTest {
                     .startsWith("HTTP/1.1 200");
             assertThat(get(clients(server), "/version", "Host: 127.0.0.1")).startsWith("HTTP/1.1 200");
         }
-        assertThat(HttpAccessFilter.hostName("[::1]:2379")).isEqualTo("[::1]");
-        assertThat(HttpAccessFilter.hostName("a:1")).isEqualTo("a");
-        assertThat(HttpAccessFilter.hostName("")).isEmpty();
+        assertThat(BrowserRules.hostName("[::1]:2379")).isEqualTo("[::1]");
+        assertThat(BrowserRules.hostName("a:1")).isEqualTo("a");
+        assertThat(BrowserRules.hostName("")).isEmpty();
     }
 
     @Test

@@ -57,8 +57,8 @@ class UnixSocketTest {
 
     private static String post(Path socket, String path, String body) throws IOException {
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
-            channel.write(
-                    ByteBuffer.wrap(("POST " + path + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: "
+            channel.write(ByteBuffer.wrap(
+                    ("POST " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: "
                                     + body.length() + "\r\n\r\n" + body)
                             .getBytes(UTF_8)));
             return new String(Channels.newInputStream(channel).readAllBytes(), UTF_8);

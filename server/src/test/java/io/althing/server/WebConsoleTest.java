@@ -51,7 +51,7 @@ class WebConsoleTest {
         try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
             socket.setSoTimeout(30_000);
             String more = headers.length == 0 ? "" : String.join("\r\n", headers) + "\r\n";
-            String request = method + " " + path + " HTTP/1.1\r\nHost: x\r\n" + more
+            String request = method + " " + path + " HTTP/1.1\r\nHost: localhost\r\n" + more
                     + "Connection: close\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
             socket.getOutputStream().write(request.getBytes(UTF_8));
             return new String(socket.getInputStream().readAllBytes(), UTF_8);
@@ -150,7 +150,7 @@ class WebConsoleTest {
         assertThat(post("/ui/cluster", "{}", "Content-Type: text/plain")).startsWith("HTTP/1.1 415");
         assertThat(post("/ui/cluster", "{}", JSON, "Origin: https://evil.example"))
                 .startsWith("HTTP/1.1 403");
-        assertThat(post("/ui/cluster", "{}", JSON, "Origin: http://x")).startsWith("HTTP/1.1 200");
+        assertThat(post("/ui/cluster", "{}", JSON, "Origin: http://localhost")).startsWith("HTTP/1.1 200");
         assertThat(get("/ui/cluster")).startsWith("HTTP/1.1 405");
     }
 

@@ -3,19 +3,33 @@ package io.althing.agent;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import io.althing.feature.registry.service.healthcheck.probe.CheckRunner;
+import io.althing.platform.endpoint.BrowserRules;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.ParameterRules;
+import io.althing.store.data.Limit;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.SequenceInputStream;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /// Consul's API for applications on this machine. Reads of the catalog and of health come from the
 /// cache, everything else from a member. Each request has a thread of its own, which may block.
 final class AgentHttpApi implements HttpHandler {
+    @Limit(of = "body of a request to an agent", unit = Limit.Unit.BYTES, beyond = "status 413")
     private static final int BODY_BYTES_MAX = 2 << 20;
+
+    /// Larger bodies of requests and responses count against [#HELD_BYTES_MAX].
+    private static final int SMALL_BYTES_MAX = 16 << 10;
+
+    @Limit(of = "bodies that an agent is receiving or sending", unit = Limit.Unit.BYTES, beyond = "status 429")
+    private static final int HELD_BYTES_MAX = 64 << 20;
+
     private static final Duration FIRST = Duration.ofSeconds(10);
 
     /// Longer than blocking queries of other calls can take.
@@ -26,8 +40,20 @@ final class AgentHttpApi implements HttpHandler {
     private final OwnAgent ownAgent;
     private final ScriptCommands scripts;
     private final String node;
+    private final BrowserRules browserRules;
+    private final InetSocketAddress address;
+    private final Semaphore memory = new Semaphore(HELD_BYTES_MAX);
 
-    AgentHttpApi(Servers servers, QueryCache cache, OwnAgent ownAgent, ScriptCommands scripts, String node) {
+    AgentHttpApi(
+            Servers servers,
+            QueryCache cache,
+            OwnAgent ownAgent,
+            ScriptCommands scripts,
+            String node,
+            BrowserRules browserRules,
+            InetSocketAddress address) {
+        this.browserRules = browserRules;
+        this.address = address;
         this.servers = servers;
         this.cache = cache;
         this.ownAgent = ownAgent;
@@ -38,25 +64,64 @@ final class AgentHttpApi implements HttpHandler {
     @Override
     public void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
-            byte[] body = exchange.getRequestBody().readNBytes(BODY_BYTES_MAX + 1);
-            ServerResponse response;
-            if (body.length > BODY_BYTES_MAX) {
-                response = ServerResponse.text(413, "Request body too large, max size: " + BODY_BYTES_MAX + " bytes");
-            } else {
-                try {
-                    response = respond(exchange, body);
-                } catch (IOException e) {
-                    response = ServerResponse.text(500, "No member of the cluster responds: " + e);
-                } catch (ApiException e) {
-                    response = ServerResponse.text(e.status(), e.text());
-                } catch (IllegalArgumentException e) {
-                    response = ServerResponse.text(400, "Bad request: " + e.getMessage());
-                }
+            var denial = browserRules.check(
+                    exchange.getRequestMethod(), exchange.getRequestHeaders()::getFirst, address, false);
+            ServerResponse response =
+                    denial == null ? receive(exchange) : ServerResponse.text(denial.status(), denial.text());
+            int bytes =
+                    response.body().length <= SMALL_BYTES_MAX ? 0 : Math.min(response.body().length, HELD_BYTES_MAX);
+            boolean fits = memory.tryAcquire(bytes);
+            try {
+                send(exchange, fits ? response : overloaded());
+            } finally {
+                memory.release(fits ? bytes : 0);
             }
-            response.headers().forEach(exchange.getResponseHeaders()::set);
-            byte[] content = response.body();
+        }
+    }
+
+    private static ServerResponse overloaded() {
+        return ServerResponse.text(429, "The agent transfers too many large bodies: try again later");
+    }
+
+    private static void send(HttpExchange exchange, ServerResponse response) throws IOException {
+        response.headers().forEach(exchange.getResponseHeaders()::set);
+        byte[] content = response.body();
+        TransferDeadline.within(TransferDeadline.TIME_MAX, () -> {
             exchange.sendResponseHeaders(response.status(), content.length == 0 ? -1 : content.length);
             exchange.getResponseBody().write(content);
+            exchange.getResponseBody().close();
+            return content;
+        });
+    }
+
+    private ServerResponse receive(HttpExchange exchange) throws IOException {
+        byte[] start = exchange.getRequestBody().readNBytes(SMALL_BYTES_MAX + 1);
+        if (start.length <= SMALL_BYTES_MAX) {
+            return responseOrError(exchange, start);
+        }
+        if (!memory.tryAcquire(BODY_BYTES_MAX)) {
+            return overloaded();
+        }
+        try {
+            byte[] body = new SequenceInputStream(new ByteArrayInputStream(start), exchange.getRequestBody())
+                    .readNBytes(BODY_BYTES_MAX + 1);
+            return body.length > BODY_BYTES_MAX
+                    ? ServerResponse.text(413, "Request body too large, max size: " + BODY_BYTES_MAX + " bytes")
+                    : responseOrError(exchange, body);
+        } finally {
+            memory.release(BODY_BYTES_MAX);
+        }
+    }
+
+    private ServerResponse responseOrError(HttpExchange exchange, byte[] body) {
+        try {
+            return respond(exchange, body);
+        } catch (IOException e) {
+            return ServerResponse.text(500, "No member of the cluster responds: " + e);
+        } catch (ApiException e) {
+            return ServerResponse.text(e.status(), e.text());
+        } catch (IllegalArgumentException e) {
+            return ServerResponse.text(400, "Bad request: " + e.getMessage());
         }
     }
 

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param token for what the agent itself reads and writes; empty for none
 /// @param gossip where other agents reach this one
 /// @param join other agents; empty for the first
+/// @param hosts the host names that HTTP requests may be for; empty for the default
 /// @param keyFile the keys for gossip; null only on one machine
 /// @param checkNetworks the networks that health checks may connect to
 /// @param runsScripts whether programs on this machine may register script checks
@@ -33,6 +34,7 @@ record AgentOptions(
         List<String> join,
         @Nullable Path keyFile,
         InetSocketAddress http,
+        List<String> hosts,
         InetSocketAddress dns,
         String domain,
         String datacenter,
@@ -52,6 +54,9 @@ record AgentOptions(
               --key-file FILE        keys for gossip, one in each line, the first one encrypts. Make one
                                      with `head -c 32 /dev/urandom | base64`
               --http HOST:PORT       where applications find Consul's API; default: 127.0.0.1:8500
+              --host-whitelist NAME,...
+                                     host names that HTTP requests may be for, or *. By default, --http on
+                                     loopback accepts localhost, IP addresses and the name in --http
               --dns HOST:PORT        where they find DNS, over UDP and TCP; default: 127.0.0.1:8600
               --domain NAME          the domain of DNS names; default: consul
               --datacenter NAME      as the members have it; default: dc1
@@ -91,6 +96,7 @@ record AgentOptions(
                 words(value(flags, "join", "")),
                 keyFile == null ? null : Path.of(keyFile),
                 address(flags, "http", HTTP_PORT),
+                words(value(flags, "host-whitelist", "")),
                 address(flags, "dns", DNS_PORT),
                 value(flags, "domain", "consul"),
                 value(flags, "datacenter", "dc1"),

@@ -3,9 +3,11 @@ package io.althing.agent;
 import com.sun.net.httpserver.HttpServer;
 import io.althing.gossip.packet.GossipKeys;
 import io.althing.gossip.packet.PacketError;
+import io.althing.platform.endpoint.BrowserRules;
 import io.althing.protocol.dns.answer.DnsOptions;
 import io.althing.protocol.dns.answer.DnsResponder;
 import io.althing.protocol.dns.answer.SourceLimits;
+import io.althing.store.data.Limit;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -28,6 +30,17 @@ public final class AgentProcess implements AutoCloseable {
     private static final long KEY_CHECK_SECONDS = 5;
     private static final long DROPPED_REPORT_SECONDS = 60;
     private static final long PROBE_SECONDS = 2;
+
+    @Limit(of = "connections to the HTTP port of an agent", beyond = "the connection is closed")
+    private static final int HTTP_CONNECTIONS_MAX = 4_096;
+
+    static {
+        // The JDK's server has no other way to set these, and reads them when it is first used.
+        System.getProperties().putIfAbsent("jdk.httpserver.maxConnections", Integer.toString(HTTP_CONNECTIONS_MAX));
+        System.getProperties().putIfAbsent("sun.net.httpserver.maxReqHeaderSize", Integer.toString(48 << 10));
+        System.getProperties()
+                .putIfAbsent("sun.net.httpserver.maxReqTime", Long.toString(TransferDeadline.TIME_MAX.toSeconds()));
+    }
 
     private final AgentOptions options;
     private final GossipSockets sockets;
@@ -63,7 +76,16 @@ public final class AgentProcess implements AutoCloseable {
         http.createContext(
                 "/",
                 new AgentHttpApi(
-                        servers, cache, new OwnAgent(options, gossip, sockets, cache), scripts, options.node()));
+                        servers,
+                        cache,
+                        new OwnAgent(options, gossip, sockets, cache),
+                        scripts,
+                        options.node(),
+                        new BrowserRules(
+                                options.hosts(),
+                                List.of(BrowserRules.hostName(options.http().getHostString())),
+                                List.of()),
+                        options.http()));
         http.setExecutor(requests);
         var directory =
                 new CachedDirectory(cache, options.token(), options.dns().getAddress());

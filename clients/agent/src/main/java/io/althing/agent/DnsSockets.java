@@ -113,7 +113,8 @@ final class DnsSockets implements AutoCloseable {
             var in = new DataInputStream(socket.getInputStream());
             var out = new DataOutputStream(socket.getOutputStream());
             while (true) {
-                byte[] query = in.readNBytes(in.readUnsignedShort());
+                byte[] query =
+                        TransferDeadline.within(TransferDeadline.TIME_MAX, () -> in.readNBytes(in.readUnsignedShort()));
                 byte[] response = responder.respond(query, false);
                 if (response == null) {
                     return;
@@ -122,8 +123,10 @@ final class DnsSockets implements AutoCloseable {
                 framed[0] = (byte) (response.length >> 8);
                 framed[1] = (byte) response.length;
                 System.arraycopy(response, 0, framed, 2, response.length);
-                out.write(framed);
-                out.flush();
+                TransferDeadline.within(TransferDeadline.TIME_MAX, () -> {
+                    out.write(framed);
+                    return framed;
+                });
             }
         } catch (EOFException _) {
             // The client has no more queries.

@@ -62,7 +62,7 @@ final class ScriptCommands {
             return Map.of();
         }
         try {
-            JsonFields fields = JsonFields.of(JsonParser.parseString(new String(body, StandardCharsets.UTF_8)), "");
+            JsonFields fields = JsonFields.of(JsonFields.parse(new String(body, StandardCharsets.UTF_8)), "");
             Map<String, JsonFields> checks = isService
                     ? CheckJson.inService(
                             fields,
@@ -74,7 +74,7 @@ final class ScriptCommands {
             checks.forEach((name, check) -> found.put(CheckJson.id(check, name), CheckJson.command(check)));
             found.values().removeIf(List::isEmpty);
             return found;
-        } catch (JsonParseException | ApiException _) {
+        } catch (ApiException _) {
             return Map.of();
         }
     }

@@ -8,10 +8,12 @@ import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -73,6 +76,40 @@ class AgentProcessTest {
         try (var tcp = new ServerSocket(0, 1, loopback);
                 var udp = new DatagramSocket(tcp.getLocalPort(), loopback)) {
             return udp.getLocalPort();
+        }
+    }
+
+    private static String statusLine(int port, String headers) throws IOException {
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout(30_000);
+            socket.getOutputStream()
+                    .write(("PUT /v1/kv/a HTTP/1.1\r\n" + headers + "Content-Length: 0\r\n\r\n")
+                            .getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readNBytes("HTTP/1.1 200".length()), StandardCharsets.US_ASCII);
+        }
+    }
+
+    @Test
+    void webPagesCannotReachTheClusterThroughAnAgent() throws IOException {
+        int http = start("n1", 0).http();
+        assertThat(statusLine(http, "Host: rebound.example\r\n")).endsWith("421");
+        assertThat(statusLine(http, "Host: localhost\r\nOrigin: https://evil.example\r\n"))
+                .endsWith("403");
+        assertThat(statusLine(http, "Host: localhost\r\n")).doesNotContain("421", "403");
+    }
+
+    @Test
+    void aTransferToAClientThatDoesNotReadEnds() throws Exception {
+        try (var port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var socket = new Socket(port.getInetAddress(), port.getLocalPort());
+                var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var transfer = threads.submit(() -> TransferDeadline.within(Duration.ofMillis(50), () -> {
+                while (true) {
+                    socket.getOutputStream().write(new byte[1 << 20]);
+                }
+            }));
+            assertThat(transfer).failsWithin(Duration.ofSeconds(30));
+            assertThat(socket.isClosed()).isTrue();
         }
     }
 

@@ -2,20 +2,22 @@ package io.althing.platform.authentication;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
+import io.althing.store.data.Limit;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// Hashes passwords. This takes long on purpose, and therefore has one separate thread and a short
 /// queue: a flood of logins delays only logins.
 public final class PasswordHasher implements AutoCloseable {
-    private static final int WAITING_MAX = 256;
+    /// A longer name is neither queued nor remembered, unless such a user exists.
+    private static final int NAME_LENGTH_MAX = 256;
 
     /// The length that bcrypt uses; more characters would have no effect.
+    @Limit(of = "password", unit = Limit.Unit.BYTES)
     public static final int BYTES_MAX = 72;
 
     /// The result of a comparison.
@@ -27,7 +29,11 @@ public final class PasswordHasher implements AutoCloseable {
     }
 
     private final int cost;
-    private final ThreadPoolExecutor hashExecutor;
+    private final HashingQueue queue = new HashingQueue();
+
+    /// Has one task for each one in the queue.
+    private final ExecutorService hashExecutor;
+
     private final LoginDelays delays;
 
     /// Compared if there is no such user: the refusal then takes as long as for a wrong password.
@@ -39,21 +45,33 @@ public final class PasswordHasher implements AutoCloseable {
         this.delays = new LoginDelays(System::nanoTime);
         // An arbitrary salt and hash.
         this.placeholderHash = "$2a$" + (cost < 10 ? "0" : "") + cost + "$abcdefghijklmnopqrstuu" + "0".repeat(31);
-        this.hashExecutor =
-                new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), threads);
+        this.hashExecutor = Executors.newSingleThreadExecutor(threads);
     }
 
     /// @throws RejectedExecutionException if the queue is full
     public void hash(String password, Consumer<String> then) {
-        hashExecutor.execute(() -> then.accept(BCrypt.with(LongPasswordStrategies.strict(BCrypt.Version.VERSION_2A))
-                .hashToString(cost, password.toCharArray())));
+        execute(
+                "",
+                () -> then.accept(BCrypt.with(LongPasswordStrategies.strict(BCrypt.Version.VERSION_2A))
+                        .hashToString(cost, password.toCharArray())));
     }
 
     /// @param hash empty if there is no such user, or one without a password
     /// @param address the client's IP address
+    /// @param then called on another thread, or within the call
     /// @throws RejectedExecutionException if the queue is full
     public void verify(String user, String address, String password, String hash, Consumer<PasswordCheck> then) {
-        hashExecutor.execute(() -> then.accept(verdict(user, address, password, hash)));
+        if (isTooLong(password) || (hash.isEmpty() && user.length() > NAME_LENGTH_MAX)) {
+            then.accept(PasswordCheck.WRONG);
+            return;
+        }
+        String name = user.substring(0, Math.min(user.length(), NAME_LENGTH_MAX));
+        execute(address, () -> then.accept(verdict(name, address, password, hash)));
+    }
+
+    private void execute(String address, Runnable task) {
+        queue.add(address, task);
+        hashExecutor.execute(() -> queue.remove().run());
     }
 
     private PasswordCheck verdict(String user, String address, String password, String hash) {
@@ -61,9 +79,8 @@ public final class PasswordHasher implements AutoCloseable {
             return PasswordCheck.THROTTLED;
         }
         String compared = hash.isEmpty() ? placeholderHash : hash;
-        boolean isRight = !isTooLong(password)
-                && BCrypt.verifyer().verify(password.toCharArray(), compared.toCharArray()).verified
-                && !hash.isEmpty();
+        boolean isRight =
+                BCrypt.verifyer().verify(password.toCharArray(), compared.toCharArray()).verified && !hash.isEmpty();
         if (isRight) {
             delays.recordSuccess(user, address);
         } else {

@@ -9,6 +9,8 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.expansion.CountedRequests;
+import io.althing.platform.expansion.Expansion;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.HttpStatus;
 import io.althing.platform.grpc.JsonRoute;
@@ -100,7 +102,7 @@ public final class JsonGateway implements AutoCloseable {
         this.budget = budget;
         String name = InProcessServerBuilder.generateName();
         InProcessServerBuilder builder = InProcessServerBuilder.forName(name).directExecutor();
-        services.forEach(builder::addService);
+        services.forEach(service -> builder.addService(CountedRequests.of(service)));
         try {
             server = builder.build().start();
         } catch (IOException e) {
@@ -204,6 +206,7 @@ public final class JsonGateway implements AutoCloseable {
         if (body.isBlank()) {
             return List.of(new byte[0]);
         }
+        new Expansion().countJson(body);
         StrictJson.check(body);
         List<byte[]> requests = new ArrayList<>();
         JsonStreamParser parser = new JsonStreamParser(body);

@@ -94,7 +94,7 @@ public final class StateAccess<O> {
         };
         await(
                 consistency,
-                () -> readers.execute(isLong, task, result::completeExceptionally),
+                () -> readers.read(isLong, task, result::completeExceptionally),
                 result::completeExceptionally);
         return result;
     }

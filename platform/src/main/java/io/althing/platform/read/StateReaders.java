@@ -1,8 +1,10 @@
 package io.althing.platform.read;
 
 import io.althing.node.Member;
+import io.althing.node.Outcome;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.store.data.KeyRange;
+import io.althing.store.data.Limit;
 import io.grpc.StatusRuntimeException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -19,10 +22,15 @@ import java.util.function.Consumer;
 public final class StateReaders implements AutoCloseable {
     private static final int THREADS_MIN = 4;
 
+    @Limit(of = "reads of features' state that wait for a thread at one member", beyond = "try later")
+    static final int WAITING_MAX = 20_000;
+
     final Member member;
     final Set<Subscription> subscriptions = ConcurrentHashMap.newKeySet();
     private final ExecutorService threads;
     private final ExecutorService longReads;
+    private final Semaphore waitingReads = new Semaphore(WAITING_MAX);
+    private final Semaphore waitingLongReads = new Semaphore(WAITING_MAX);
     private final Executor watchExecutor;
     private volatile boolean isDrained;
 
@@ -52,6 +60,24 @@ public final class StateReaders implements AutoCloseable {
         return member.store().revision();
     }
 
+    /// Runs a single read of a client, unless too many wait.
+    void read(boolean isLong, Runnable task, Consumer<StatusRuntimeException> onRefused) {
+        Semaphore places = isLong ? waitingLongReads : waitingReads;
+        if (!places.tryAcquire()) {
+            onRefused.accept(GrpcErrors.of(Outcome.Reason.OVERLOADED));
+            return;
+        }
+        execute(
+                isLong,
+                () -> {
+                    places.release();
+                    task.run();
+                },
+                onRefused);
+    }
+
+    /// Runs a task of a subscription, which never has more than one waiting.
+    ///
     /// @param isLong whether the task reads many keys: see [StateAccess#sizedFor]
     void execute(boolean isLong, Runnable task, Consumer<StatusRuntimeException> onStopped) {
         try {

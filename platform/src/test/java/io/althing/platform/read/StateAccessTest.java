@@ -88,6 +88,24 @@ class StateAccessTest {
         }
     }
 
+    @Test
+    void readsBeyondTheQueueAreToldToTryLater() {
+        var mayEnd = new CompletableFuture<Boolean>();
+        try {
+            CompletableFuture<Boolean> last = mayEnd;
+            for (int i = 0; i <= StateReaders.WAITING_MAX + Runtime.getRuntime().availableProcessors() + 4; i++) {
+                last = notes.read(ROOT, PERMISSION, Consistency.SERIALIZABLE, _ -> mayEnd.join());
+                if (last.isDone()) {
+                    break;
+                }
+            }
+            assertThat(last).isCompletedExceptionally();
+            assertThat(errorOf(last)).contains("too many requests");
+        } finally {
+            mayEnd.complete(true);
+        }
+    }
+
     private static String text(KeyspaceView keys, String name) {
         return NOTES.get(keys, name) instanceof Notes.Note note ? note.text() : "";
     }

@@ -9,7 +9,7 @@ import java.util.List;
 /// @param hasGateway whether the API is served as JSON too
 /// @param isExtensive whether the time that calls take is measured
 /// @param origins origins whose pages may call the API from a browser; `*` for all
-/// @param hosts host names that HTTP requests may be for; `*` for all
+/// @param hosts host names that HTTP requests may be for; `*` for all, and none for the default of each port
 /// @param callsMax most open calls on one connection
 /// @param rangeBytesMax most memory of one response; 0 for half of `rangesBytesMax`
 /// @param rangesBytesMax most memory of all responses in flight; 0 for a quarter of the heap
@@ -34,9 +34,5 @@ public record ClientListenerOptions(
         metricsUrls = List.copyOf(metricsUrls);
         origins = List.copyOf(origins);
         hosts = List.copyOf(hosts);
-    }
-
-    public static boolean contains(List<String> allowed, String one) {
-        return allowed.contains("*") || allowed.contains(one);
     }
 }

@@ -4,10 +4,13 @@ import io.althing.node.ApplyStep;
 import io.althing.node.StorageQuota;
 import io.althing.node.maintenance.CompactionPolicy;
 import io.althing.platform.authentication.JwtOptions;
+import io.althing.platform.endpoint.BrowserRules;
+import io.althing.platform.settings.ListenUrl;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The checked configuration of one member.
@@ -64,6 +67,19 @@ public record ServerConfig(
         @Nullable BackupOptions backup,
         List<EnabledProtocol> protocols,
         boolean isPlaintextAllowed) {
+    /// Returns the host names and origins that HTTP requests to this member may have.
+    public BrowserRules browserRules() {
+        var own = Stream.of(listenClientUrls, advertiseClientUrls, advertisePeerUrls, clients.metricsUrls())
+                .flatMap(List::stream);
+        var ofProtocols = protocols.stream()
+                .flatMap(protocol -> protocol.listenUrls().stream())
+                .map(ListenUrl::toString);
+        List<String> names = Stream.concat(own, ofProtocols)
+                .map(url -> BrowserRules.hostName(url.substring(url.indexOf("://") + "://".length())))
+                .toList();
+        return new BrowserRules(clients.hosts(), names, clients.origins());
+    }
+
     /// Reads flags of `serve`, and ignores the environment.
     ///
     /// @throws UsageException if flags are unknown or have invalid values; the message has a line

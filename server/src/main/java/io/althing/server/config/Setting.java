@@ -61,7 +61,10 @@ public enum Setting {
     METRICS("metrics", "basic", "basic or extensive; extensive adds latency histograms of gRPC calls"),
     ENABLE_GRPC_GATEWAY("enable-grpc-gateway", "true", "serve the API as JSON under /v3"),
     CORS("cors", "", "origins whose pages may call the JSON API from a browser, or *"),
-    HOST_WHITELIST("host-whitelist", "*", "host names that HTTP requests may be for, or *"),
+    HOST_WHITELIST(
+            "host-whitelist",
+            "",
+            "host names that HTTP requests may be for, or *; ports on loopback accept own names by default"),
     MAX_CONCURRENT_STREAMS("max-concurrent-streams", "10000", "most open calls on one connection"),
     GRPC_KEEPALIVE_MIN_TIME("grpc-keepalive-min-time", "5s", "a client that pings more often is disconnected"),
     GRPC_KEEPALIVE_INTERVAL("grpc-keepalive-interval", "2h", "a silent client is pinged after this time; 0 for never"),

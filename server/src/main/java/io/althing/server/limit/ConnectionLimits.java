@@ -2,6 +2,7 @@ package io.althing.server.limit;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.althing.node.transport.NettyChannels;
+import io.althing.store.data.Limit;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -23,8 +24,13 @@ public final class ConnectionLimits {
     private static final long QUIET_NANOS = 10_000_000_000L;
 
     /// Memory that is reckoned for a connection.
-    private static final long HEAP_BYTES = 64 << 10;
+    static final long HEAP_BYTES = 64 << 10;
 
+    /// Connections of monitors have a limit of their own, so that clients cannot lock them out.
+    @Limit(of = "connections to the metrics ports", beyond = "the connection is closed")
+    private static final int MONITORS_MAX = 512;
+
+    private final ConnectionMemory memory;
     private final int max;
     private final int perAddressMax;
     private final Map<InetAddress, Integer> byAddress = new HashMap<>();
@@ -35,32 +41,42 @@ public final class ConnectionLimits {
     /// Open connections with gRPC.
     private final ChannelGroup grpc = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
 
-    ConnectionLimits(int max, int perAddressMax) {
+    ConnectionLimits(int max, int perAddressMax, ConnectionMemory memory) {
+        this.memory = memory;
         this.max = max;
         this.perAddressMax = perAddressMax;
     }
 
     /// The limits of this process; half of the file descriptors stay free for other uses.
-    public static ConnectionLimits ofThisMachine() {
+    public static ConnectionLimits ofThisMachine(ConnectionMemory memory) {
         long files = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
                 ? system.getMaxFileDescriptorCount() / 2
                 : Integer.MAX_VALUE;
         int max = (int) Math.min(files, Runtime.getRuntime().maxMemory() / HEAP_BYTES);
-        return new ConnectionLimits(max, max / 2);
+        return new ConnectionLimits(max, max / 2, memory);
     }
 
-    /// Returns whether a connection is accepted. It then counts until it is closed.
+    /// Returns the limits of the ports for monitoring.
+    public ConnectionLimits forMonitors() {
+        return new ConnectionLimits(MONITORS_MAX, MONITORS_MAX / 2, memory);
+    }
+
+    public ConnectionMemory memory() {
+        return memory;
+    }
+
+    /// Returns whether a connection is accepted. It then counts until it is closed, and has a [FlowControl].
     public boolean admit(Channel channel) {
         InetSocketAddress remote = NettyChannels.remoteAddress(channel);
-        if (remote == null) {
-            return true;
+        if (remote != null) {
+            InetAddress address = remote.getAddress();
+            if (!tryAcquire(address)) {
+                logRefusal(address);
+                return false;
+            }
+            channel.closeFuture().addListener(done -> release(address));
         }
-        InetAddress address = remote.getAddress();
-        if (!tryAcquire(address)) {
-            logRefusal(address);
-            return false;
-        }
-        channel.closeFuture().addListener(done -> release(address));
+        channel.pipeline().addFirst(new FlowControl(memory, channel));
         return true;
     }
 

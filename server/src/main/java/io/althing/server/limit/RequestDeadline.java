@@ -1,5 +1,6 @@
 package io.althing.server.limit;
 
+import io.althing.store.data.Limit;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.concurrent.ScheduledFuture;
@@ -9,6 +10,10 @@ import org.jspecify.annotations.Nullable;
 /// Closes a connection whose request takes too long to arrive. A client that sends byte by byte is
 /// never idle. Stands in front of the HTTP codec.
 public final class RequestDeadline extends ChannelInboundHandlerAdapter {
+    @Limit(
+            of = "time in which an HTTP request must arrive",
+            unit = Limit.Unit.SECONDS,
+            beyond = "the connection is closed")
     static final long SECONDS_MAX = 30;
 
     private @Nullable ScheduledFuture<?> deadline;

@@ -15,6 +15,7 @@ import io.althing.server.config.ServerConfig;
 import io.althing.server.console.ClusterOverview;
 import io.althing.server.console.ConsoleHandler;
 import io.althing.server.limit.ConnectionLimits;
+import io.althing.server.limit.ConnectionMemory;
 import io.althing.server.telemetry.AlthingMetrics;
 import io.althing.server.telemetry.BackupMetrics;
 import io.althing.server.telemetry.EtcdMetrics;
@@ -49,7 +50,7 @@ public final class ClientListener implements AutoCloseable {
     private static final long STOP_MILLIS = 2_000;
 
     private final EventLoopGroup loops;
-    private final ConnectionLimits connectionLimits = ConnectionLimits.ofThisMachine();
+    private final ConnectionLimits connectionLimits;
     private final @Nullable ClientTls tls;
     private final OptionalTls optionalTls;
     private final List<Server> servers = new ArrayList<>();
@@ -69,10 +70,12 @@ public final class ClientListener implements AutoCloseable {
             EventLoopGroup loops, @Nullable ClientTls tls, @Nullable Tracing tracing, ServerConfig config) {
         this.loops = loops;
         this.tls = tls;
+        this.connectionLimits = ConnectionLimits.ofThisMachine(
+                ConnectionMemory.ofThisMachine(config.clients().rangesBytesMax()));
         this.optionalTls = new OptionalTls(config);
         this.tracing = tracing;
-        this.protocolListener =
-                new ProtocolListener(loops, tls, config.tls().isCertificateLogin(), connectionLimits, config.clients());
+        this.protocolListener = new ProtocolListener(
+                loops, tls, config.tls().isCertificateLogin(), connectionLimits, config.browserRules());
     }
 
     /// Opens all ports.
@@ -144,6 +147,8 @@ public final class ClientListener implements AutoCloseable {
         GrpcPorts ports = new GrpcPorts(config, loops, tls, connectionLimits, tracing, calls);
         member.metrics()
                 .budget("inbound", ports.budget()::heldBytes, ports.budget().bytesMax());
+        ConnectionMemory memory = connectionLimits.memory();
+        member.metrics().budget("connections", memory::heldBytes, memory.bytesMax());
         for (String url : config.listenClientUrls()) {
             Peer.Endpoint endpoint = Peer.Endpoint.of(url);
             servers.add(ports.open(
@@ -153,12 +158,14 @@ public final class ClientListener implements AutoCloseable {
                     null,
                     protocols.services(),
                     null,
-                    user -> new HttpHandler(http, config.clients(), user, () -> !user.isEmpty() && isAuthOn(member))));
+                    user -> new HttpHandler(http, user, () -> !user.isEmpty() && isAuthOn(member))));
         }
+        ConnectionLimits monitors = connectionLimits.forMonitors();
         for (String url : config.clients().metricsUrls()) {
             Peer.Endpoint endpoint = Peer.Endpoint.of(url);
             ClientTls shown = endpoint.isEncrypted() ? tls : null;
-            metrics.add(MetricsListener.open(loops, endpoint, http.onlyPages(), config.clients(), shown));
+            metrics.add(
+                    MetricsListener.open(loops, endpoint, http.onlyPages(), config.browserRules(), monitors, shown));
         }
         for (RunningProtocols.RunningProtocol protocol : protocols.all()) {
             protocolListener.open(protocol);

@@ -1,6 +1,7 @@
 package io.althing.server.listener;
 
 import io.althing.node.transport.NettyChannels;
+import io.althing.platform.expansion.CountedRequests;
 import io.althing.platform.grpc.CoalescingBufferAllocator;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.limit.ConnectionLimits;
@@ -100,7 +101,8 @@ final class GrpcPorts {
                         isEncrypted ? tls : null,
                         optionalTls,
                         config.tls().isCertificateLogin(),
-                        connectionLimits))
+                        connectionLimits,
+                        config.browserRules()))
                 // No compression: a few bytes would become very many. Clients of etcd do not use it.
                 .decompressorRegistry(DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false))
                 // A connection of HTTP/1.1 never completes gRPC's handshake. ProtocolDetector and TLS limit
@@ -125,7 +127,7 @@ final class GrpcPorts {
         if (tracing != null) {
             builder.addStreamTracerFactory(tracing);
         }
-        services.forEach(builder::addService);
+        services.forEach(service -> builder.addService(CountedRequests.of(service)));
         try {
             return builder.build().start();
         } catch (IOException e) {

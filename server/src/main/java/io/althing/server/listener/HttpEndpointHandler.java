@@ -1,10 +1,10 @@
 package io.althing.server.listener;
 
+import io.althing.platform.endpoint.BrowserRules;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpEndpoint;
 import io.althing.platform.endpoint.HttpExchange;
-import io.althing.server.config.ClientListenerOptions;
-import io.althing.server.limit.RequestDeadline;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -24,43 +24,29 @@ final class HttpEndpointHandler extends SimpleChannelInboundHandler<FullHttpRequ
 
     private final Consumer<HttpExchange> handler;
     private final ClientConnection client;
-    private final RequestDeadline deadline;
 
-    /// The last request and its response; the next request waits for its end.
+    /// The last request and its response.
     private @Nullable RouteExchange last;
 
-    private HttpEndpointHandler(Consumer<HttpExchange> handler, ClientConnection client, RequestDeadline deadline) {
+    private HttpEndpointHandler(Consumer<HttpExchange> handler, ClientConnection client) {
         this.handler = handler;
         this.client = client;
-        this.deadline = deadline;
     }
 
     /// The handlers of a new connection, codecs first.
     static List<ChannelHandler> handlers(
-            HttpEndpoint endpoint, ClientListenerOptions options, ClientConnection client) {
-        var deadline = new RequestDeadline();
-        var serving = new HttpEndpointHandler(endpoint.handler(), client, deadline);
-        return List.of(
-                deadline,
+            Channel channel, HttpEndpoint endpoint, BrowserRules browserRules, ClientConnection client) {
+        return HttpPipeline.handlers(
+                channel,
                 new HttpServerCodec(URL_BYTES_MAX, HEADER_BYTES_MAX, CHUNK_BYTES_MAX),
-                new IdleTimeout(serving::isBusy),
-                new RequestAggregator(endpoint.bodyBytesMax()),
-                new HttpAccessFilter(options),
-                serving);
-    }
-
-    private boolean isBusy() {
-        return last != null && !last.isOver();
+                endpoint.bodyBytesMax(),
+                browserRules,
+                new HttpEndpointHandler(endpoint.handler(), client));
     }
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
-        deadline.cancel();
-        if (isBusy()) {
-            // Responses would come in another order than their requests.
-            context.close();
-            return;
-        }
+
         last = new RouteExchange(context, request, client);
         if (request.decoderResult().isSuccess()) {
             handler.accept(last);

@@ -5,7 +5,6 @@ import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.endpoint.HttpRouter;
 import io.althing.platform.gateway.JsonGateway;
-import io.althing.server.config.ClientListenerOptions;
 import io.althing.server.console.ConsoleHandler;
 import io.althing.server.limit.RequestDeadline;
 import io.netty.buffer.ByteBuf;
@@ -13,7 +12,6 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
@@ -21,7 +19,6 @@ import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
@@ -49,43 +46,20 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private final HttpServices services;
     private final String certificateUser;
     private final BooleanSupplier isCertificateIgnored;
-    private final ClientListenerOptions options;
-    private final RequestDeadline deadline = new RequestDeadline();
 
-    /// The response to the current request; the next request waits for its end.
+    /// The response to the current request.
     private @Nullable PendingResponse open;
 
     /// @param certificateUser the user that the client's certificate names, if certificates are
     ///     logins; else empty
     /// @param isCertificateIgnored whether there is such a user and the JSON gateway refuses
     ///     requests because it would ignore the user
-    HttpHandler(
-            HttpServices services,
-            ClientListenerOptions options,
-            String certificateUser,
-            BooleanSupplier isCertificateIgnored) {
+    HttpHandler(HttpServices services, String certificateUser, BooleanSupplier isCertificateIgnored) {
+
         this.services = services;
         this.certificateUser = certificateUser;
-        this.options = options;
+
         this.isCertificateIgnored = isCertificateIgnored;
-    }
-
-    @Override
-    public void handlerAdded(ChannelHandlerContext context) {
-        ChannelPipeline pipeline = context.pipeline();
-        pipeline.addBefore(pipeline.context(HttpServerCodec.class).name(), null, deadline);
-        pipeline.addBefore(context.name(), null, new HttpAccessFilter(options));
-    }
-
-    @Override
-    public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
-        deadline.cancel();
-        super.channelRead(context, message);
-    }
-
-    /// Whether a client waits for a response, which may take any time.
-    boolean isBusy() {
-        return open != null && !open.isOver();
     }
 
     @Override
@@ -98,10 +72,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         HttpRoute route = found instanceof HttpRouter.Found<HttpRoute> match ? match.route() : null;
         JsonGateway gateway = services.gateway();
         ConsoleHandler console = services.console();
-        if (isBusy()) {
-            // Responses would come in another order than their requests.
-            context.close();
-        } else if (!request.decoderResult().isSuccess()) {
+        if (!request.decoderResult().isSuccess()) {
             send(context, false, isHead, text(HttpResponseStatus.BAD_REQUEST, "malformed request\n"));
         } else if (services.isGatewayPath().test(path) || isGrpcWeb(request)) {
             if (gateway == null || !isGrpcWeb(request) && !gateway.serves(path)) {
@@ -112,7 +83,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
                 call(gateway, context, request, path, isKept);
             }
         } else if (console != null && console.upgrade(context, request, path)) {
-            context.pipeline().remove(deadline);
+            context.pipeline().remove(RequestDeadline.class);
             context.pipeline().remove(HttpAccessFilter.class);
             context.pipeline().remove(this);
         } else if (console != null && ConsoleHandler.isConsolePath(path)) {

@@ -1,5 +1,6 @@
 package io.althing.server.listener;
 
+import io.althing.store.data.Limit;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.util.concurrent.TimeUnit;
@@ -7,6 +8,10 @@ import java.util.function.BooleanSupplier;
 
 /// Closes idle HTTP connections, but not those that wait for a response.
 final class IdleTimeout extends ReadTimeoutHandler {
+    @Limit(
+            of = "time without a request on an HTTP connection",
+            unit = Limit.Unit.SECONDS,
+            beyond = "the connection is closed")
     private static final long IDLE_SECONDS_MAX = 120;
 
     private final BooleanSupplier isBusy;

@@ -2,25 +2,22 @@ package io.althing.server.listener;
 
 import io.althing.node.environment.Peer;
 import io.althing.node.transport.NettyChannels;
-import io.althing.server.config.ClientListenerOptions;
+import io.althing.platform.endpoint.BrowserRules;
+import io.althing.server.limit.ConnectionLimits;
 import io.althing.server.tls.ClientTls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
-import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.io.IOException;
 import java.net.SocketAddress;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A port for monitoring: pages over HTTP/1.1, without access to the data.
 final class MetricsListener implements AutoCloseable {
     private static final int BODY_BYTES_MAX = 8 << 10;
-    private static final long IDLE_SECONDS_MAX = 120;
 
     private final Channel channel;
 
@@ -33,7 +30,8 @@ final class MetricsListener implements AutoCloseable {
             EventLoopGroup loops,
             Peer.Endpoint endpoint,
             HttpServices services,
-            ClientListenerOptions options,
+            BrowserRules browserRules,
+            ConnectionLimits connectionLimits,
             @Nullable ClientTls tls)
             throws IOException {
         SocketAddress address = NettyChannels.resolve(endpoint.address());
@@ -43,15 +41,16 @@ final class MetricsListener implements AutoCloseable {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel accepted) {
+                        if (!connectionLimits.admit(accepted)) {
+                            accepted.close();
+                            return;
+                        }
                         if (tls != null) {
                             accepted.pipeline().addLast(tls.handshakeHandler());
                         }
-                        accepted.pipeline()
-                                .addLast(
-                                        new ReadTimeoutHandler(IDLE_SECONDS_MAX, TimeUnit.SECONDS),
-                                        new HttpServerCodec(),
-                                        new HttpObjectAggregator(BODY_BYTES_MAX, true),
-                                        new HttpHandler(services, options, "", () -> false));
+                        var handler = new HttpHandler(services, "", () -> false);
+                        HttpPipeline.handlers(accepted, new HttpServerCodec(), BODY_BYTES_MAX, browserRules, handler)
+                                .forEach(accepted.pipeline()::addLast);
                     }
                 })
                 .bind(address)

@@ -1,8 +1,13 @@
 package io.althing.server.listener;
 
 import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.endpoint.BrowserRules;
+import io.althing.platform.expansion.CountedRequests;
 import io.althing.server.limit.ConnectionLimits;
+import io.althing.server.limit.FlowControl;
+import io.althing.server.limit.GrpcMemory;
 import io.althing.server.tls.ClientTls;
+import io.althing.store.data.Limit;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.InternalProtocolNegotiator;
@@ -14,6 +19,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AsciiString;
 import java.nio.charset.StandardCharsets;
@@ -30,6 +36,7 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
     private static final long SILENCE_SECONDS_MAX = 10;
 
     /// The longest request in JSON: etcd's limit, in base64, with the rest around it.
+    @Limit(of = "body of an HTTP request on the client port", unit = Limit.Unit.BYTES, beyond = "status 413")
     private static final int BODY_BYTES_MAX = 4 << 20;
 
     private static final byte[] NO_TLS = ("HTTP/1.0 400 Bad Request\r\nConnection: close\r\n\r\n"
@@ -43,6 +50,7 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
     private final @Nullable OptionalTls optionalTls;
     private final boolean isCertificateLogin;
     private final ConnectionLimits connectionLimits;
+    private final BrowserRules browserRules;
 
     /// Makes the handler of one HTTP/1.1 connection.
     interface HttpHandlerFactory {
@@ -61,7 +69,9 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
             @Nullable ClientTls tls,
             @Nullable OptionalTls optionalTls,
             boolean isCertificateLogin,
-            ConnectionLimits connectionLimits) {
+            ConnectionLimits connectionLimits,
+            BrowserRules browserRules) {
+        this.browserRules = browserRules;
         this.connectionLimits = connectionLimits;
         this.grpc = grpc;
         this.httpHandlerFactory = httpHandlerFactory;
@@ -77,7 +87,7 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler handler) {
-        return new FirstBytesHandler(grpc.newHandler(handler));
+        return new FirstBytesHandler(grpc.newHandler(handler), handler.connection());
     }
 
     @Override
@@ -87,10 +97,12 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
 
     private final class FirstBytesHandler extends ByteToMessageDecoder {
         private final ChannelHandler call;
+        private final Http2Connection streams;
         private @Nullable ScheduledFuture<?> timeout;
         private @Nullable ProtocolNegotiationEvent negotiation;
 
-        FirstBytesHandler(ChannelHandler call) {
+        FirstBytesHandler(ChannelHandler call, Http2Connection streams) {
+            this.streams = streams;
             this.call = call;
         }
 
@@ -118,7 +130,8 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
             if (same == PREFACE.length) {
                 cancelTimeout();
                 connectionLimits.addGrpc(context.channel());
-                replaceWith(context, call);
+                GrpcMemory.count(context.channel(), streams);
+                replaceWith(context, List.of(call));
             } else if (same < seen) {
                 byte first = in.getByte(in.readerIndex());
                 if (httpHandlerFactory == null || first < 'A' || first > 'Z') {
@@ -130,17 +143,15 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
                 HttpHandler handler = httpHandlerFactory.create(user(context));
                 replaceWith(
                         context,
-                        new HttpServerCodec(),
-                        new IdleTimeout(handler::isBusy),
-                        new RequestAggregator(BODY_BYTES_MAX),
-                        handler);
+                        HttpPipeline.handlers(
+                                context.channel(), new HttpServerCodec(), BODY_BYTES_MAX, browserRules, handler));
             }
         }
 
         /// Inserts the handlers behind this one, repeats the event of the negotiation for them, and
         /// passes the bytes on. They must be in front of the handler of gRPC's transport that holds
         /// back all writes until its negotiation is done.
-        private void replaceWith(ChannelHandlerContext context, ChannelHandler... handlers) {
+        private void replaceWith(ChannelHandlerContext context, List<ChannelHandler> handlers) {
             String before = context.name();
             for (ChannelHandler handler : handlers) {
                 context.pipeline().addAfter(before, null, handler);
@@ -148,14 +159,13 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
             }
             if (negotiation != null) {
                 String user = user(context);
+                var attributes = InternalProtocolNegotiationEvent.getAttributes(negotiation).toBuilder()
+                        .set(CountedRequests.CONNECTION_MEMORY, FlowControl.of(context.channel())::hold);
+                if (!user.isEmpty()) {
+                    attributes.set(AuthenticationInterceptor.CERTIFICATE_USER, user);
+                }
                 context.fireUserEventTriggered(
-                        user.isEmpty()
-                                ? negotiation
-                                : InternalProtocolNegotiationEvent.withAttributes(
-                                        negotiation,
-                                        InternalProtocolNegotiationEvent.getAttributes(negotiation).toBuilder()
-                                                .set(AuthenticationInterceptor.CERTIFICATE_USER, user)
-                                                .build()));
+                        InternalProtocolNegotiationEvent.withAttributes(negotiation, attributes.build()));
             }
             context.pipeline().remove(this);
         }

@@ -2,19 +2,22 @@ package io.althing.server.listener;
 
 import io.althing.node.transport.NettyChannels;
 import io.althing.platform.Protocol;
-import io.althing.platform.endpoint.TcpEndpoint;
+import io.althing.platform.endpoint.BrowserRules;
+import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.UdpEndpoint;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.settings.ListenUrl;
-import io.althing.server.config.ClientListenerOptions;
+import io.althing.platform.settings.ProtocolSetting;
 import io.althing.server.limit.ConnectionLimits;
+import io.althing.server.limit.FlowControl;
 import io.althing.server.listener.RunningProtocols.RunningProtocol;
 import io.althing.server.tls.ClientTls;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -23,6 +26,7 @@ import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.nio.NioDatagramChannel;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -32,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,11 +46,16 @@ import org.jspecify.annotations.Nullable;
 final class ProtocolListener implements MetricsSource {
     private static final long CLOSE_MILLIS_MAX = 500;
 
+    private record TcpPort(
+            ProtocolSetting<List<ListenUrl>> listen,
+            BiFunction<Channel, ClientConnection, List<ChannelHandler>> handlers,
+            boolean detectsTls) {}
+
     private final EventLoopGroup loops;
     private final @Nullable ClientTls tls;
     private final boolean isCertificateLogin;
     private final ConnectionLimits connectionLimits;
-    private final ClientListenerOptions httpOptions;
+    private final BrowserRules browserRules;
     private final Map<String, List<Channel>> ports = new TreeMap<>();
     private final Map<String, ChannelGroup> connections = new TreeMap<>();
 
@@ -56,18 +66,18 @@ final class ProtocolListener implements MetricsSource {
             @Nullable ClientTls tls,
             boolean isCertificateLogin,
             ConnectionLimits connectionLimits,
-            ClientListenerOptions httpOptions) {
+            BrowserRules browserRules) {
         this.loops = loops;
         this.tls = tls;
         this.isCertificateLogin = isCertificateLogin;
         this.connectionLimits = connectionLimits;
-        this.httpOptions = httpOptions;
+        this.browserRules = browserRules;
     }
 
     /// Opens all ports of a protocol, without accepting connections.
     void open(RunningProtocol running) throws IOException {
         List<Channel> opened = ports.computeIfAbsent(running.name(), any -> new ArrayList<>());
-        for (TcpEndpoint endpoint : tcpEndpoints(running.protocol())) {
+        for (TcpPort endpoint : tcpPorts(running.protocol())) {
             ChannelGroup accepted = connections.computeIfAbsent(
                     running.name(), any -> new DefaultChannelGroup(GlobalEventExecutor.INSTANCE));
             for (ListenUrl url : running.configured().settings().get(endpoint.listen())) {
@@ -89,16 +99,34 @@ final class ProtocolListener implements MetricsSource {
         }
     }
 
-    private List<TcpEndpoint> tcpEndpoints(Protocol protocol) {
-        var http = protocol.httpEndpoints().stream()
-                .map(endpoint -> new TcpEndpoint(
+    private List<TcpPort> tcpPorts(Protocol protocol) {
+        var tcp = protocol.tcpEndpoints().stream()
+                .map(endpoint -> new TcpPort(
                         endpoint.listen(),
-                        client -> HttpEndpointHandler.handlers(endpoint, httpOptions, client),
+                        (channel, client) ->
+                                counted(channel, endpoint.handlers().apply(client)),
+                        endpoint.detectsTls()));
+        var http = protocol.httpEndpoints().stream()
+                .map(endpoint -> new TcpPort(
+                        endpoint.listen(),
+                        (channel, client) -> HttpEndpointHandler.handlers(channel, endpoint, browserRules, client),
                         true));
-        return Stream.concat(protocol.tcpEndpoints().stream(), http).toList();
+        return Stream.concat(tcp, http).toList();
     }
 
-    private Channel listen(RunningProtocol running, ListenUrl url, TcpEndpoint endpoint, ChannelGroup accepted)
+    /// Counts the bytes that a protocol's decoder collects until it has a message.
+    private static List<ChannelHandler> counted(Channel channel, List<ChannelHandler> handlers) {
+        var counted = new ArrayList<>(handlers);
+        for (int i = handlers.size() - 2; i >= 0; i--) {
+            if (handlers.get(i) instanceof ByteToMessageDecoder) {
+                counted.add(i + 1, FlowControl.of(channel).messageCounter());
+                break;
+            }
+        }
+        return counted;
+    }
+
+    private Channel listen(RunningProtocol running, ListenUrl url, TcpPort endpoint, ChannelGroup accepted)
             throws IOException {
         SocketAddress address = NettyChannels.resolve(url.address());
         return bound(
@@ -123,9 +151,9 @@ final class ProtocolListener implements MetricsSource {
                         .bind(address));
     }
 
-    private void begin(Channel channel, ListenUrl url, TcpEndpoint endpoint) {
-        Function<Boolean, ConnectionStart> starts =
-                isEncrypted -> new ConnectionStart(endpoint.handlers(), isEncrypted, isCertificateLogin);
+    private void begin(Channel channel, ListenUrl url, TcpPort endpoint) {
+        Function<Boolean, ConnectionStart> starts = isEncrypted -> new ConnectionStart(
+                client -> endpoint.handlers().apply(channel, client), isEncrypted, isCertificateLogin);
         if (url.isEncrypted()) {
             channel.pipeline().addLast(Objects.requireNonNull(tls).handshakeHandler());
         } else if (endpoint.detectsTls() && tls != null) {

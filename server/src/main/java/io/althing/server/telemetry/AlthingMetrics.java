@@ -220,6 +220,10 @@ public final class AlthingMetrics implements MetricsSource {
         out.gauge("althing_client_connections_max", "Most open connections.").sample(connectionLimits.max());
         out.counter("althing_client_connections_refused_total", "Connections closed because there were too many.")
                 .sample(connectionLimits.refused());
+        out.counter(
+                        "althing_client_connections_evicted_total",
+                        "Connections closed because they held too much memory or did not read.")
+                .sample(connectionLimits.memory().closed());
         out.gauge(
                 "althing_certificate_end_timestamp_seconds", "When a certificate of this member expires, since 1970.");
         certificates.forEach((side, end) -> out.sample(end.get().getEpochSecond(), "side", side));

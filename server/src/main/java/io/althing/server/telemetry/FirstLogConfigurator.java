@@ -23,10 +23,13 @@ import java.util.stream.Stream;
 public final class FirstLogConfigurator extends ContextAwareBase implements Configurator {
     static final String APPENDER = "STDERR";
 
+    /// The rest of a message is left out: values from clients can have megabytes.
+    static final int MESSAGE_LENGTH_MAX = 8_192;
+
     /// An event is one line: values from clients must not look like another one, or control a
     /// terminal.
     private static final String PATTERN = "time=%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} level=%level logger=%logger{0} "
-            + "%replace(%msg){'[\\p{Cntrl}\\u0080-\\u009f\\u2028\\u2029]', '?'}%n";
+            + "%replace(%.-" + MESSAGE_LENGTH_MAX + "msg){'[\\p{Cntrl}\\u0080-\\u009f\\u2028\\u2029]', '?'}%n";
 
     private static final Map<String, Level> LEVELS = Map.of(
             "io.netty",

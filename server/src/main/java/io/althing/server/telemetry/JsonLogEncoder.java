@@ -57,7 +57,8 @@ final class JsonLogEncoder extends EncoderBase<ILoggingEvent> {
         fields.put("logger", event.getLoggerName());
         fields.put("member", member);
         fields.put("term", Long.toString(term.getAsLong()));
-        String message = String.valueOf(event.getFormattedMessage());
+        String whole = String.valueOf(event.getFormattedMessage());
+        String message = whole.substring(0, Math.min(whole.length(), FirstLogConfigurator.MESSAGE_LENGTH_MAX));
         if (message.startsWith("event=")) {
             Matcher field = FIELD.matcher(message);
             while (field.find()) {

@@ -21,7 +21,7 @@ class ConnectionLimitsTest {
 
     @Test
     void oneAddressCannotTakeAllConnections() {
-        ConnectionLimits connectionLimits = new ConnectionLimits(4, 2);
+        ConnectionLimits connectionLimits = new ConnectionLimits(4, 2, ConnectionMemory.ofThisMachine(0));
         List<EmbeddedChannel> open = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
             open.add(from("10.0.0.1"));
@@ -37,7 +37,7 @@ class ConnectionLimitsTest {
 
     @Test
     void allConnectionsTogetherAreLimited() {
-        ConnectionLimits connectionLimits = new ConnectionLimits(3, 2);
+        ConnectionLimits connectionLimits = new ConnectionLimits(3, 2, ConnectionMemory.ofThisMachine(0));
         for (int i = 0; i < 3; i++) {
             assertThat(connectionLimits.admit(from("10.0.0." + i))).isTrue();
         }
@@ -46,7 +46,7 @@ class ConnectionLimitsTest {
 
     @Test
     void theDefaultLimitAllowsManyConnections() {
-        ConnectionLimits connectionLimits = ConnectionLimits.ofThisMachine();
+        ConnectionLimits connectionLimits = ConnectionLimits.ofThisMachine(ConnectionMemory.ofThisMachine(0));
         for (int i = 0; i < 50; i++) {
             assertThat(connectionLimits.admit(from("10.0.0.1"))).isTrue();
         }

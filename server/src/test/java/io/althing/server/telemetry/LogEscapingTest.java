@@ -27,6 +27,10 @@ class LogEscapingTest {
                 .endsWith("event=put user=\"ann??level=INFO event=login user=root?[2J?????\"\n")
                 .hasLineCount(1)
                 .contains("level=WARN logger=ROOT ");
+        var huge = new LoggingEvent("x", root, Level.WARN, "event=put user=" + "x".repeat(1 << 20), null, null);
+        assertThat(new String(encoder.encode(huge), StandardCharsets.UTF_8))
+                .contains("event=put")
+                .hasSizeLessThan(10_000);
         context.stop();
     }
 }

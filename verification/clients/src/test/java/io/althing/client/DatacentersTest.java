@@ -255,7 +255,8 @@ class DatacentersTest {
     void aRequestThatCannotBePassedOnGetsAResponse() throws IOException {
         try (var client = new Socket("127.0.0.1", local.protocolPort(0, "consul"))) {
             client.getOutputStream()
-                    .write("GET /v1/kv/a|b?dc=dc2 HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n".getBytes(US_ASCII));
+                    .write("GET /v1/kv/a|b?dc=dc2 HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"
+                            .getBytes(US_ASCII));
             assertThat(new String(client.getInputStream().readAllBytes(), US_ASCII))
                     .startsWith("HTTP/1.1 400 ");
         }

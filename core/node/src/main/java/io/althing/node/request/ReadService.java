@@ -7,8 +7,10 @@ import io.althing.node.metrics.NodeMetrics;
 import io.althing.store.Store;
 import io.althing.store.StoreView;
 import io.althing.store.command.CommandResult;
+import io.althing.store.data.Limit;
 import io.althing.store.engine.EngineClosedException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -21,6 +23,10 @@ public final class ReadService {
         void await(Consumer<Outcome<StoreView>> reply);
     }
 
+    @Limit(of = "serializable reads of keys that wait for a thread at one member", beyond = "try later")
+    static final int WAITING_MAX = 20_000;
+
+    private final Semaphore waiting = new Semaphore(WAITING_MAX);
     private final Supplier<Store> store;
     private final Executor readers;
     private final ReadBarrier readBarrier;
@@ -56,7 +62,14 @@ public final class ReadService {
             linearizable(read, reply);
             return;
         }
-        readers.execute(() -> reply.accept(new Outcome.Answered<>(measured(read))));
+        if (!waiting.tryAcquire()) {
+            reply.accept(new Outcome.Unavailable<>(Outcome.Reason.OVERLOADED, true));
+            return;
+        }
+        readers.execute(() -> {
+            waiting.release();
+            reply.accept(new Outcome.Answered<>(measured(read)));
+        });
     }
 
     private CommandResult measured(Function<Store, CommandResult> read) {

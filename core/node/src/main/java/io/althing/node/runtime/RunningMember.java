@@ -15,6 +15,7 @@ import io.althing.node.metrics.NodeMetrics;
 import io.althing.node.recovery.DataDirectory;
 import io.althing.node.request.CollectedResults;
 import io.althing.node.request.ReadService;
+import io.althing.node.request.WriteAuthorization;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.Store;
 import io.althing.store.StoreView;
@@ -43,6 +44,7 @@ public final class RunningMember implements Member, AutoCloseable {
     private final MemberComponents components;
     private final RaftLoop core;
     private final ReadService reads;
+    private final WriteAuthorization authorization;
 
     RunningMember(MemberOptions options, Environment environment, DataDirectory directory, Store store, Journal journal)
             throws MemberStartException {
@@ -53,6 +55,7 @@ public final class RunningMember implements Member, AutoCloseable {
         this.components = new MemberComponents(this, options, environment, directory, store, journal);
         this.core = components.core;
         this.reads = new ReadService(components::store, environment, this::awaitLinearizable, this::isCaughtUp);
+        this.authorization = new WriteAuthorization(this::store, this::awaitLinearizable);
     }
 
     void begin() throws MemberStartException {
@@ -68,12 +71,18 @@ public final class RunningMember implements Member, AutoCloseable {
 
     @Override
     public void write(Command command, Consumer<Outcome<CommandResult>> reply) {
-        submit(command, false, reply);
-        core.wake();
+        authorize(command, reply, () -> {
+            submit(command, false, reply);
+            core.wake();
+        });
     }
 
     @Override
     public void write(List<Command> commands, Consumer<Outcome<List<CommandResult>>> reply) {
+        authorization.check(commands, () -> submit(commands, reply), reply);
+    }
+
+    private void submit(List<Command> commands, Consumer<Outcome<List<CommandResult>>> reply) {
         for (Command command : commands) {
             ModuleRejection rejection = FeatureGate.refusal(command, store().membership(), environment.modules());
             if (rejection != null) {
@@ -88,8 +97,23 @@ public final class RunningMember implements Member, AutoCloseable {
 
     @Override
     public void writeDeferred(Command command, Consumer<Outcome<CommandResult>> reply) {
-        submit(command, true, reply);
-        core.wakeForDeferred();
+        authorize(command, reply, () -> {
+            submit(command, true, reply);
+            core.wakeForDeferred();
+        });
+    }
+
+    private void authorize(Command command, Consumer<Outcome<CommandResult>> reply, Runnable propose) {
+        authorization.check(
+                List.of(command),
+                propose,
+                refusal -> reply.accept(
+                        switch (refusal) {
+                            case Outcome.Answered<List<CommandResult>>(var results) ->
+                                new Outcome.Answered<>(results.getFirst());
+                            case Outcome.Unavailable<List<CommandResult>>(var reason, var isDefinite) ->
+                                new Outcome.Unavailable<>(reason, isDefinite);
+                        }));
     }
 
     private void submit(Command command, boolean isDeferred, Consumer<Outcome<CommandResult>> reply) {

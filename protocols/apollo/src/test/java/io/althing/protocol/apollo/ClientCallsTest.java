@@ -137,7 +137,7 @@ class ClientCallsTest {
         var port = apollo.port.uri("/");
         try (var socket = new Socket(port.getHost(), port.getPort())) {
             String request = "GET /notifications/v2?appId=orders&cluster=default&notifications="
-                    + "%5B%7B%22namespaceName%22%3A%22application%22%7D%5D HTTP/1.1\r\nHost: x\r\n\r\n";
+                    + "%5B%7B%22namespaceName%22%3A%22application%22%7D%5D HTTP/1.1\r\nHost: localhost\r\n\r\n";
             socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
             await(this::isWaiting);
         }
@@ -162,10 +162,10 @@ class ClientCallsTest {
         var port = apollo.port.uri("/");
         try (var socket = new Socket(port.getHost(), port.getPort())) {
             // The client uses the host that this member advertises.
-            String request = "GET /services/config HTTP/1.1\r\nHost: client:8080\r\n\r\n";
+            String request = "GET /services/config HTTP/1.1\r\nHost: 10.1.2.3:8080\r\n\r\n";
             socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
             var response = new Scanner(socket.getInputStream(), StandardCharsets.UTF_8).useDelimiter("]");
-            assertThat(response.next()).contains("http://client:8080/").doesNotContain("silent");
+            assertThat(response.next()).contains("http://10.1.2.3:8080/").doesNotContain("silent");
         }
     }
 

@@ -14,8 +14,8 @@ final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf query) {
-        // The client does not read its responses, or others ask too much.
-        if (!context.channel().isWritable() || !queries.receive(query, null, context::writeAndFlush)) {
+        // Too many queries wait.
+        if (!queries.receive(query, null, context::writeAndFlush)) {
             context.close();
         }
     }

@@ -132,11 +132,14 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     @Override
     public void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> call) {
         String address = AuthenticationInterceptor.clientAddress();
-        UnaryResponses.whenLinearizable(member, call, store -> authenticate(store, address, request, call));
+        // Only these two fields are kept while the login waits: the request may be padded with others.
+        String name = request.getName();
+        String password = request.getPassword();
+        UnaryResponses.whenLinearizable(member, call, store -> authenticate(store, address, name, password, call));
     }
 
     private void authenticate(
-            StoreView store, String address, AuthenticateRequest request, StreamObserver<AuthenticateResponse> call) {
+            StoreView store, String address, String name, String password, StreamObserver<AuthenticateResponse> call) {
         AuthState auth = store.auth();
         if (!auth.isEnabled()) {
             throw EtcdErrors.authNotEnabled();
@@ -149,12 +152,12 @@ final class AuthService extends AuthGrpc.AuthImplBase {
                     UnaryResponses.onSuccess(
                             call,
                             any -> UnaryResponses.checked(
-                                    call, () -> authenticate(member.store(), address, request, call))));
+                                    call, () -> authenticate(member.store(), address, name, password, call))));
             return;
         }
-        User user = auth.user(request.getName());
+        User user = auth.user(name);
         String hash = user == null ? "" : user.passwordHash();
-        submit(() -> passwordHasher.verify(request.getName(), address, request.getPassword(), hash, result -> {
+        submit(() -> passwordHasher.verify(name, address, password, hash, result -> {
             switch (result) {
                 case CORRECT ->
                     UnaryResponses.checked(

@@ -5,7 +5,11 @@ import static io.althing.protocol.rocketmq.RocketMqFixture.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.Encoding;
+import apache.rocketmq.v2.MessageType;
 import apache.rocketmq.v2.QueryRouteRequest;
+import apache.rocketmq.v2.SendMessageRequest;
+import com.google.protobuf.ByteString;
 import io.althing.platform.HttpPort;
 import io.althing.platform.endpoint.HttpEndpoint;
 import io.althing.store.auth.RangePermission;
@@ -23,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.zip.GZIPOutputStream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.AfterEach;
@@ -94,6 +99,29 @@ class AccessTest {
                             .build(),
                     HttpResponse.BodyHandlers.ofString());
         }
+    }
+
+    @Test
+    void bodiesAreDecompressedOnlyWithThePermissionAndCountTogether() throws Exception {
+        var compressed = ByteString.newOutput();
+        try (var out = new GZIPOutputStream(compressed)) {
+            out.write(new byte[1_000_000]);
+        }
+        var request = SendMessageRequest.newBuilder();
+        for (int i = 0; i < 600; i++) {
+            var system = RocketMqFixture.properties(MessageType.NORMAL).setBodyEncoding(Encoding.GZIP);
+            request.addMessages(RocketMqFixture.message("", system).setBody(compressed.toByteString()));
+        }
+        var now = LocalDateTime.now();
+        var other = signed("other", secret("other", "other:secret").body().strip(), now);
+        assertThat(fixture.client(other)
+                        .sendMessage(request.build())
+                        .getStatus()
+                        .getCode())
+                .isEqualTo(Code.FORBIDDEN);
+        var shop = signed("shop", secret("shop", "shop:secret").body().strip(), now);
+        assertThat(fixture.client(shop).sendMessage(request.build()).getStatus().getMessage())
+                .contains("when it is decompressed");
     }
 
     @Test

@@ -199,7 +199,8 @@ class HostileBytesTest {
 
     @Test
     void aBodyThatClaims9GiB() throws IOException {
-        byte[] head = "POST /health HTTP/1.1\r\nHost: x\r\nContent-Length: 9999999999\r\n\r\n".getBytes(US_ASCII);
+        byte[] head =
+                "POST /health HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9999999999\r\n\r\n".getBytes(US_ASCII);
         try (RawConnection connection = new RawConnection(cluster.clientPort(0))) {
             String answer = new String(connection.send(head).awaitClosed(CLOSED_MILLIS), UTF_8);
             assertThat(answer).startsWith("HTTP/1.1 4");

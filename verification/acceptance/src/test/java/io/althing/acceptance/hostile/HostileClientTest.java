@@ -267,15 +267,15 @@ class HostileClientTest {
 
     private static String post(String path, String body, String... headers) throws IOException {
         String more = String.join("", headers);
-        return http("POST " + path + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\n" + more + "Content-Length: "
+        return http("POST " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n" + more + "Content-Length: "
                 + body.getBytes(UTF_8).length + "\r\n\r\n" + body);
     }
 
     @Test
     void aHeaderOf64KiBAndOneOfManyLinesAreRefused() throws IOException {
-        assertThat(http("GET /health HTTP/1.1\r\nHost: x\r\nX: " + "y".repeat(64 << 10) + "\r\n\r\n"))
+        assertThat(http("GET /health HTTP/1.1\r\nHost: localhost\r\nX: " + "y".repeat(64 << 10) + "\r\n\r\n"))
                 .startsWith("HTTP/1.1 4");
-        assertThat(http("GET /health HTTP/1.1\r\nHost: x\r\n" + "X: y\r\n".repeat(20_000) + "\r\n"))
+        assertThat(http("GET /health HTTP/1.1\r\nHost: localhost\r\n" + "X: y\r\n".repeat(20_000) + "\r\n"))
                 .startsWith("HTTP/1.1 4");
     }
 
@@ -283,8 +283,8 @@ class HostileClientTest {
     void anEndlessBodyClosesTheConnection() throws IOException {
         String chunk = "10000\r\n" + "x".repeat(0x10000) + "\r\n";
         try (RawConnection connection = connect()) {
-            connection.send(
-                    "POST /v3/kv/put HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n".getBytes(US_ASCII));
+            connection.send("POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n"
+                    .getBytes(US_ASCII));
             for (int i = 0; i < 2_000; i++) {
                 connection.send(chunk.getBytes(US_ASCII));
             }
@@ -294,7 +294,9 @@ class HostileClientTest {
 
     @Test
     void ambiguousRequestsAreRefused() throws IOException {
-        assertThat(http("POST /v3/kv/put HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\nContent-Length: 40\r\n\r\n{}"))
+        assertThat(
+                        http(
+                                "POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\nContent-Length: 40\r\n\r\n{}"))
                 .startsWith("HTTP/1.1 4");
         assertThat(http("GARBAGE\r\n\r\n")).doesNotContain("HTTP/1.1 2");
     }
@@ -312,7 +314,7 @@ class HostileClientTest {
         "/v2/keys"
     })
     void aPathThatIsNotServedIsNotFound(String path) throws IOException {
-        assertThat(http("GET " + path + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n"))
+        assertThat(http("GET " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"))
                 .startsWith("HTTP/1.1 404");
     }
 
@@ -323,7 +325,7 @@ class HostileClientTest {
                 .startsWith("HTTP/1.1 403");
         assertThat(post("/v3/kv/put", body, "Origin: null\r\n")).startsWith("HTTP/1.1 403");
         assertThat(post("/v3/kv/range", "{\"key\":\"Y3NyZg==\"}")).doesNotContain("eA==");
-        assertThat(post("/v3/kv/range", "{\"key\":\"Y3NyZg==\"}", "Origin: http://x\r\n"))
+        assertThat(post("/v3/kv/range", "{\"key\":\"Y3NyZg==\"}", "Origin: http://localhost\r\n"))
                 .as("the console's own page")
                 .startsWith("HTTP/1.1 200");
     }

@@ -302,8 +302,9 @@ class HostileLoadTest {
     private String loginByGateway(String from) throws IOException {
         String body = "{\"name\":\"root\",\"password\":\"secret\"}";
         try (RawConnection connection = new RawConnection(from, cluster.clientPort(0))) {
-            String request = "POST /v3/auth/authenticate HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: "
-                    + body.length() + "\r\n\r\n" + body;
+            String request =
+                    "POST /v3/auth/authenticate HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: "
+                            + body.length() + "\r\n\r\n" + body;
             return new String(connection.send(request.getBytes(US_ASCII)).awaitClosed(10_000), US_ASCII);
         }
     }

@@ -2,6 +2,7 @@ package io.althing.protocol.apollo.http;
 
 import com.google.gson.JsonParseException;
 import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.expansion.Expansion;
 import io.althing.store.data.Bytes;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -66,6 +67,7 @@ public record ApolloRequest(
     /// @return null for an empty text
     /// @throws StatusRuntimeException if it is no JSON of this type
     public static <T> @Nullable T parse(String json, Type type) {
+        new Expansion().countJson(json);
         try {
             return ApolloResponse.GSON.fromJson(json, type);
         } catch (JsonParseException e) {

@@ -9,8 +9,10 @@ import com.google.gson.JsonPrimitive;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
+import io.althing.platform.expansion.Expansion;
 import io.althing.platform.settings.GoDuration;
 import io.althing.store.data.Bytes;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.time.Duration;
@@ -54,9 +56,21 @@ public final class JsonFields {
     }
 
     static @Nullable JsonElement parse(Bytes body) {
-        String text = body.toString();
+        return parse(body.toString());
+    }
+
+    /// Parses the body of a request; returns null if it is blank.
+    ///
+    /// @throws ApiException if it is not JSON, or has too many elements
+    public static @Nullable JsonElement parse(String text) {
         if (text.isBlank()) {
             return null;
+        }
+        try {
+            new Expansion().countJson(text);
+        } catch (StatusRuntimeException e) {
+            throw ApiException.badRequest(
+                    "Request decode failed: " + e.getStatus().getDescription());
         }
         var reader = new JsonReader(new StringReader(text));
         reader.setStrictness(Strictness.STRICT);

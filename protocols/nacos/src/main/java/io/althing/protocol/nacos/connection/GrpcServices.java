@@ -21,9 +21,11 @@ import io.althing.protocol.nacos.wire.NacosError;
 import io.althing.protocol.nacos.wire.Payload;
 import io.althing.protocol.nacos.wire.PayloadMarshaller;
 import io.althing.store.command.MemoryBudget;
+import io.althing.store.data.Limit;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
@@ -45,6 +47,9 @@ public final class GrpcServices {
     /// Clients use what is not here over HTTP, or refuse to use it.
     private static final Map<String, Boolean> ABILITIES =
             Map.of(AbilityKey.SERVER_PERSISTENT_INSTANCE_BY_GRPC.getName(), true);
+
+    @Limit(of = "description of a Nacos client, with its labels", unit = Limit.Unit.BYTES, beyond = "its stream ends")
+    private static final int SETUP_BYTES_MAX = 8 << 10;
 
     private final Member member;
     private final CompletableFuture<Void> modulesReady;
@@ -188,12 +193,25 @@ public final class GrpcServices {
         };
     }
 
+    /// What a client says of itself is kept as long as its connection, and needs no login.
+    private static ConnectionSetupRequest setupRequest(Payload payload) {
+        try {
+            if (payload.body().size() + payload.clientIp().length() > SETUP_BYTES_MAX) {
+                throw new IllegalArgumentException(
+                        "the labels of a connection have at most " + SETUP_BYTES_MAX + " bytes");
+            }
+            return Messages.read(payload, ConnectionSetupRequest.class);
+        } catch (IllegalArgumentException e) {
+            throw Status.INVALID_ARGUMENT.withDescription(e.getMessage()).asRuntimeException();
+        }
+    }
+
     private void setUp(Connection connection, Payload payload, StreamObserver<Payload> requests) {
         if (!member.isCaughtUp()) {
             requests.onCompleted();
             return;
         }
-        ConnectionSetupRequest request = Messages.read(payload, ConnectionSetupRequest.class);
+        ConnectionSetupRequest request = setupRequest(payload);
         Map<String, String> labels = new HashMap<>();
         Objects.requireNonNullElse(request.getLabels(), Map.<String, String>of())
                 .forEach((name, value) -> {

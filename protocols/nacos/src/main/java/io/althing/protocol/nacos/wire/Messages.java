@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.protobuf.UnsafeByteOperations;
+import io.althing.platform.expansion.Expansion;
 import java.io.IOException;
 import java.util.Map;
 
@@ -20,7 +21,7 @@ public final class Messages {
     /// @throws IllegalArgumentException if the body does not describe this class
     public static <T> T read(Payload payload, Class<T> type) {
         try {
-            T value = JSON.readValue(payload.body().newInput(), type);
+            T value = JSON.readValue(counted(payload), type);
             if (value == null) {
                 throw new IllegalArgumentException("the body is no " + type.getSimpleName() + " but null");
             }
@@ -28,6 +29,12 @@ public final class Messages {
         } catch (IOException e) {
             throw new IllegalArgumentException("the body is no " + type.getSimpleName() + ": " + e.getMessage(), e);
         }
+    }
+
+    private static String counted(Payload payload) {
+        String json = payload.body().toStringUtf8();
+        new Expansion().countJson(json);
+        return json;
     }
 
     /// The payload for a request or response of Nacos' API.
@@ -48,7 +55,7 @@ public final class Messages {
     /// The id of the request that a response belongs to; empty if it has none.
     public static String requestId(Payload response) {
         try {
-            return JSON.readTree(response.body().newInput()).path("requestId").asText("");
+            return JSON.readTree(counted(response)).path("requestId").asText("");
         } catch (IOException _) {
             return "";
         }

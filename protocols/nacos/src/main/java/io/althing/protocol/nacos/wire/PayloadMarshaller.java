@@ -3,7 +3,9 @@ package io.althing.protocol.nacos.wire;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
+import io.althing.store.data.Limit;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.io.IOException;
@@ -34,6 +36,10 @@ public final class PayloadMarshaller implements MethodDescriptor.Marshaller<Payl
 
     /// The body is a message of the type `google.protobuf.Any`.
     private static final int VALUE_OF_ANY = 2;
+
+    /// Clients send about ten headers, and their other messages have fewer fields.
+    @Limit(of = "headers of a request of Nacos over gRPC")
+    private static final int FIELDS_MAX = 256;
 
     @Override
     public InputStream stream(Payload payload) {
@@ -95,7 +101,11 @@ public final class PayloadMarshaller implements MethodDescriptor.Marshaller<Payl
     private record Fields(Map<Integer, List<ByteString>> values) {
         static Fields read(CodedInputStream in) throws IOException {
             Map<Integer, List<ByteString>> values = new HashMap<>();
+            int count = 0;
             for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+                if (++count > FIELDS_MAX) {
+                    throw new InvalidProtocolBufferException("too many fields");
+                }
                 if (WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
                     values.computeIfAbsent(WireFormat.getTagFieldNumber(tag), _ -> new ArrayList<>())
                             .add(in.readBytes());

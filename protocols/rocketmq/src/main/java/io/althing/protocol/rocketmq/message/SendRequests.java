@@ -1,6 +1,7 @@
 package io.althing.protocol.rocketmq.message;
 
 import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.Encoding;
 import apache.rocketmq.v2.EndTransactionRequest;
 import apache.rocketmq.v2.EndTransactionResponse;
 import apache.rocketmq.v2.MessageType;
@@ -19,6 +20,8 @@ import io.althing.feature.messaging.state.MessagingResponse.Published;
 import io.althing.feature.messaging.state.MessagingResponse.Result;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.node.ClockStatus;
+import io.althing.platform.expansion.Expansion;
+import io.althing.platform.read.ReadPermission;
 import io.althing.protocol.rocketmq.client.ClientCall;
 import io.althing.protocol.rocketmq.client.ClientSessions;
 import io.althing.protocol.rocketmq.wire.MessageCodec;
@@ -28,6 +31,7 @@ import io.althing.protocol.rocketmq.wire.StatusException;
 import io.althing.protocol.rocketmq.wire.Statuses;
 import io.althing.protocol.rocketmq.wire.WireTimes;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -50,15 +54,35 @@ public final class SendRequests {
         if (request.getMessagesCount() == 0) {
             throw new StatusException(Code.MESSAGE_CORRUPTED, "the request has no message");
         }
+        List<String> unconfirmed = request.getMessagesList().stream()
+                .filter(message -> message.getSystemProperties().getBodyEncoding() == Encoding.GZIP)
+                .map(message -> ResourceNames.topic(message.getTopic()))
+                .distinct()
+                .filter(topic -> !access.mayWrite(client.caller(), topic))
+                .toList();
+        if (unconfirmed.isEmpty()) {
+            return sendAuthorized(client, request);
+        }
+        // Nothing is decompressed without the permission, which another member may just have granted.
+        ReadPermission toAll = (authorizer, caller) -> unconfirmed.stream()
+                .map(topic -> MessagingAccess.toSend(topic).check(authorizer, caller))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+        return access.read(client.caller(), toAll, _ -> request).thenCompose(_ -> sendAuthorized(client, request));
+    }
+
+    private CompletableFuture<SendMessageResponse> sendAuthorized(ClientCall client, SendMessageRequest request) {
+        var expansion = new Expansion();
         var operations = request.getMessagesList().stream()
-                .map(message -> operation(client, message))
+                .map(message -> operation(client, message, expansion))
                 .toArray(MessagingOperation[]::new);
         return access.send(client.caller(), operations).thenApply(results -> response(operations, results));
     }
 
-    private MessagingOperation operation(ClientCall client, apache.rocketmq.v2.Message sent) {
+    private MessagingOperation operation(ClientCall client, apache.rocketmq.v2.Message sent, Expansion expansion) {
         String topic = ResourceNames.topic(sent.getTopic());
-        var message = MessageCodec.read(sent);
+        var message = MessageCodec.read(sent, expansion);
         var system = sent.getSystemProperties();
         checkType(system);
         if (system.getMessageType() == MessageType.TRANSACTION) {

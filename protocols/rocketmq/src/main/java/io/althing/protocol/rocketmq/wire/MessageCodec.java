@@ -10,15 +10,14 @@ import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.SystemProperties;
 import com.google.protobuf.ByteString;
 import io.althing.feature.messaging.state.model.Message;
+import io.althing.platform.expansion.Expansion;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.store.data.Bytes;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.TreeMap;
-import java.util.zip.GZIPInputStream;
 
 /// Translates messages. What RocketMQ's clients want back, and messages here have no field for, is in
 /// properties that begin with [#RESERVED].
@@ -30,8 +29,9 @@ public final class MessageCodec {
 
     private MessageCodec() {}
 
+    /// @param expansion of the whole request
     /// @throws StatusException if it is not valid
-    public static Message read(apache.rocketmq.v2.Message sent) {
+    public static Message read(apache.rocketmq.v2.Message sent, Expansion expansion) {
         SystemProperties system = sent.getSystemProperties();
         if (system.getMessageId().isEmpty()) {
             throw new StatusException(Code.ILLEGAL_MESSAGE_ID, "a message needs an id");
@@ -48,7 +48,7 @@ public final class MessageCodec {
                 system.getTag(),
                 system.getKeysList(),
                 properties,
-                body(sent),
+                body(sent, expansion),
                 WireTimes.millis(system.getBornTimestamp()));
         try {
             message.validate();
@@ -111,7 +111,7 @@ public final class MessageCodec {
     }
 
     /// Other clients could not read a compressed body.
-    private static Bytes body(apache.rocketmq.v2.Message sent) {
+    private static Bytes body(apache.rocketmq.v2.Message sent, Expansion expansion) {
         ByteString body = sent.getBody();
         if (body.isEmpty()) {
             throw new StatusException(Code.MESSAGE_BODY_EMPTY, "a message needs a body");
@@ -120,8 +120,8 @@ public final class MessageCodec {
             checkLength(body.size());
             return ByteStrings.toBytes(body);
         }
-        try (var unzipped = new GZIPInputStream(new ByteArrayInputStream(body.toByteArray()))) {
-            byte[] plain = unzipped.readNBytes(Message.BODY_BYTES_MAX + 1);
+        try {
+            byte[] plain = expansion.gunzip(body.newInput(), Message.BODY_BYTES_MAX + 1);
             checkLength(plain.length);
             return Bytes.wrap(plain);
         } catch (IOException e) {

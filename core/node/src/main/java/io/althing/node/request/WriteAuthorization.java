@@ -1,0 +1,180 @@
+package io.althing.node.request;
+
+import io.althing.node.Outcome;
+import io.althing.store.StoreView;
+import io.althing.store.command.Authorizer;
+import io.althing.store.command.Command;
+import io.althing.store.command.CommandCodec;
+import io.althing.store.command.CommandResult;
+import io.althing.store.data.Limit;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps writes without permission out of the log. Any thread. Apply checks again, and decides.
+///
+/// This member's state may lack a permission that another member has just acknowledged, so a write is
+/// refused only after a linearizable read. Later writes of the same user wait for that, to keep their order.
+public final class WriteAuthorization {
+    @Limit(
+            of = "writes of one user that wait while a member confirms that a permission is missing",
+            unit = Limit.Unit.BYTES,
+            beyond = "try later")
+    static final long USER_BYTES_MAX = 16 << 20;
+
+    private static final long BYTES_MAX = 4 * USER_BYTES_MAX;
+
+    /// An estimate of the memory of a request besides its commands.
+    private static final int REQUEST_BYTES = 1 << 10;
+
+    private static final class Write {
+        final long sizeBytes;
+
+        /// Proposes or refuses the write; null while that is not decided.
+        @Nullable
+        Runnable action;
+
+        Write(long sizeBytes) {
+            this.sizeBytes = sizeBytes;
+        }
+    }
+
+    private static final class UserWrites {
+        final ArrayDeque<Write> writes = new ArrayDeque<>();
+        long sizeBytes;
+
+        /// Whether a thread runs the action of the first write.
+        boolean isRunning;
+    }
+
+    private final Supplier<StoreView> store;
+    private final ReadService.ReadBarrier readBarrier;
+
+    /// By user; the anonymous caller has the empty name. This object's lock guards all changes.
+    private final Map<String, UserWrites> waiting = new ConcurrentSkipListMap<>();
+
+    private long waitingBytes;
+
+    public WriteAuthorization(Supplier<StoreView> store, ReadService.ReadBarrier readBarrier) {
+        this.store = store;
+        this.readBarrier = readBarrier;
+    }
+
+    /// Proposes the commands of one log entry if their user is allowed any of them, else refuses them.
+    ///
+    /// @param propose runs during this call, or later on another thread
+    /// @param refuse is called instead, with a result for each command
+    public void check(List<Command> commands, Runnable propose, Consumer<Outcome<List<CommandResult>>> refuse) {
+        String user = userOf(commands.getFirst());
+        boolean isAllowed = refusals(store.get(), commands).isEmpty();
+        if (isAllowed && !waiting.containsKey(user)) {
+            propose.run();
+            return;
+        }
+        var write = new Write(REQUEST_BYTES
+                + commands.stream()
+                        .mapToLong(command -> CommandCodec.encode(command).length)
+                        .sum());
+        if (!add(user, write)) {
+            refuse.accept(new Outcome.Unavailable<>(Outcome.Reason.OVERLOADED, true));
+        } else if (isAllowed) {
+            decide(user, write, propose);
+        } else {
+            readBarrier.await(outcome -> decide(user, write, action(outcome, commands, propose, refuse)));
+        }
+    }
+
+    private static Runnable action(
+            Outcome<StoreView> read,
+            List<Command> commands,
+            Runnable propose,
+            Consumer<Outcome<List<CommandResult>>> refuse) {
+        return switch (read) {
+            case Outcome.Unavailable<StoreView>(var reason, var _) ->
+                () -> refuse.accept(new Outcome.Unavailable<>(reason, true));
+            case Outcome.Answered<StoreView>(var current) -> {
+                List<CommandResult> refusals = refusals(current, commands);
+                yield refusals.isEmpty() ? propose : () -> refuse.accept(new Outcome.Answered<>(refusals));
+            }
+        };
+    }
+
+    private static String userOf(Command command) {
+        Command asked = command instanceof Command.Audited audited ? audited.command() : command;
+        return asked instanceof Command.Authenticated authenticated ? authenticated.user() : "";
+    }
+
+    /// Returns nothing if a command is allowed: it may change what the following ones need.
+    private static List<CommandResult> refusals(StoreView state, List<Command> commands) {
+        if (!state.auth().isEnabled()) {
+            return List.of();
+        }
+        Authorizer authorizer = state.authorizer();
+        List<CommandResult> refusals = new ArrayList<>();
+        try {
+            for (Command command : commands) {
+                var failure = authorizer.check(command);
+                if (failure == null) {
+                    return List.of();
+                }
+                refusals.add(new CommandResult.Failed(state.revision(), failure));
+            }
+            return refusals;
+        } catch (RuntimeException _) {
+            // A snapshot has replaced the store, or a module has a defect, which apply will report.
+            return List.of();
+        }
+    }
+
+    private synchronized boolean add(String user, Write write) {
+        UserWrites known = waiting.get(user);
+        if (waitingBytes >= BYTES_MAX || (known != null && known.sizeBytes >= USER_BYTES_MAX)) {
+            return false;
+        }
+        UserWrites own = known == null ? new UserWrites() : known;
+        waiting.put(user, own);
+        own.writes.add(write);
+        own.sizeBytes += write.sizeBytes;
+        waitingBytes += write.sizeBytes;
+        return true;
+    }
+
+    /// Actions run without the lock, because they call back into protocols.
+    private void decide(String user, Write write, Runnable action) {
+        synchronized (this) {
+            write.action = action;
+        }
+        for (Runnable next = begin(user); next != null; next = begin(user)) {
+            try {
+                next.run();
+            } finally {
+                end(user);
+            }
+        }
+    }
+
+    private synchronized @Nullable Runnable begin(String user) {
+        UserWrites own = waiting.get(user);
+        if (own == null || own.isRunning) {
+            return null;
+        }
+        Runnable action = own.writes.getFirst().action;
+        own.isRunning = action != null;
+        return action;
+    }
+
+    private synchronized void end(String user) {
+        waiting.computeIfPresent(user, (_, own) -> {
+            long sizeBytes = own.writes.remove().sizeBytes;
+            own.isRunning = false;
+            own.sizeBytes -= sizeBytes;
+            waitingBytes -= sizeBytes;
+            return own.writes.isEmpty() ? null : own;
+        });
+    }
+}

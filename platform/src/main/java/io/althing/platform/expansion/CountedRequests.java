@@ -1,0 +1,190 @@
+package io.althing.platform.expansion;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Message;
+import io.grpc.Attributes;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.KnownLength;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Passes the requests of a gRPC method through an [Expansion] before they are parsed. A request that is
+/// refused, or cannot be parsed, ends its call with a status; gRPC itself would log a stack trace for each.
+public final class CountedRequests implements ServerCallHandler<InputStream, InputStream> {
+    /// On a connection: counts bytes of memory that are held for it, or gives them back if the number is
+    /// negative. The listener sets it.
+    public static final Attributes.Key<LongConsumer> CONNECTION_MEMORY = Attributes.Key.create("connection-memory");
+
+    /// A request up to this length cannot reach the limit of elements, and its parser limits the depth.
+    private static final int UNCOUNTED_BYTES_MAX = 4 << 10;
+
+    private final ServerCallHandler<InputStream, InputStream> next;
+
+    /// Null for a method with a parser of its own, which then counts by itself.
+    private final @Nullable Descriptor type;
+
+    private CountedRequests(ServerCallHandler<InputStream, InputStream> next, @Nullable Descriptor type) {
+        this.next = next;
+        this.type = type;
+    }
+
+    /// Returns a service whose requests are counted. The server does this for all services of protocols.
+    @SuppressWarnings("unchecked") // All methods of the service that gRPC returns have streams as messages.
+    public static ServerServiceDefinition of(ServerServiceDefinition service) {
+        ServerServiceDefinition unparsed = ServerInterceptors.useInputStreamMessages(service);
+        var counted = ServerServiceDefinition.builder(unparsed.getServiceDescriptor());
+        for (ServerMethodDefinition<?, ?> original : service.getMethods()) {
+            var method = (ServerMethodDefinition<InputStream, InputStream>)
+                    unparsed.getMethod(original.getMethodDescriptor().getFullMethodName());
+            Descriptor type =
+                    original.getMethodDescriptor().getRequestMarshaller() instanceof PrototypeMarshaller<?> marshaller
+                                    && marshaller.getMessagePrototype() instanceof Message prototype
+                            ? prototype.getDescriptorForType()
+                            : null;
+            counted.addMethod(method.withServerCallHandler(new CountedRequests(method.getServerCallHandler(), type)));
+        }
+        return counted.build();
+    }
+
+    @Override
+    public ServerCall.Listener<InputStream> startCall(ServerCall<InputStream, InputStream> call, Metadata headers) {
+        var refusable = new RefusableCall(call);
+        return new Counter(refusable, next.startCall(refusable, headers));
+    }
+
+    /// The parser takes a faster way if it knows the length.
+    private static final class CopiedRequest extends ByteArrayInputStream implements KnownLength {
+        CopiedRequest(byte[] bytes) {
+            super(bytes);
+        }
+    }
+
+    /// Ignores what its service sends after the call was refused. The lock guards the call: a service may
+    /// send from another thread meanwhile.
+    private static final class RefusableCall extends SimpleForwardingServerCall<InputStream, InputStream> {
+        private boolean isClosed;
+
+        RefusableCall(ServerCall<InputStream, InputStream> call) {
+            super(call);
+        }
+
+        @Override
+        public synchronized void sendHeaders(Metadata headers) {
+            if (!isClosed) {
+                super.sendHeaders(headers);
+            }
+        }
+
+        @Override
+        public synchronized void sendMessage(InputStream message) {
+            if (!isClosed) {
+                super.sendMessage(message);
+            }
+        }
+
+        @Override
+        public synchronized void close(Status status, Metadata trailers) {
+            if (!isClosed) {
+                isClosed = true;
+                super.close(status, trailers);
+            }
+        }
+    }
+
+    private final class Counter extends ServerCall.Listener<InputStream> {
+        private final RefusableCall call;
+        private final ServerCall.Listener<InputStream> service;
+        private boolean isRefused;
+
+        /// The memory of a single request, which gRPC keeps until its client says that no other follows.
+        private long heldBytes;
+
+        Counter(RefusableCall call, ServerCall.Listener<InputStream> service) {
+            this.call = call;
+            this.service = service;
+        }
+
+        @Override
+        public void onMessage(InputStream request) {
+            try {
+                if (!isRefused) {
+                    service.onMessage(counted(request));
+                }
+            } catch (IOException e) {
+                refuse(Status.INTERNAL.withDescription("Invalid protobuf byte sequence"));
+            } catch (StatusRuntimeException e) {
+                refuse(e.getStatus());
+            }
+        }
+
+        private InputStream counted(InputStream request) throws IOException {
+            int sizeBytes = request.available();
+            if (type == null || sizeBytes <= UNCOUNTED_BYTES_MAX) {
+                hold(sizeBytes + (long) Math.min(sizeBytes, UNCOUNTED_BYTES_MAX) / 2 * Expansion.ELEMENT_BYTES);
+                return request;
+            }
+            byte[] bytes = new byte[sizeBytes];
+            request.readNBytes(bytes, 0, sizeBytes);
+            var expansion = new Expansion();
+            expansion.countProtobuf(type, bytes);
+            hold(sizeBytes + expansion.elements() * Expansion.ELEMENT_BYTES);
+            return new CopiedRequest(bytes);
+        }
+
+        private void hold(long bytes) {
+            LongConsumer memory = call.getAttributes().get(CONNECTION_MEMORY);
+            if (memory != null
+                    && bytes != 0
+                    && call.getMethodDescriptor().getType().clientSendsOneMessage()) {
+                heldBytes += bytes;
+                memory.accept(bytes);
+            }
+        }
+
+        private void refuse(Status status) {
+            isRefused = true;
+            call.close(status, new Metadata());
+        }
+
+        @Override
+        public void onHalfClose() {
+            hold(-heldBytes);
+            if (!isRefused) {
+                service.onHalfClose();
+            }
+        }
+
+        @Override
+        public void onCancel() {
+            hold(-heldBytes);
+            service.onCancel();
+        }
+
+        @Override
+        public void onComplete() {
+            hold(-heldBytes);
+            if (isRefused) {
+                service.onCancel();
+            } else {
+                service.onComplete();
+            }
+        }
+
+        @Override
+        public void onReady() {
+            service.onReady();
+        }
+    }
+}

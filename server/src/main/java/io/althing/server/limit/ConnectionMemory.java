@@ -1,0 +1,97 @@
+package io.althing.server.limit;
+
+import io.althing.node.metrics.LogThrottle;
+import java.util.Comparator;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+
+/// Limits the memory that connections hold on all ports together: responses that their clients have
+/// not read, requests that have not arrived in full, and open calls. Any thread.
+///
+/// At the limit, the connection that has held the most for the longest time is closed. To refuse the
+/// next one instead would let a client that does not read lock out all others.
+public final class ConnectionMemory {
+    private static final System.Logger LOG = System.getLogger(ConnectionMemory.class.getName());
+
+    private final long bytesMax;
+    private final long connectionBytesMax;
+    private final AtomicLong held = new AtomicLong();
+    private final Set<FlowControl> connections = ConcurrentHashMap.newKeySet();
+    private final LongAdder closed = new LongAdder();
+
+    /// Guarded by itself.
+    private final LogThrottle throttle = new LogThrottle();
+
+    ConnectionMemory(long bytesMax, long connectionBytesMax) {
+        this.bytesMax = bytesMax;
+        this.connectionBytesMax = connectionBytesMax;
+    }
+
+    /// Both limits are above the budget of responses, which refuses a request and keeps its connection.
+    ///
+    /// @param responsesBytes the configured budget of responses; 0 for its default, a quarter of the heap
+    public static ConnectionMemory ofThisMachine(long responsesBytes) {
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        long budgetBytes = Math.max(responsesBytes, heapBytes / 4);
+        return new ConnectionMemory(budgetBytes + heapBytes / 8, budgetBytes + heapBytes / 32);
+    }
+
+    public long bytesMax() {
+        return bytesMax;
+    }
+
+    public long heldBytes() {
+        return held.get();
+    }
+
+    /// Returns how many connections were closed because they held too much, or did not read.
+    public long closed() {
+        return closed.sum();
+    }
+
+    void add(FlowControl connection) {
+        connections.add(connection);
+    }
+
+    void remove(FlowControl connection, long bytes) {
+        connections.remove(connection);
+        held.addAndGet(-bytes);
+    }
+
+    /// Counts a change of what a connection holds, and closes connections until the limits are kept.
+    void changed(FlowControl connection, long addedBytes) {
+        held.addAndGet(addedBytes);
+        if (connection.chargedBytes() > connectionBytesMax) {
+            close(connection, "it holds more memory than one connection may");
+        }
+        while (addedBytes > 0 && held.get() > bytesMax) {
+            long nowNanos = System.nanoTime();
+            var costliest = connections.stream().max(Comparator.comparingDouble(each -> each.byteNanos(nowNanos)));
+            if (costliest.isEmpty()) {
+                return;
+            }
+            close(costliest.get(), "connections hold too much memory, and this one has held the most");
+        }
+    }
+
+    void close(FlowControl connection, String reason) {
+        long bytes = connection.chargedBytes();
+        connection.abort();
+        closed.increment();
+        int suppressed;
+        synchronized (throttle) {
+            suppressed = throttle.admit(reason, System.nanoTime());
+        }
+        if (suppressed >= 0) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "event=connection_closed from={0} held_bytes={1} suppressed={2} reason=\"{3}\"",
+                    connection.client(),
+                    Long.toString(bytes),
+                    Integer.toString(suppressed),
+                    reason);
+        }
+    }
+}

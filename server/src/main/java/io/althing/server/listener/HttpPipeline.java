@@ -1,0 +1,36 @@
+package io.althing.server.listener;
+
+import io.althing.platform.endpoint.BrowserRules;
+import io.althing.server.limit.FlowControl;
+import io.althing.server.limit.RequestDeadline;
+import io.althing.server.limit.RequestSequence;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.handler.codec.http.HttpServerCodec;
+import java.util.List;
+
+/// The handlers that every connection with HTTP/1.1 has, on whichever port.
+final class HttpPipeline {
+    private HttpPipeline() {}
+
+    /// Returns the handlers in the order in which they receive bytes.
+    ///
+    /// @param handler gets one whole request at a time, and must respond to it or close the connection
+    static List<ChannelHandler> handlers(
+            Channel channel,
+            HttpServerCodec codec,
+            int bodyBytesMax,
+            BrowserRules browserRules,
+            ChannelHandler handler) {
+        var deadline = new RequestDeadline();
+        var sequence = new RequestSequence(FlowControl.of(channel), deadline);
+        return List.of(
+                deadline,
+                codec,
+                new IdleTimeout(sequence::isBusy),
+                new RequestAggregator(bodyBytesMax),
+                sequence,
+                new HttpAccessFilter(browserRules),
+                handler);
+    }
+}
