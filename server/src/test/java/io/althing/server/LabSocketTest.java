@@ -201,10 +201,10 @@ class LabSocketTest {
         try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
             socket.setSoTimeout(30_000);
             socket.getOutputStream()
-                    .write(
-                            ("GET /ui/lab HTTP/1.1\r\nHost: localhost\r\nConnection: close, Upgrade\r\nUpgrade: websocket\r\n"
-                                            + "Sec-WebSocket-Key: eA==\r\nSec-WebSocket-Version: 8\r\n\r\n")
-                                    .getBytes(UTF_8));
+                    .write(("GET /ui/lab HTTP/1.1\r\nHost: localhost\r\n"
+                                    + "Connection: close, Upgrade\r\nUpgrade: websocket\r\n"
+                                    + "Sec-WebSocket-Key: eA==\r\nSec-WebSocket-Version: 8\r\n\r\n")
+                            .getBytes(UTF_8));
             assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
                     .startsWith("HTTP/1.1 426")
                     .contains("sec-websocket-version: 13\r\n");

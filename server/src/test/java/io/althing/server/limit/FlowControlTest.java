@@ -164,7 +164,9 @@ class FlowControlTest {
         }
         for (int i = 0; i < 500; i++) {
             assertThat(client.inboundMessages()).hasSize(1);
-            assertThat(client.<FullHttpRequest>readInbound().uri()).isEqualTo("/" + i);
+            FullHttpRequest request = client.readInbound();
+            assertThat(request.uri()).isEqualTo("/" + i);
+            request.release();
             client.writeAndFlush(new DefaultFullHttpResponse(
                     HttpVersion.HTTP_1_1, HttpResponseStatus.OK, Unpooled.wrappedBuffer(new byte[100_000])));
             client.pass(0);

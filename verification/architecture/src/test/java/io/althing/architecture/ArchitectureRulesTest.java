@@ -109,7 +109,7 @@ class ArchitectureRulesTest {
                 Map.entry("api", ""),
                 Map.entry("client", "api"),
                 Map.entry("cli", "client"),
-                Map.entry("agent", "gossip platform feature.registry protocol.consul protocol.dns"),
+                Map.entry("agent", "gossip store platform feature.registry protocol.consul protocol.dns"),
                 Map.entry("spring", "client"),
                 Map.entry("kafka", "client"),
                 Map.entry("examples", "client"),

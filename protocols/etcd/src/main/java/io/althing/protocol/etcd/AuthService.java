@@ -132,7 +132,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     @Override
     public void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> call) {
         String address = AuthenticationInterceptor.clientAddress();
-        // Only these two fields are kept while the login waits: the request may be padded with others.
+        // The request may be padded, so it is not kept.
         String name = request.getName();
         String password = request.getPassword();
         UnaryResponses.whenLinearizable(member, call, store -> authenticate(store, address, name, password, call));
@@ -156,8 +156,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
             return;
         }
         User user = auth.user(name);
-        String hash = user == null ? "" : user.passwordHash();
-        submit(() -> passwordHasher.verify(name, address, password, hash, result -> {
+        submit(() -> passwordHasher.verify(name, address, password, user == null ? "" : user.passwordHash(), result -> {
             switch (result) {
                 case CORRECT ->
                     UnaryResponses.checked(

@@ -294,9 +294,8 @@ class HostileClientTest {
 
     @Test
     void ambiguousRequestsAreRefused() throws IOException {
-        assertThat(
-                        http(
-                                "POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\nContent-Length: 40\r\n\r\n{}"))
+        assertThat(http("POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\n"
+                        + "Content-Length: 2\r\nContent-Length: 40\r\n\r\n{}"))
                 .startsWith("HTTP/1.1 4");
         assertThat(http("GARBAGE\r\n\r\n")).doesNotContain("HTTP/1.1 2");
     }
