@@ -206,7 +206,7 @@ public final class JsonGateway implements AutoCloseable {
         if (body.isBlank()) {
             return List.of(new byte[0]);
         }
-        new Expansion().countJson(body);
+        
         StrictJson.check(body);
         List<byte[]> requests = new ArrayList<>();
         JsonStreamParser parser = new JsonStreamParser(body);

@@ -1,5 +1,7 @@
 package io.althing.platform.gateway;
 
+import io.grpc.StatusRuntimeException;
+import io.althing.platform.expansion.Expansion;
 import com.google.gson.JsonParseException;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
@@ -18,9 +20,10 @@ final class StrictJson {
     private StrictJson() {}
 
     /// @param text objects, one after the other
-    /// @throws JsonParseException if the text is not that, or has a duplicate name
+    /// @throws JsonParseException if the text is not that, has a duplicate name or too many elements
     static void check(String text) {
         try (JsonReader reader = new JsonReader(new StringReader(text))) {
+new Expansion().countJson(text);
             reader.setNestingLimit(DEPTH_MAX);
             while (true) {
                 // A strict reader does not accept a second object.
@@ -35,7 +38,9 @@ final class StrictJson {
                 reader.setStrictness(Strictness.STRICT);
                 value(reader);
             }
-        } catch (IOException | IllegalStateException e) {
+        } catch (StatusRuntimeException e) {
+throw new JsonParseException(e.getStatus().getDescription(), e);
+} catch (IOException | IllegalStateException e) {
             throw new JsonParseException(e.getMessage(), e);
         }
     }
