@@ -148,7 +148,11 @@ class HostileRequestsTest {
         String message = "\u0012\u0000".repeat(700_000);
         String frame =
                 new String(ByteBuffer.allocate(5).putInt(1, message.length()).array(), ISO_8859_1) + message;
-        assertThat(ask(clients(), "POST /etcdserverpb.KV/Txn", "Content-Type: application/grpc-web\r\n", frame))
+        assertThat(ask(
+                        clients(),
+                        "POST /etcdserverpb.Auth/Authenticate",
+                        "Content-Type: application/grpc-web\r\n",
+                        frame))
                 .contains("grpc-status: 3", "100000%20fields");
     }
 }

@@ -10,7 +10,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.expansion.CountedRequests;
-import io.althing.platform.expansion.Expansion;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.HttpStatus;
 import io.althing.platform.grpc.JsonRoute;
@@ -206,7 +205,7 @@ public final class JsonGateway implements AutoCloseable {
         if (body.isBlank()) {
             return List.of(new byte[0]);
         }
-        
+
         StrictJson.check(body);
         List<byte[]> requests = new ArrayList<>();
         JsonStreamParser parser = new JsonStreamParser(body);

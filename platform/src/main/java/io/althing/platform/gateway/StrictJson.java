@@ -1,11 +1,11 @@
 package io.althing.platform.gateway;
 
-import io.grpc.StatusRuntimeException;
-import io.althing.platform.expansion.Expansion;
 import com.google.gson.JsonParseException;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
+import io.althing.platform.expansion.Expansion;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.HashSet;
@@ -23,7 +23,7 @@ final class StrictJson {
     /// @throws JsonParseException if the text is not that, has a duplicate name or too many elements
     static void check(String text) {
         try (JsonReader reader = new JsonReader(new StringReader(text))) {
-new Expansion().countJson(text);
+            new Expansion().countJson(text);
             reader.setNestingLimit(DEPTH_MAX);
             while (true) {
                 // A strict reader does not accept a second object.
@@ -39,8 +39,8 @@ new Expansion().countJson(text);
                 value(reader);
             }
         } catch (StatusRuntimeException e) {
-throw new JsonParseException(e.getStatus().getDescription(), e);
-} catch (IOException | IllegalStateException e) {
+            throw new JsonParseException(e.getStatus().getDescription(), e);
+        } catch (IOException | IllegalStateException e) {
             throw new JsonParseException(e.getMessage(), e);
         }
     }
