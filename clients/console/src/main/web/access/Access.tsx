@@ -1,10 +1,13 @@
 import { useEffect, useState } from 'preact/hooks';
+import { api, type ListLimitsResponse } from '#api';
 import * as access from '../api/access';
 import { Refusal, reason, user } from '../api/gateway';
 import { Confirm } from '../parts/Dialog';
 import { t } from '../text';
+import { Limits } from './Limits';
 import { PermissionCheck } from './PermissionCheck';
 import { Roles } from './Roles';
+import { Usage } from './Usage';
 import { Users } from './Users';
 
 /** Followed by the name of a protocol: the user on whose behalf its clients act without a login. */
@@ -15,13 +18,14 @@ export interface AccessData {
   readonly isOn: boolean;
   readonly users: ReadonlyMap<string, readonly string[]>;
   readonly roles: ReadonlyMap<string, readonly access.Permission[]>;
+  readonly limits: ListLimitsResponse;
 }
 
 async function read(): Promise<AccessData> {
   const [isOn, names, roleNames] = await Promise.all([access.isAuthOn(), access.users(), access.roles()]);
   const users = await Promise.all(names.map(async (name) => [name, await access.rolesOf(name)] as const));
   const roles = await Promise.all(roleNames.map(async (name) => [name, await access.permissionsOf(name)] as const));
-  return { isOn, users: new Map(users), roles: new Map(roles) };
+  return { isOn, users: new Map(users), roles: new Map(roles), limits: await api.limits.list({}) };
 }
 
 /** Users, roles, and a check of a user's permissions. */
@@ -71,6 +75,8 @@ export function Access() {
         <Roles data={data} change={change} />
       </div>
       <PermissionCheck data={data} />
+      <Usage />
+      <Limits data={data} change={change} />
       {isSwitching && (
         <Confirm
           title={t(data.isOn ? 'access.switchOff' : 'access.switchOn')}

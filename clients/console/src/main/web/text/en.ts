@@ -1,5 +1,6 @@
 import { configsEn } from './configs';
 import { coordinationEn } from './coordination';
+import { limitsEn } from './limits';
 import { servicesEn } from './services';
 import { topicsEn } from './topics';
 import { transactionsEn } from './transactions';
@@ -9,6 +10,7 @@ export const en = {
   ...servicesEn,
   ...configsEn,
   ...transactionsEn,
+  ...limitsEn,
   ...topicsEn,
   'nav.label': 'Pages',
   'nav.cluster': 'Cluster',

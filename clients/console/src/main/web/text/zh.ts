@@ -1,6 +1,7 @@
 import type { en } from './en';
 import { configsZh } from './configs';
 import { coordinationZh } from './coordination';
+import { limitsZh } from './limits';
 import { servicesZh } from './services';
 import { topicsZh } from './topics';
 import { transactionsZh } from './transactions';
@@ -10,6 +11,7 @@ export const zh: Record<keyof typeof en, string> = {
   ...servicesZh,
   ...configsZh,
   ...transactionsZh,
+  ...limitsZh,
   ...topicsZh,
   'nav.label': '页面',
   'nav.cluster': '集群',

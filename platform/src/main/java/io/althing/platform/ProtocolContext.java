@@ -24,6 +24,7 @@ import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.read.StateAccess;
 import io.althing.platform.read.StateReaders;
 import io.althing.platform.state.TypedStateMachine;
+import io.althing.platform.usage.UserMeters;
 import io.althing.platform.waiting.CallbackExecutor;
 import io.althing.platform.waiting.WaitingCalls;
 import io.althing.platform.waiting.WatchSubscription;
@@ -68,6 +69,7 @@ public final class ProtocolContext implements AutoCloseable {
     private final Map<String, ClientAuthentication> authentications = new ConcurrentSkipListMap<>();
     private final ResponseBudget responseBudget;
     private final SlowRequests slowRequests;
+    private final UserMeters userMeters;
     private final HotKeys hotKeys = new HotKeys(System.nanoTime());
     private final RevisionTimes revisionTimes = new RevisionTimes();
     private final CompletableFuture<Void> modulesReady;
@@ -101,7 +103,11 @@ public final class ProtocolContext implements AutoCloseable {
                 0,
                 1,
                 TimeUnit.SECONDS);
-        this.stateReaders = new StateReaders(member, threads("state-reads"), watchExecutor, timers);
+        this.userMeters = new UserMeters(
+                () -> member.store().auth(), account -> member.store().account(account), System::nanoTime);
+        long sampleMillis = UserMeters.SAMPLE_PERIOD.toMillis();
+        timers.scheduleWithFixedDelay(userMeters::sample, sampleMillis, sampleMillis, TimeUnit.MILLISECONDS);
+        this.stateReaders = new StateReaders(member, userMeters, threads("state-reads"), watchExecutor, timers);
         this.controllers = new MemberControllers(member, blockingExecutor, this::provided);
         this.modulesReady = ModuleReadiness.await(member, timers);
     }
@@ -230,6 +236,11 @@ public final class ProtocolContext implements AutoCloseable {
     /// Memory for responses. Reserve it before a response is built, release it once it is sent.
     public ResponseBudget responseBudget() {
         return responseBudget;
+    }
+
+    /// What each user uses at this member, and its limits.
+    public UserMeters userMeters() {
+        return userMeters;
     }
 
     public SlowRequests slowRequests() {

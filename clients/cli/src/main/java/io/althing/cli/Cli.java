@@ -4,6 +4,7 @@ import io.althing.cli.admin.AlarmCommands;
 import io.althing.cli.admin.AuditCommand;
 import io.althing.cli.admin.AuthCommands;
 import io.althing.cli.admin.EndpointCommands;
+import io.althing.cli.admin.LimitCommands;
 import io.althing.cli.admin.MaintenanceCommands;
 import io.althing.cli.admin.MemberCommands;
 import io.althing.cli.admin.RoleCommands;
@@ -21,6 +22,7 @@ import io.althing.cli.diagnostics.CheckCommands;
 import io.althing.cli.diagnostics.DoctorCommand;
 import io.althing.cli.diagnostics.SlowCommand;
 import io.althing.cli.diagnostics.TopCommand;
+import io.althing.cli.diagnostics.UsageCommand;
 import io.althing.cli.importer.ImportCommand;
 import io.althing.cli.kv.DelCommand;
 import io.althing.cli.kv.EditCommand;
@@ -265,6 +267,10 @@ public final class Cli {
                         "role",
                         () -> RoleCommands.of(terminal),
                         "Roles: add, delete, get, list, grant-permission, revoke-permission."),
+                Subcommand.of(
+                        "limit",
+                        () -> LimitCommands.of(terminal, new UsageCommand(terminal)),
+                        "Limits of users and roles: set, remove, show, usage."),
                 Subcommand.of(
                         "audit",
                         () -> new AuditCommand(terminal),

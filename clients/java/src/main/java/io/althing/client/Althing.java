@@ -22,6 +22,7 @@ import io.althing.client.kv.Bytes;
 import io.althing.client.kv.Get;
 import io.althing.client.kv.Kv;
 import io.althing.client.lease.Leases;
+import io.althing.client.limits.Limits;
 import io.althing.client.messaging.MessagingAdmin;
 import io.althing.client.messaging.Topic;
 import io.althing.client.messaging.Topics;
@@ -214,6 +215,11 @@ public final class Althing implements AutoCloseable {
     /// Begins a set of changes of keys, messages and a lock that take effect together.
     public AtomicChanges changes() {
         return new AtomicChanges(rpc, topics);
+    }
+
+    /// Limits of users and roles.
+    public Limits limits() {
+        return new Limits(rpc);
     }
 
     /// Users and roles.

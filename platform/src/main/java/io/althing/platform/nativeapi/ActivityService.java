@@ -4,9 +4,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import io.althing.api.v1.ActivityGrpc;
 import io.althing.api.v1.HotKey;
+import io.althing.api.v1.LimitUsage;
 import io.althing.api.v1.LookActivityRequest;
 import io.althing.api.v1.LookActivityResponse;
 import io.althing.api.v1.SlowRequest;
+import io.althing.api.v1.UserUsage;
 import io.althing.node.Member;
 import io.althing.node.metrics.WriteLatencyMetrics.Timestamps;
 import io.althing.platform.activity.HotKeys;
@@ -14,22 +16,27 @@ import io.althing.platform.activity.SlowRequests;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.grpc.UnaryResponses;
+import io.althing.platform.usage.LimitUse;
+import io.althing.platform.usage.UserMeters;
+import io.althing.store.auth.UserLimits;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// althing.v1.Activity: slow requests, hot keys, and what the features report of their clients.
+/// althing.v1.Activity: slow requests, hot keys, the use by user, and what the features report of their clients.
 final class ActivityService extends ActivityGrpc.ActivityImplBase {
     private final Member member;
     private final SlowRequests slow;
     private final HotKeys hot;
+    private final UserMeters users;
     private final List<RunningFeature> features;
 
-    ActivityService(Member member, SlowRequests slow, HotKeys hot, List<RunningFeature> features) {
+    ActivityService(Member member, SlowRequests slow, HotKeys hot, UserMeters users, List<RunningFeature> features) {
         this.member = member;
         this.slow = slow;
         this.hot = hot;
+        this.users = users;
         this.features = features;
     }
 
@@ -66,7 +73,23 @@ final class ActivityService extends ActivityGrpc.ActivityImplBase {
                     .setError(each.error())
                     .setWritesPercent(each.writesPercent()));
         }
+        users.recentUse()
+                .forEach(user -> response.addUsers(UserUsage.newBuilder()
+                        .setUser(user.getKey())
+                        .addAllLimits(user.getValue().stream()
+                                .map(ActivityService::message)
+                                .toList())));
         return response.build();
+    }
+
+    private static LimitUsage message(LimitUse use) {
+        return LimitUsage.newBuilder()
+                .setLimit(use.limit().label())
+                .setUsed(use.used())
+                .setMax(use.max() == UserLimits.UNLIMITED ? 0 : use.max())
+                .setDelayed(use.delayed())
+                .setRefused(use.refused())
+                .build();
     }
 
     private static SlowRequest message(SlowRequests.Entry entry, List<Timestamps> batches) {

@@ -33,10 +33,12 @@ final class NativeProtocol implements Protocol, ActivitySource {
         this.context = context;
         this.features = features;
         Member member = context.member();
-        this.activity = new ActivityService(member, context.slowRequests(), context.hotKeys(), features);
+        this.activity =
+                new ActivityService(member, context.slowRequests(), context.hotKeys(), context.userMeters(), features);
         List<BindableService> all = new ArrayList<>(List.of(
                 new MembersService(member, context.timers(), InstantSource.system()),
                 activity,
+                new LimitsService(member),
                 new AuditService(member, context.backgroundExecutor())));
         features.forEach(feature -> all.addAll(feature.nativeServices()));
         this.definitions = all.stream().map(BindableService::bindService).toList();

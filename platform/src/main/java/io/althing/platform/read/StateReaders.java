@@ -3,6 +3,7 @@ package io.althing.platform.read;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.usage.UserMeters;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.Limit;
 import io.grpc.StatusRuntimeException;
@@ -26,6 +27,7 @@ public final class StateReaders implements AutoCloseable {
     static final int WAITING_MAX = 20_000;
 
     final Member member;
+    final UserMeters userMeters;
     final Set<Subscription> subscriptions = ConcurrentHashMap.newKeySet();
     private final ExecutorService threads;
     private final ExecutorService longReads;
@@ -38,8 +40,14 @@ public final class StateReaders implements AutoCloseable {
     private long authRevision;
 
     /// @param watchExecutor passes on the changes of subscriptions
-    public StateReaders(Member member, ThreadFactory threads, Executor watchExecutor, ScheduledExecutorService timers) {
+    public StateReaders(
+            Member member,
+            UserMeters userMeters,
+            ThreadFactory threads,
+            Executor watchExecutor,
+            ScheduledExecutorService timers) {
         this.member = member;
+        this.userMeters = userMeters;
         this.watchExecutor = watchExecutor;
         this.threads = Executors.newFixedThreadPool(
                 Math.max(THREADS_MIN, Runtime.getRuntime().availableProcessors()), threads);
@@ -92,6 +100,7 @@ public final class StateReaders implements AutoCloseable {
     }
 
     void add(Subscription subscription) {
+        subscription.count();
         subscriptions.add(subscription);
         if (subscription.isOver()) {
             subscriptions.remove(subscription);

@@ -1,6 +1,7 @@
 package io.althing.platform.read;
 
 import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.usage.WatchCounter;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.CommandResult.Failure;
 import io.grpc.StatusRuntimeException;
@@ -15,6 +16,7 @@ public final class Subscription implements AutoCloseable {
     private final Caller caller;
     private final ReadPermission permission;
     private final Consumer<StatusRuntimeException> onEnd;
+    private final WatchCounter counter;
     private final AtomicBoolean isOver = new AtomicBoolean();
     private volatile List<ChangeFeed> feeds = List.of();
     private volatile Runnable resume = () -> {};
@@ -25,6 +27,16 @@ public final class Subscription implements AutoCloseable {
         this.caller = caller;
         this.permission = permission;
         this.onEnd = onEnd;
+        this.counter = readers.userMeters.watchCounter();
+    }
+
+    /// Counts this as a watch of its user; ends it if the user has as many as it may.
+    void count() {
+        try {
+            counter.add(caller);
+        } catch (StatusRuntimeException e) {
+            fail(e);
+        }
     }
 
     /// Tells an observation that its [Observer#isReady] may be true again.
@@ -68,6 +80,7 @@ public final class Subscription implements AutoCloseable {
             return false;
         }
         readers.subscriptions.remove(this);
+        counter.close();
         feeds.forEach(ChangeFeed::close);
         return true;
     }

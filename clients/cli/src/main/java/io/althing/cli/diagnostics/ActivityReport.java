@@ -42,7 +42,7 @@ record ActivityReport(String member, Optional<MemberActivity> activity, String f
                     name, Optional.of(althing.maintenance().activity().await()), "");
         } catch (AccessDeniedException _) {
             throw CommandFailure.failed(
-                    "slow requests and hot keys show the activity of other users, so they need the role root:"
+                    "slow requests, hot keys and usage show the activity of other users, so they need the role root:"
                             + " log in with --user NAME as a user with this role");
         } catch (AlthingException e) {
             return new ActivityReport(name, Optional.empty(), CommandFailure.explain(e));

@@ -60,7 +60,8 @@ public final class Maintenance {
         return values.isEmpty() ? 0 : values.get(values.size() - 1);
     }
 
-    /// Returns slow requests and hot keys. With authentication enabled, it needs the role `root`.
+    /// Returns slow requests, hot keys and the use by user. With authentication enabled, it needs the
+    /// role `root`.
     public Answer<MemberActivity> activity() {
         return rpc.ask(
                 ActivityGrpc.getLookMethod(),

@@ -2,6 +2,7 @@ package io.althing.client.admin;
 
 import io.althing.api.v1.LookActivityResponse;
 import io.althing.client.kv.Bytes;
+import io.althing.client.limits.UserUsage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.List;
 /// @param countedOver the time they cover: the last full minute and the current one
 /// @param subscribers clients that subscribe to a service at this member; at most 256
 /// @param subscribersTotal number of these clients, including those not listed
+/// @param users those that use anything while authentication is enabled; at most 256
 public record MemberActivity(
         Duration slowFrom,
         List<SlowRequest> slow,
@@ -24,11 +26,13 @@ public record MemberActivity(
         long counted,
         Duration countedOver,
         List<Subscriber> subscribers,
-        int subscribersTotal) {
+        int subscribersTotal,
+        List<UserUsage> users) {
     public MemberActivity {
         slow = List.copyOf(slow);
         hot = List.copyOf(hot);
         subscribers = List.copyOf(subscribers);
+        users = List.copyOf(users);
     }
 
     /// A slow request.
@@ -84,7 +88,8 @@ public record MemberActivity(
                                 each.getUser(),
                                 Instant.ofEpochMilli(each.getSinceMillis())))
                         .toList(),
-                wire.getSubscribersTotal());
+                wire.getSubscribersTotal(),
+                wire.getUsersList().stream().map(UserUsage::of).toList());
     }
 
     private static SlowRequest slow(io.althing.api.v1.SlowRequest wire) {

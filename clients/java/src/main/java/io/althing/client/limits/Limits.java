@@ -1,0 +1,71 @@
+package io.althing.client.limits;
+
+import io.althing.api.v1.LimitsGrpc;
+import io.althing.api.v1.ListLimitsRequest;
+import io.althing.api.v1.NamedLimits;
+import io.althing.api.v1.SetLimitsRequest;
+import io.althing.api.v1.SetLimitsResponse;
+import io.althing.client.rpc.Answer;
+import io.althing.client.rpc.RetryMode;
+import io.althing.client.rpc.Rpc;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// The limits of users and roles. For a user, its own value is in force, else the greatest that one of
+/// its roles sets. With authentication enabled, all methods need the role `root`, whose users have no
+/// limits. [io.althing.client.admin.Maintenance#activity()] shows the use. See docs/access.md.
+public final class Limits {
+    /// The value that removes a limit.
+    public static final long REMOVED = 0;
+
+    /// The value that lifts the limit of a role for a user, or for the users of another role.
+    public static final long UNLIMITED = -1;
+
+    /// The limits of a user or a role.
+    ///
+    /// @param own those that are set for it
+    /// @param inForce of a user: with those of its roles; empty for a role
+    public record Entry(String name, boolean isRole, Map<LimitKind, Long> own, Map<LimitKind, Long> inForce) {}
+
+    private final Rpc rpc;
+
+    public Limits(Rpc rpc) {
+        this.rpc = rpc;
+    }
+
+    /// Changes some limits of a user; completes with the store's revision. It is refused if the user does
+    /// not exist, or is `root`.
+    ///
+    /// @param limits at least one; each above 0, [#REMOVED] or [#UNLIMITED]
+    public Answer<Long> setForUser(String user, Map<LimitKind, Long> limits) {
+        return set(SetLimitsRequest.newBuilder().setUser(user), limits);
+    }
+
+    /// As [#setForUser], for a role. Each user with the role has these limits by itself.
+    public Answer<Long> setForRole(String role, Map<LimitKind, Long> limits) {
+        return set(SetLimitsRequest.newBuilder().setRole(role), limits);
+    }
+
+    private Answer<Long> set(SetLimitsRequest.Builder request, Map<LimitKind, Long> limits) {
+        limits.forEach((kind, value) -> request.putLimits(kind.label(), value));
+        return rpc.ask(LimitsGrpc.getSetMethod(), request.build(), RetryMode.WRITE, SetLimitsResponse::getRevision);
+    }
+
+    /// Returns the roles and then the users that have limits, each by name.
+    public Answer<List<Entry>> list() {
+        return rpc.ask(
+                LimitsGrpc.getListMethod(),
+                ListLimitsRequest.getDefaultInstance(),
+                RetryMode.READ,
+                wire -> Stream.concat(
+                                wire.getRolesList().stream().map(each -> entry(each, true)),
+                                wire.getUsersList().stream().map(each -> entry(each, false)))
+                        .toList());
+    }
+
+    private static Entry entry(NamedLimits wire, boolean isRole) {
+        return new Entry(
+                wire.getName(), isRole, LimitKind.known(wire.getOwnMap()), LimitKind.known(wire.getInForceMap()));
+    }
+}

@@ -1,0 +1,198 @@
+package io.althing.platform.usage;
+
+import static io.althing.store.data.Limit.Unit.MILLISECONDS;
+
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.UserLimit;
+import io.althing.store.auth.UserLimits;
+import io.althing.store.data.Limit;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Charges one connection, or one request on it, to a user, and says how long the client has to wait.
+/// The server counts the bytes, and authentication calls [#admit]. Any thread; its lock guards the fields
+/// that change.
+///
+/// A request above a rate is executed and its response is delayed, as Kafka does: that slows a client
+/// that waits for its responses, and needs no queue. A request that would wait too long is refused. The
+/// requests of a connection or a stream are never refused for a rate: the next one waits for
+/// [#pauseNanos].
+public final class ClientMeter implements AutoCloseable {
+    @Limit(of = "delay of a response to a user above a rate", unit = MILLISECONDS, beyond = "the request is refused")
+    private static final long DELAY_MILLIS_MAX = 1_000;
+
+    private static final long DELAY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(DELAY_MILLIS_MAX);
+
+    /// Counts nothing: for clients of a server without users.
+    public static final ClientMeter NONE = new ClientMeter(null, null, true);
+
+    private final @Nullable UserMeters all;
+    private final ClientMeter connection;
+    private final boolean isStream;
+
+    /// Of a connection: the users for which it counts.
+    private List<UserMeter> users = List.of();
+
+    private boolean isClosed;
+    private @Nullable String id;
+
+    private volatile @Nullable UserMeter user;
+    private volatile boolean isRenewal;
+
+    /// Bytes from before the user was known.
+    private long unchargedBytes;
+
+    private volatile boolean isPaused;
+    private long pausedUntilNanos;
+
+    /// @param connection null if this is one
+    ClientMeter(@Nullable UserMeters all, @Nullable ClientMeter connection, boolean isStream) {
+        this.all = all;
+        this.connection = connection == null ? this : connection;
+        this.isStream = isStream;
+    }
+
+    /// Returns the meter for one request on this connection.
+    public ClientMeter request() {
+        return all == null ? NONE : new ClientMeter(all, connection, false);
+    }
+
+    /// Declares, before [#admit], that this request only keeps a lease, a session or a check alive. The
+    /// user's other requests, bytes and connections then do not delay it.
+    public void markRenewal() {
+        isRenewal = true;
+    }
+
+    /// Charges a request to its caller. The meter of one request does so only once.
+    ///
+    /// @throws StatusRuntimeException `RESOURCE_EXHAUSTED` with the name of the limit that refuses it
+    public void admit(Caller caller) {
+        UserMeter found = all == null || user != null && !isStream ? null : all.of(caller);
+        if (found != null) {
+            if (!isRenewal) {
+                connection.countFor(found);
+            }
+            admit(found);
+        }
+    }
+
+    /// Charges a further request of a stream to the same user.
+    void admitNext() {
+        UserMeter known = user;
+        if (known != null) {
+            admit(known);
+        }
+    }
+
+    private synchronized void countFor(UserMeter found) {
+        if (all != null && !isClosed && !users.contains(found)) {
+            found.open(found.connections, UserLimit.CONNECTIONS);
+            users = Stream.concat(users.stream(), Stream.of(found)).toList();
+        }
+    }
+
+    private synchronized void admit(UserMeter found) {
+        UserLimits limits = found.limits();
+        if (!limits.isEmpty()) {
+            long now = nanoTime();
+            if (!isStream && !isRenewal && found.takeBytes(0, limits, now) > DELAY_NANOS_MAX) {
+                throw found.refuse(UserLimit.BYTES_PER_SECOND, limits.get(UserLimit.BYTES_PER_SECOND));
+            }
+            long debtNanos = found.takeRequests(1, isRenewal, limits, now);
+            if (!isStream && debtNanos > DELAY_NANOS_MAX) {
+                found.takeRequests(-1, isRenewal, limits, now);
+                throw found.refuse(UserLimit.REQUESTS_PER_SECOND, limits.get(UserLimit.REQUESTS_PER_SECOND));
+            }
+            pause(found, UserLimit.REQUESTS_PER_SECOND, debtNanos, now);
+        }
+        user = found;
+        found.requests.increment();
+        charge(found, limits, unchargedBytes);
+        unchargedBytes = 0;
+    }
+
+    /// Counts bytes that were received or are sent.
+    public void transferred(long bytes) {
+        if (all == null) {
+            return;
+        }
+        synchronized (this) {
+            UserMeter known = user;
+            if (known != null) {
+                charge(known, known.limits(), bytes);
+            } else if (all.auth.get().isEnabled()) {
+                unchargedBytes += bytes;
+            }
+        }
+    }
+
+    private void charge(UserMeter to, UserLimits limits, long bytes) {
+        to.bytes.add(bytes);
+        if (bytes > 0 && !limits.isEmpty()) {
+            long now = nanoTime();
+            long debtNanos = to.takeBytes(bytes, limits, now);
+            pause(to, UserLimit.BYTES_PER_SECOND, isRenewal ? 0 : debtNanos, now);
+        }
+    }
+
+    /// The client waits for the debt of this moment and not for the user's later one, which other clients
+    /// of the user could keep up forever.
+    private void pause(UserMeter of, UserLimit limit, long debtNanos, long nowNanos) {
+        if (debtNanos > 0 && (!isPaused || nowNanos + debtNanos - pausedUntilNanos > 0)) {
+            of.countDelay(limit);
+            isPaused = true;
+            pausedUntilNanos = nowNanos + debtNanos;
+        }
+    }
+
+    /// Returns how long to wait before the response, or before the next request of a stream; 0 not to
+    /// wait. It is at most a second, so that a raised limit takes effect: a stream then asks again.
+    public long pauseNanos() {
+        UserMeter known = user;
+        if (!isPaused || known == null) {
+            return 0;
+        }
+        synchronized (this) {
+            long now = nanoTime();
+            UserLimits limits = known.limits();
+            long debtNanos = Math.max(known.takeRequests(0, isRenewal, limits, now), known.takeBytes(0, limits, now));
+            long leftNanos = Math.min(pausedUntilNanos - now, debtNanos);
+            isPaused = leftNanos > 0;
+            return Math.clamp(leftNanos, 0, DELAY_NANOS_MAX);
+        }
+    }
+
+    /// Returns how many requests a connection may execute together before it asks for [#pauseNanos].
+    public long batchMax() {
+        UserMeter known = user;
+        return known == null ? Long.MAX_VALUE : Math.ceilDiv(known.limits().get(UserLimit.REQUESTS_PER_SECOND), 10);
+    }
+
+    private long nanoTime() {
+        return Objects.requireNonNull(all).nanoTime();
+    }
+
+    /// Returns a name by which [UserMeters#forwarded] finds this connection until it is closed.
+    synchronized String forwardedId() {
+        if (id == null && all != null && !isClosed) {
+            id = UUID.randomUUID().toString();
+            all.forwarded.put(id, this);
+        }
+        return id == null ? "" : id;
+    }
+
+    /// Counts the end of this connection.
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        users.forEach(each -> each.connections.decrementAndGet());
+        users = List.of();
+        if (id != null && all != null) {
+            all.forwarded.remove(id);
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.althing.platform.usage;
+
+import io.grpc.Attributes;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerTransportFilter;
+import java.util.concurrent.ScheduledExecutorService;
+import org.jspecify.annotations.Nullable;
+
+/// Gives each gRPC call a [ClientMeter], counts the call's bytes, and slows it. The server puts it in
+/// front of all services of all protocols.
+public final class UsageInterceptor implements ServerInterceptor {
+    private static final Context.Key<ClientMeter> METER = Context.keyWithDefault("althing-meter", ClientMeter.NONE);
+    private static final Attributes.Key<ClientMeter> CONNECTION = Attributes.Key.create("althing-connection-meter");
+
+    /// With each call that a gateway makes within the process: the connection of its client.
+    private static final Metadata.Key<String> FORWARDED =
+            Metadata.Key.of("althing-forwarded-connection", Metadata.ASCII_STRING_MARSHALLER);
+
+    private final UserMeters meters;
+    private final ScheduledExecutorService timers;
+
+    public UsageInterceptor(UserMeters meters, ScheduledExecutorService timers) {
+        this.meters = meters;
+        this.timers = timers;
+    }
+
+    /// Returns the meter of the call that the current thread handles.
+    public static ClientMeter currentMeter() {
+        return METER.get();
+    }
+
+    /// Returns what gives each connection of a gRPC server its meter.
+    public static ServerTransportFilter connections(UserMeters meters) {
+        return new ServerTransportFilter() {
+            @Override
+            public Attributes transportReady(Attributes connection) {
+                return connection.toBuilder().set(CONNECTION, meters.connect()).build();
+            }
+
+            @Override
+            public void transportTerminated(@Nullable Attributes connection) {
+                ClientMeter meter = connection == null ? null : connection.get(CONNECTION);
+                if (meter != null) {
+                    meter.close();
+                }
+            }
+        };
+    }
+
+    /// Runs a task whose calls through [#forwarding] count for a connection of HTTP/1.1.
+    public static void forward(ClientMeter connection, Runnable task) {
+        Context.current().withValue(METER, connection).run(task);
+    }
+
+    /// Returns the interceptor for the channel of a gateway.
+    public static ClientInterceptor forwarding() {
+        return new ClientInterceptor() {
+            @Override
+            public <Q, A> ClientCall<Q, A> interceptCall(
+                    MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+                String connection = currentMeter().forwardedId();
+                return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+                    @Override
+                    public void start(Listener<A> listener, Metadata headers) {
+                        headers.discardAll(FORWARDED);
+                        headers.put(FORWARDED, connection);
+                        super.start(listener, headers);
+                    }
+                };
+            }
+        };
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        if (!meters.auth.get().isEnabled()) {
+            return next.startCall(call, headers);
+        }
+        ClientMeter connection = call.getAttributes().get(CONNECTION);
+        if (connection == null) {
+            connection = meters.forwarded.getOrDefault(String.valueOf(headers.get(FORWARDED)), ClientMeter.NONE);
+        }
+        boolean isStream = !call.getMethodDescriptor().getType().clientSendsOneMessage();
+        var meter = new ClientMeter(meters, connection, isStream);
+        var metered = new MeteredCall<>(call, meter, timers);
+        return metered.listener(
+                Contexts.interceptCall(Context.current().withValue(METER, meter), metered, headers, next));
+    }
+}

@@ -1,0 +1,146 @@
+package io.althing.platform.usage;
+
+import io.althing.store.auth.AuthState;
+import io.althing.store.auth.User;
+import io.althing.store.auth.UserLimit;
+import io.althing.store.auth.UserLimits;
+import io.althing.store.data.Limit;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
+
+/// What one user uses at this member. Any thread.
+final class UserMeter {
+    @Limit(
+            of = "renewals a second of a user at a member, on top of its requests-per-second",
+            beyond = "delayed, then refused")
+    private static final long MORE_RENEWALS = 1_000;
+
+    /// Counts since the member started.
+    ///
+    /// @param delayed this and the next have each [UserLimit] that has slowed the user
+    record Totals(
+            long atNanos, long requests, long bytes, Map<UserLimit, Long> delayed, Map<UserLimit, Long> refused) {}
+
+    final String name;
+    final LongAdder requests = new LongAdder();
+    final LongAdder bytes = new LongAdder();
+    final AtomicLong connections = new AtomicLong();
+    final AtomicLong watches = new AtomicLong();
+
+    private final UserMeters all;
+    private final long account;
+    private final TokenBucket requestRate = new TokenBucket();
+    private final TokenBucket renewalRate = new TokenBucket();
+    private final TokenBucket byteRate = new TokenBucket();
+    private final Map<UserLimit, Long> delayed = new ConcurrentHashMap<>();
+    private final Map<UserLimit, Long> refused = new ConcurrentHashMap<>();
+
+    /// The last two samples, from which recent rates are computed.
+    private volatile Totals older;
+
+    private volatile Totals newer;
+
+    UserMeter(UserMeters all, String name) {
+        this.all = all;
+        this.name = name;
+        this.account = User.account(name);
+        this.newer = totals();
+        this.older = newer;
+    }
+
+    UserLimits limits() {
+        AuthState auth = all.auth.get();
+        return auth.isEnabled() ? auth.permissions(name).limits() : UserLimits.NONE;
+    }
+
+    /// Takes requests from the rate, and returns its debt in nanoseconds. Renewals have a rate of their
+    /// own, so that other requests cannot use it up.
+    long takeRequests(long count, boolean isRenewal, UserLimits limits, long nowNanos) {
+        long rate = limits.get(UserLimit.REQUESTS_PER_SECOND);
+        return isRenewal
+                ? renewalRate.take(
+                        count, Math.min(rate, UserLimits.UNLIMITED - MORE_RENEWALS) + MORE_RENEWALS, nowNanos)
+                : requestRate.take(count, rate, nowNanos);
+    }
+
+    /// Takes bytes from the rate, and returns its debt in nanoseconds.
+    long takeBytes(long count, UserLimits limits, long nowNanos) {
+        return byteRate.take(count, limits.get(UserLimit.BYTES_PER_SECOND), nowNanos);
+    }
+
+    /// Counts one more connection or watch.
+    ///
+    /// @throws StatusRuntimeException if the user has as many as its limit allows
+    void open(AtomicLong count, UserLimit limit) {
+        long max = limits().get(limit);
+        if (count.incrementAndGet() > max) {
+            count.decrementAndGet();
+            throw refuse(limit, max);
+        }
+    }
+
+    void countDelay(UserLimit limit) {
+        delayed.merge(limit, 1L, Long::sum);
+    }
+
+    /// Counts a refusal and returns its error. The SDK repeats a request after etcd's text for a rate.
+    StatusRuntimeException refuse(UserLimit limit, long max) {
+        refused.merge(limit, 1L, Long::sum);
+        boolean isRate = limit == UserLimit.REQUESTS_PER_SECOND || limit == UserLimit.BYTES_PER_SECOND;
+        return Status.RESOURCE_EXHAUSTED
+                .withDescription((isRate ? "etcdserver: too many requests" : "althing: too many " + limit.label())
+                        + ": user " + name + " has reached its limit " + limit.label() + " of " + max
+                        + " at this member; try again later, or raise the limit with `ctl limit set`")
+                .asRuntimeException();
+    }
+
+    long storedBytes() {
+        return all.accounts.apply(account).storedBytes;
+    }
+
+    Totals totals() {
+        var refusals = new HashMap<>(refused);
+        refusals.put(UserLimit.STORED_BYTES, all.accounts.apply(account).refusals);
+        return new Totals(all.nanoTime(), requests.sum(), bytes.sum(), Map.copyOf(delayed), refusals);
+    }
+
+    /// On one thread at a time.
+    void sample() {
+        older = newer;
+        newer = totals();
+    }
+
+    /// Returns the use since the sample before the last.
+    List<LimitUse> recentUse() {
+        Totals from = older;
+        Totals to = totals();
+        double seconds = Math.max((to.atNanos - from.atNanos) / 1e9, 1);
+        UserLimits limits = limits();
+        return Stream.of(UserLimit.values())
+                .map(limit -> new LimitUse(
+                        limit,
+                        switch (limit) {
+                            case REQUESTS_PER_SECOND -> (long) Math.ceil((to.requests - from.requests) / seconds);
+                            case BYTES_PER_SECOND -> (long) Math.ceil((to.bytes - from.bytes) / seconds);
+                            case STORED_BYTES -> storedBytes();
+                            case CONNECTIONS -> connections.get();
+                            case WATCHES -> watches.get();
+                        },
+                        limits.get(limit),
+                        growth(from.delayed, to.delayed, limit),
+                        growth(from.refused, to.refused, limit)))
+                .toList();
+    }
+
+    /// The store counts its refusals anew after a snapshot from another member.
+    private static long growth(Map<UserLimit, Long> from, Map<UserLimit, Long> to, UserLimit limit) {
+        return Math.max(0, to.getOrDefault(limit, 0L) - from.getOrDefault(limit, 0L));
+    }
+}
