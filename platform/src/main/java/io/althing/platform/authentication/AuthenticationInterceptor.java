@@ -4,6 +4,8 @@ import io.althing.node.Member;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.GrpcMethodPolicy;
 import io.althing.platform.permission.RouteAccess;
+import io.althing.platform.usage.ClientMeter;
+import io.althing.platform.usage.UsageInterceptor;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.RequestOrigin;
@@ -101,6 +103,16 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
         Identity identity = identify(headers, call.getAttributes().get(CERTIFICATE_USER));
         if (identity.tokenError != null && !policy.reportsTokenError(method)) {
             call.close(identity.tokenError.getStatus(), new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
+        try {
+            ClientMeter meter = UsageInterceptor.currentMeter();
+            if (policy.isRenewal(method)) {
+                meter.markRenewal();
+            }
+            meter.admit(identity.caller);
+        } catch (StatusRuntimeException e) {
+            call.close(e.getStatus(), new Metadata());
             return new ServerCall.Listener<>() {};
         }
         return start(

@@ -5,6 +5,7 @@ import io.althing.node.Outcome;
 import io.althing.platform.authentication.PasswordHasher.PasswordCheck;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.permission.RouteAccess;
+import io.althing.platform.usage.ClientMeter;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
@@ -59,10 +60,12 @@ public final class ClientAuthentication {
         return access.check(member.store().auth(), caller) == null;
     }
 
-    /// Returns the caller if a route admits it now.
+    /// Returns the caller if a route admits it now, and charges the request to it.
     ///
-    /// @throws StatusRuntimeException `UNAUTHENTICATED` without a user, else `PERMISSION_DENIED`
-    public Caller require(RouteAccess access, Caller caller) {
+    /// @throws StatusRuntimeException `UNAUTHENTICATED` without a user, `RESOURCE_EXHAUSTED` above one of
+    ///     its limits, else `PERMISSION_DENIED`
+    public Caller require(RouteAccess access, Caller caller, ClientMeter meter) {
+        meter.admit(caller);
         Failure failure = access.check(member.store().auth(), caller);
         if (failure == Failure.UNAUTHENTICATED) {
             throw Status.UNAUTHENTICATED

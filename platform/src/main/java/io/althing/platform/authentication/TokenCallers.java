@@ -3,6 +3,7 @@ package io.althing.platform.authentication;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.authentication.PasswordHasher.PasswordCheck;
+import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.grpc.GrpcErrors;
@@ -49,7 +50,7 @@ public final class TokenCallers {
         return new HttpRoute(method, path, access, exchange -> {
             var request = exchange.request();
             var client = exchange.client();
-            var found = find(access, token.apply(request.headers()), client.address(), client.certificateUser());
+            var found = find(access, token.apply(request.headers()), client);
             request.retain();
             found.thenAccept(caller -> handler.accept(exchange, caller)).whenComplete((_, failure) -> {
                 request.release();
@@ -80,13 +81,12 @@ public final class TokenCallers {
     /// Returns the user, or without a token that of the connection's certificate, if the route admits it.
     ///
     /// @param token empty for none
-    /// @param address IP address of the client
-    /// @param certificateUser empty for none
     /// @return fails with a [StatusRuntimeException]: `UNAUTHENTICATED` if the token is not valid,
     ///     `RESOURCE_EXHAUSTED` after too many wrong passwords, `UNAVAILABLE` without a leader, or as
     ///     [ClientAuthentication#require]
-    public CompletableFuture<Caller> find(RouteAccess access, String token, String address, String certificateUser) {
-        return identify(token, address, certificateUser).thenApply(caller -> authentication.require(access, caller));
+    public CompletableFuture<Caller> find(RouteAccess access, String token, ClientConnection client) {
+        return identify(token, client.address(), client.certificateUser())
+                .thenApply(caller -> authentication.require(access, caller, client.meter()));
     }
 
     private CompletableFuture<Caller> identify(String token, String address, String certificateUser) {

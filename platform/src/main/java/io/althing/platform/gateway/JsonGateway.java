@@ -14,6 +14,7 @@ import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.HttpStatus;
 import io.althing.platform.grpc.JsonRoute;
 import io.althing.platform.grpc.ResponseBudget;
+import io.althing.platform.usage.UsageInterceptor;
 import io.althing.store.command.MemoryBudget;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -110,6 +111,7 @@ public final class JsonGateway implements AutoCloseable {
         channel = InProcessChannelBuilder.forName(name)
                 .directExecutor()
                 .maxInboundMessageSize(Integer.MAX_VALUE)
+                .intercept(UsageInterceptor.forwarding())
                 .build();
         webGateway = new WebGateway(services, channel, budget);
     }

@@ -60,6 +60,11 @@ public interface GrpcMethodPolicy {
         return false;
     }
 
+    /// Only keeps a lease or a session alive: the user's other requests must not use up its rate.
+    default boolean isRenewal(String method) {
+        return false;
+    }
+
     /// Waits on purpose, and is never a slow request.
     default boolean isBlocking(String method) {
         return false;

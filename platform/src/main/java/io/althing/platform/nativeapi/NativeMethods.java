@@ -105,6 +105,11 @@ final class NativeMethods implements GrpcMethodPolicy {
     }
 
     @Override
+    public boolean isRenewal(String method) {
+        return policy(method).getRenewal();
+    }
+
+    @Override
     public boolean isBlocking(String method) {
         return policy(method).getBlocking();
     }

@@ -162,6 +162,15 @@ public final class StateAccess<O> {
                 : List.of(user, user.roles().stream().map(auth::role).toList());
     }
 
+    /// For protocols that cannot tell their clients why a subscription has ended.
+    ///
+    /// @throws StatusRuntimeException `RESOURCE_EXHAUSTED` unless the caller may have one more subscription
+    public void requireWatch(Caller caller) {
+        try (var counter = readers.userMeters.watchCounter()) {
+            counter.add(caller);
+        }
+    }
+
     /// Passes on each change of a range, as long as the caller has the permission.
     ///
     /// @param from the first revision of interest: one more than that of the state which the caller has read

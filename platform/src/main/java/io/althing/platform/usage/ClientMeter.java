@@ -111,7 +111,7 @@ public final class ClientMeter implements AutoCloseable {
         }
         user = found;
         found.requests.increment();
-        charge(found, limits, unchargedBytes);
+        charge(found, limits, unchargedBytes, true);
         unchargedBytes = 0;
     }
 
@@ -123,19 +123,20 @@ public final class ClientMeter implements AutoCloseable {
         synchronized (this) {
             UserMeter known = user;
             if (known != null) {
-                charge(known, known.limits(), bytes);
+                // Pings that arrive during a pause must not prolong it. The next request waits for them.
+                charge(known, known.limits(), bytes, !isStream || wholePauseNanos() == 0);
             } else if (all.auth.get().isEnabled()) {
                 unchargedBytes += bytes;
             }
         }
     }
 
-    private void charge(UserMeter to, UserLimits limits, long bytes) {
+    private void charge(UserMeter to, UserLimits limits, long bytes, boolean mayPause) {
         to.bytes.add(bytes);
-        if (bytes > 0 && !limits.isEmpty()) {
+        if (!limits.isEmpty()) {
             long now = nanoTime();
             long debtNanos = to.takeBytes(bytes, limits, now);
-            pause(to, UserLimit.BYTES_PER_SECOND, isRenewal ? 0 : debtNanos, now);
+            pause(to, UserLimit.BYTES_PER_SECOND, mayPause && !isRenewal ? debtNanos : 0, now);
         }
     }
 
@@ -152,6 +153,11 @@ public final class ClientMeter implements AutoCloseable {
     /// Returns how long to wait before the response, or before the next request of a stream; 0 not to
     /// wait. It is at most a second, so that a raised limit takes effect: a stream then asks again.
     public long pauseNanos() {
+        return Math.min(wholePauseNanos(), DELAY_NANOS_MAX);
+    }
+
+    /// As [#pauseNanos], for a request that waits by itself and does not ask again.
+    public long wholePauseNanos() {
         UserMeter known = user;
         if (!isPaused || known == null) {
             return 0;
@@ -162,7 +168,7 @@ public final class ClientMeter implements AutoCloseable {
             long debtNanos = Math.max(known.takeRequests(0, isRenewal, limits, now), known.takeBytes(0, limits, now));
             long leftNanos = Math.min(pausedUntilNanos - now, debtNanos);
             isPaused = leftNanos > 0;
-            return Math.clamp(leftNanos, 0, DELAY_NANOS_MAX);
+            return Math.max(leftNanos, 0);
         }
     }
 

@@ -62,15 +62,6 @@ public final class UserMeters {
         return new WatchCounter(this);
     }
 
-    /// For protocols that cannot tell their clients why a subscription has ended.
-    ///
-    /// @throws io.grpc.StatusRuntimeException `RESOURCE_EXHAUSTED` unless the caller may have one more watch
-    public void requireWatch(Caller caller) {
-        try (var counter = watchCounter()) {
-            counter.add(caller);
-        }
-    }
-
     /// Returns null unless the caller is a user: a certificate can have any name.
     @Nullable
     UserMeter of(Caller caller) {

@@ -130,7 +130,8 @@ public final class ClientListener implements AutoCloseable {
                 protocols.gateway()::isResponsibleFor,
                 gateway == null ? null : new ConsoleHandler(gateway, clusterOverview),
                 protocols.httpRouter(),
-                member::isCaughtUp);
+                member::isCaughtUp,
+                protocols.userMeters());
         try {
             listener.listen(config, member, protocols, calls, http);
         } catch (IOException e) {
@@ -144,7 +145,7 @@ public final class ClientListener implements AutoCloseable {
     private void listen(
             ServerConfig config, Member member, RunningProtocols protocols, GrpcMetrics calls, HttpServices http)
             throws IOException {
-        GrpcPorts ports = new GrpcPorts(config, loops, tls, connectionLimits, tracing, calls);
+        GrpcPorts ports = new GrpcPorts(config, loops, tls, connectionLimits, tracing, calls, protocols.userMeters());
         member.metrics()
                 .budget("inbound", ports.budget()::heldBytes, ports.budget().bytesMax());
         ConnectionMemory memory = connectionLimits.memory();
@@ -168,12 +169,13 @@ public final class ClientListener implements AutoCloseable {
                     MetricsListener.open(loops, endpoint, http.onlyPages(), config.browserRules(), monitors, shown));
         }
         for (RunningProtocols.RunningProtocol protocol : protocols.all()) {
-            protocolListener.open(protocol);
-            protocolServers.put(protocol.name(), openGrpc(ports, protocol));
+            protocolListener.open(protocol, protocols.userMeters());
+            protocolServers.put(protocol.name(), openGrpc(ports, protocols, protocol));
         }
     }
 
-    private List<Server> openGrpc(GrpcPorts ports, RunningProtocols.RunningProtocol protocol) throws IOException {
+    private List<Server> openGrpc(
+            GrpcPorts ports, RunningProtocols protocols, RunningProtocols.RunningProtocol protocol) throws IOException {
         List<Server> opened = new ArrayList<>();
         for (GrpcEndpoint endpoint : protocol.grpcEndpoints()) {
             for (ListenUrl url : protocol.configured().settings().get(endpoint.listen())) {
@@ -183,7 +185,7 @@ public final class ClientListener implements AutoCloseable {
                         NettyChannels.resolve(url.address()),
                         url.isEncrypted(),
                         endpoint.detectsTls() ? optionalTls : null,
-                        endpoint.services(),
+                        protocols.metered(endpoint.services()),
                         endpoint.connections(),
                         null));
             }

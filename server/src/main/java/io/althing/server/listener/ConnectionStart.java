@@ -2,6 +2,7 @@ package io.althing.server.listener;
 
 import io.althing.node.transport.NettyChannels;
 import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.usage.ClientMeter;
 import io.althing.server.tls.ClientTls;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -23,6 +24,7 @@ final class ConnectionStart extends ChannelInboundHandlerAdapter {
     private final Function<ClientConnection, List<ChannelHandler>> handlers;
     private final boolean isEncrypted;
     private final boolean isCertificateLogin;
+    private final ClientMeter meter;
     private @Nullable ScheduledFuture<?> timeout;
 
     /// @param isEncrypted whether a handler for TLS is in front
@@ -30,7 +32,9 @@ final class ConnectionStart extends ChannelInboundHandlerAdapter {
     ConnectionStart(
             Function<ClientConnection, List<ChannelHandler>> handlers,
             boolean isEncrypted,
-            boolean isCertificateLogin) {
+            boolean isCertificateLogin,
+            ClientMeter meter) {
+        this.meter = meter;
         this.handlers = handlers;
         this.isEncrypted = isEncrypted;
         this.isCertificateLogin = isCertificateLogin;
@@ -59,7 +63,7 @@ final class ConnectionStart extends ChannelInboundHandlerAdapter {
         }
         timeout = context.executor().schedule(() -> context.close(), SILENCE_SECONDS_MAX, TimeUnit.SECONDS);
         ChannelPipeline pipeline = context.pipeline();
-        handlers.apply(new ClientConnection(remote.getAddress().getHostAddress(), certificateUser))
+        handlers.apply(new ClientConnection(remote.getAddress().getHostAddress(), certificateUser, meter))
                 .forEach(pipeline::addLast);
         pipeline.addLast(new FailureHandler());
         context.fireChannelActive();

@@ -3,6 +3,8 @@ package io.althing.server.listener;
 import io.althing.node.transport.NettyChannels;
 import io.althing.platform.expansion.CountedRequests;
 import io.althing.platform.grpc.CoalescingBufferAllocator;
+import io.althing.platform.usage.UsageInterceptor;
+import io.althing.platform.usage.UserMeters;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.limit.ConnectionLimits;
 import io.althing.server.limit.InboundBudget;
@@ -51,6 +53,7 @@ final class GrpcPorts {
     private final @Nullable Tracing tracing;
     private final GrpcMetrics calls;
     private final InboundBudget budget;
+    private final UserMeters userMeters;
 
     GrpcPorts(
             ServerConfig config,
@@ -58,7 +61,9 @@ final class GrpcPorts {
             @Nullable ClientTls tls,
             ConnectionLimits connectionLimits,
             @Nullable Tracing tracing,
-            GrpcMetrics calls) {
+            GrpcMetrics calls,
+            UserMeters userMeters) {
+        this.userMeters = userMeters;
         this.config = config;
         this.loops = loops;
         this.tls = tls;
@@ -92,6 +97,7 @@ final class GrpcPorts {
                 .workerEventLoopGroup(loops)
                 .withChildOption(ChannelOption.ALLOCATOR, CoalescingBufferAllocator.ALLOCATOR)
                 .addTransportFilter(CoalescingBufferAllocator.transportFilter())
+                .addTransportFilter(UsageInterceptor.connections(userMeters))
                 .directExecutor()
                 .addStreamTracerFactory(calls)
                 .addStreamTracerFactory(budget)

@@ -5,6 +5,8 @@ import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.endpoint.HttpRouter;
 import io.althing.platform.gateway.JsonGateway;
+import io.althing.platform.usage.ClientMeter;
+import io.althing.platform.usage.UsageInterceptor;
 import io.althing.server.console.ConsoleHandler;
 import io.althing.server.limit.RequestDeadline;
 import io.netty.buffer.ByteBuf;
@@ -46,6 +48,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private final HttpServices services;
     private final String certificateUser;
     private final BooleanSupplier isCertificateIgnored;
+    private final ClientMeter meter;
 
     /// The response to the current request.
     private @Nullable PendingResponse open;
@@ -57,9 +60,15 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     HttpHandler(HttpServices services, String certificateUser, BooleanSupplier isCertificateIgnored) {
 
         this.services = services;
+        this.meter = services.userMeters().connect();
         this.certificateUser = certificateUser;
 
         this.isCertificateIgnored = isCertificateIgnored;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        context.channel().closeFuture().addListener(_ -> meter.close());
     }
 
     @Override
@@ -80,7 +89,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             } else if (isCertificateIgnored.getAsBoolean()) {
                 send(context, isKept, isHead, text(HttpResponseStatus.BAD_REQUEST, CERTIFICATE_IGNORED));
             } else {
-                call(gateway, context, request, path, isKept);
+                UsageInterceptor.forward(meter, () -> call(gateway, context, request, path, isKept));
             }
         } else if (console != null && console.upgrade(context, request, path)) {
             context.pipeline().remove(RequestDeadline.class);
@@ -92,7 +101,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             send(context, isKept, isHead, text(HttpResponseStatus.SERVICE_UNAVAILABLE, NOT_READY));
         } else if (route != null) {
             RouteExchange exchange =
-                    new RouteExchange(context, request, new ClientConnection(address(context), certificateUser));
+                    new RouteExchange(context, request, new ClientConnection(address(context), certificateUser, meter));
             open = exchange;
             route.handler().accept(exchange);
         } else if (found instanceof HttpRouter.Missing<HttpRoute>(var allowed) && !allowed.isEmpty()) {

@@ -3,6 +3,7 @@ package io.althing.server.listener;
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.endpoint.HttpRouter;
 import io.althing.platform.gateway.JsonGateway;
+import io.althing.platform.usage.UserMeters;
 import io.althing.server.console.ConsoleHandler;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -23,9 +24,10 @@ record HttpServices(
         Predicate<String> isGatewayPath,
         @Nullable ConsoleHandler console,
         HttpRouter<HttpRoute> router,
-        BooleanSupplier isCaughtUp) {
+        BooleanSupplier isCaughtUp,
+        UserMeters userMeters) {
     /// For a port of monitoring: the same pages, and no access to data.
     HttpServices onlyPages() {
-        return new HttpServices(pages, null, isGatewayPath, null, new HttpRouter<>(List.of()), () -> false);
+        return new HttpServices(pages, null, isGatewayPath, null, new HttpRouter<>(List.of()), () -> false, userMeters);
     }
 }

@@ -9,6 +9,9 @@ import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.platform.settings.ProtocolSetting;
+import io.althing.platform.usage.ByteCounter;
+import io.althing.platform.usage.ClientMeter;
+import io.althing.platform.usage.UserMeters;
 import io.althing.server.limit.ConnectionLimits;
 import io.althing.server.limit.FlowControl;
 import io.althing.server.listener.RunningProtocols.RunningProtocol;
@@ -75,13 +78,13 @@ final class ProtocolListener implements MetricsSource {
     }
 
     /// Opens all ports of a protocol, without accepting connections.
-    void open(RunningProtocol running) throws IOException {
+    void open(RunningProtocol running, UserMeters userMeters) throws IOException {
         List<Channel> opened = ports.computeIfAbsent(running.name(), any -> new ArrayList<>());
         for (TcpPort endpoint : tcpPorts(running.protocol())) {
             ChannelGroup accepted = connections.computeIfAbsent(
                     running.name(), any -> new DefaultChannelGroup(GlobalEventExecutor.INSTANCE));
             for (ListenUrl url : running.configured().settings().get(endpoint.listen())) {
-                opened.add(listen(running, url, endpoint, accepted));
+                opened.add(listen(running, url, endpoint, accepted, userMeters));
             }
         }
         for (UdpEndpoint endpoint : running.protocol().udpEndpoints()) {
@@ -104,7 +107,7 @@ final class ProtocolListener implements MetricsSource {
                 .map(endpoint -> new TcpPort(
                         endpoint.listen(),
                         (channel, client) ->
-                                counted(channel, endpoint.handlers().apply(client)),
+                                counted(channel, client.meter(), endpoint.handlers().apply(client)),
                         endpoint.detectsTls()));
         var http = protocol.httpEndpoints().stream()
                 .map(endpoint -> new TcpPort(
@@ -114,8 +117,9 @@ final class ProtocolListener implements MetricsSource {
         return Stream.concat(tcp, http).toList();
     }
 
-    /// Counts the bytes that a protocol's decoder collects until it has a message.
-    private static List<ChannelHandler> counted(Channel channel, List<ChannelHandler> handlers) {
+    /// Counts the bytes that a protocol's decoder collects until it has a message, and all bytes for
+    /// the user. With HTTP each exchange does the latter: a connection can have several users.
+    private static List<ChannelHandler> counted(Channel channel, ClientMeter meter, List<ChannelHandler> handlers) {
         var counted = new ArrayList<>(handlers);
         for (int i = handlers.size() - 2; i >= 0; i--) {
             if (handlers.get(i) instanceof ByteToMessageDecoder) {
@@ -123,10 +127,12 @@ final class ProtocolListener implements MetricsSource {
                 break;
             }
         }
+        counted.addFirst(new ByteCounter(meter));
         return counted;
     }
 
-    private Channel listen(RunningProtocol running, ListenUrl url, TcpPort endpoint, ChannelGroup accepted)
+    private Channel listen(
+            RunningProtocol running, ListenUrl url, TcpPort endpoint, ChannelGroup accepted, UserMeters userMeters)
             throws IOException {
         SocketAddress address = NettyChannels.resolve(url.address());
         return bound(
@@ -145,15 +151,16 @@ final class ProtocolListener implements MetricsSource {
                                     return;
                                 }
                                 accepted.add(channel);
-                                begin(channel, url, endpoint);
+                                begin(channel, url, endpoint, userMeters.connect());
                             }
                         })
                         .bind(address));
     }
 
-    private void begin(Channel channel, ListenUrl url, TcpPort endpoint) {
+    private void begin(Channel channel, ListenUrl url, TcpPort endpoint, ClientMeter meter) {
+        channel.closeFuture().addListener(_ -> meter.close());
         Function<Boolean, ConnectionStart> starts = isEncrypted -> new ConnectionStart(
-                client -> endpoint.handlers().apply(channel, client), isEncrypted, isCertificateLogin);
+                client -> endpoint.handlers().apply(channel, client), isEncrypted, isCertificateLogin, meter);
         if (url.isEncrypted()) {
             channel.pipeline().addLast(Objects.requireNonNull(tls).handshakeHandler());
         } else if (endpoint.detectsTls() && tls != null) {

@@ -11,6 +11,7 @@ import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpUtil;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// A request to the route of a protocol, and its one response.
@@ -27,7 +28,10 @@ final class RouteExchange implements HttpExchange, PendingResponse {
     RouteExchange(ChannelHandlerContext context, FullHttpRequest request, ClientConnection client) {
         this.context = context;
         this.request = request;
-        this.client = client;
+        this.client = client.request();
+        this.client
+                .meter()
+                .transferred((long) request.uri().length() + request.content().readableBytes());
         this.isKept = HttpUtil.isKeepAlive(request);
         this.isHead = request.method().equals(HttpMethod.HEAD);
     }
@@ -48,9 +52,15 @@ final class RouteExchange implements HttpExchange, PendingResponse {
             response.release();
             return;
         }
+        client.meter().transferred(response.content().readableBytes());
+        long pauseNanos = client.meter().pauseNanos();
         try {
             // On the event loop even if this is it: responses keep the order of their requests.
-            context.executor().execute(() -> write(response));
+            if (pauseNanos == 0) {
+                context.executor().execute(() -> write(response));
+            } else {
+                context.executor().schedule(() -> write(response), pauseNanos, TimeUnit.NANOSECONDS);
+            }
         } catch (RejectedExecutionException _) {
             // The event loop has ended, and the connection with it.
             response.release();

@@ -11,7 +11,11 @@ import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.endpoint.HttpRouter;
 import io.althing.platform.gateway.JsonGateway;
 import io.althing.platform.metrics.MetricsSource;
+import io.althing.platform.usage.UsageInterceptor;
+import io.althing.platform.usage.UserMeters;
+import io.althing.platform.usage.UserMetrics;
 import io.althing.server.config.EnabledProtocol;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -41,8 +45,8 @@ public final class RunningProtocols implements AutoCloseable {
     private RunningProtocols(ProtocolContext context, List<RunningProtocol> all) {
         this.context = context;
         this.all = all;
-        this.services =
-                protocols().flatMap(protocol -> protocol.services().stream()).toList();
+        this.services = metered(
+                protocols().flatMap(protocol -> protocol.services().stream()).toList());
         this.gateway = new JsonGateway(
                 services,
                 protocols().flatMap(protocol -> protocol.jsonRoutes().stream()).toList(),
@@ -109,6 +113,18 @@ public final class RunningProtocols implements AutoCloseable {
         }
     }
 
+    /// Returns gRPC services whose calls count for their users.
+    List<ServerServiceDefinition> metered(List<ServerServiceDefinition> plain) {
+        var usage = new UsageInterceptor(context.userMeters(), context.timers());
+        return plain.stream()
+                .map(service -> ServerInterceptors.intercept(service, usage))
+                .toList();
+    }
+
+    UserMeters userMeters() {
+        return context.userMeters();
+    }
+
     private Stream<Protocol> protocols() {
         return all.stream().map(RunningProtocol::protocol);
     }
@@ -148,7 +164,11 @@ public final class RunningProtocols implements AutoCloseable {
 
     List<MetricsSource> metrics() {
         return Stream.<MetricsSource>concat(
-                        Stream.<MetricsSource>of(context.waitingCalls(), context::writeAnonymousAccess), protocols())
+                        Stream.<MetricsSource>of(
+                                context.waitingCalls(),
+                                context::writeAnonymousAccess,
+                                new UserMetrics(context.userMeters())),
+                        protocols())
                 .toList();
     }
 

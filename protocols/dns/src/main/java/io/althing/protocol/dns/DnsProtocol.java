@@ -7,6 +7,7 @@ import io.althing.platform.endpoint.TcpEndpoint;
 import io.althing.platform.endpoint.UdpEndpoint;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.permission.RouteAccess;
+import io.althing.platform.usage.ClientMeter;
 import io.althing.protocol.dns.answer.DnsResponder;
 import io.althing.protocol.dns.answer.SourceLimits;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
@@ -35,7 +36,15 @@ final class DnsProtocol implements Protocol {
     DnsProtocol(ProtocolContext context, DnsResponder responder, SourceLimits sourceLimits) {
         this.thread = new ThreadPoolExecutor(
                 1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_QUERIES_MAX), context.threads("dns"));
-        this.queries = new DnsQueries(thread, responder, sourceLimits, () -> awaitMemberNode(context));
+        this.queries =
+                new DnsQueries(thread, responder, sourceLimits, () -> admit(context), () -> awaitMemberNode(context));
+    }
+
+    /// All queries are of the user for anonymous clients.
+    private static ClientMeter admit(ProtocolContext context) {
+        ClientMeter meter = context.userMeters().request();
+        meter.admit(context.authentication("dns").anonymous());
+        return meter;
     }
 
     /// The member's node and the service `consul` are registered when the first client comes.

@@ -2,8 +2,10 @@ package io.althing.protocol.dns;
 
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.usage.ClientMeter;
 import io.althing.protocol.dns.answer.DnsResponder;
 import io.althing.protocol.dns.answer.SourceLimits;
+import io.grpc.StatusRuntimeException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -12,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Rcode;
@@ -23,6 +26,7 @@ final class DnsQueries implements MetricsSource {
     private final Executor thread;
     private final DnsResponder responder;
     private final SourceLimits sourceLimits;
+    private final Supplier<ClientMeter> admission;
     private final LongAdder[] responses =
             Stream.generate(LongAdder::new).limit(CODE_BITS + 1).toArray(LongAdder[]::new);
     private final LongAdder limited = new LongAdder();
@@ -32,8 +36,15 @@ final class DnsQueries implements MetricsSource {
     private @Nullable Runnable beforeFirst;
 
     /// @param thread runs one task at a time
+    /// @param admission charges a query to its user, or throws if that is above a limit
     /// @param beforeFirst runs on that thread before the first response
-    DnsQueries(Executor thread, DnsResponder responder, SourceLimits sourceLimits, Runnable beforeFirst) {
+    DnsQueries(
+            Executor thread,
+            DnsResponder responder,
+            SourceLimits sourceLimits,
+            Supplier<ClientMeter> admission,
+            Runnable beforeFirst) {
+        this.admission = admission;
         this.beforeFirst = beforeFirst;
         this.thread = thread;
         this.responder = responder;
@@ -68,7 +79,15 @@ final class DnsQueries implements MetricsSource {
             limited.increment();
             return responder.referToTcp(query);
         }
+        ClientMeter meter;
+        try {
+            meter = admission.get();
+        } catch (StatusRuntimeException _) {
+            // A resolver asks again, or at another member.
+            return null;
+        }
         byte[] response = responder.respond(query, udpSource != null);
+        meter.transferred((long) query.length + (response == null ? 0 : response.length));
         if (udpSource != null && response != null) {
             sourceLimits.countResponse(udpSource, response.length);
         }

@@ -134,6 +134,11 @@ final class EtcdMethodPolicy implements GrpcMethodPolicy {
     }
 
     @Override
+    public boolean isRenewal(String method) {
+        return method.equals("etcdserverpb.Lease/LeaseKeepAlive");
+    }
+
+    @Override
     public boolean isBlocking(String method) {
         return BLOCKING.contains(method);
     }

@@ -3,6 +3,7 @@ package io.althing.protocol.etcd;
 import io.althing.node.Member;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.usage.WatchCounter;
 import io.althing.protocol.etcd.message.EtcdErrors;
 import io.althing.protocol.etcd.message.NewerFields;
 import io.althing.store.auth.Caller;
@@ -83,6 +84,7 @@ final class StreamWatchers implements AutoCloseable {
     private final @Nullable StatusRuntimeException tokenError;
 
     private final Member member;
+    private final WatchCounter counter;
     private final WatchResponses responses;
     private final ScheduledExecutorService timers;
     private final long progressMillis;
@@ -95,6 +97,7 @@ final class StreamWatchers implements AutoCloseable {
 
     StreamWatchers(
             Member member,
+            WatchCounter counter,
             WatchResponses responses,
             ScheduledExecutorService timers,
             long progressMillis,
@@ -102,6 +105,7 @@ final class StreamWatchers implements AutoCloseable {
         this.caller = AuthenticationInterceptor.currentCaller();
         this.tokenError = AuthenticationInterceptor.tokenError();
         this.member = member;
+        this.counter = counter;
         this.responses = responses;
         this.timers = timers;
         this.progressMillis = progressMillis;
@@ -176,7 +180,17 @@ final class StreamWatchers implements AutoCloseable {
         if (member.watches().watcherCount() >= ALL_WATCHERS_MAX) {
             return EtcdErrors.TOO_MANY_WATCHERS_ON_MEMBER;
         }
-        return watches.size() >= WATCHERS_MAX ? EtcdErrors.TOO_MANY_WATCHERS_IN_STREAM : null;
+        return watches.size() >= WATCHERS_MAX ? EtcdErrors.TOO_MANY_WATCHERS_IN_STREAM : count();
+    }
+
+    /// Counts one more watcher for the user. Returns why it may not have one; null if it may.
+    private @Nullable String count() {
+        try {
+            counter.add(caller);
+            return null;
+        } catch (StatusRuntimeException e) {
+            return e.getStatus().getDescription();
+        }
     }
 
     private long freeId() {
@@ -287,12 +301,13 @@ final class StreamWatchers implements AutoCloseable {
         if (progressTimer != null) {
             progressTimer.cancel(false);
         }
-        watches.values().forEach(StreamWatchers::close);
+        watches.values().forEach(this::close);
         watches.clear();
         pollQueue.clear();
     }
 
-    private static void close(Watch watch) {
+    private void close(Watch watch) {
+        counter.remove();
         watch.isOpen = false;
         if (watch.watcher != null) {
             watch.watcher.close();

@@ -3,6 +3,7 @@ package io.althing.protocol.etcd;
 import io.althing.node.Member;
 import io.althing.platform.grpc.CoalescingBufferAllocator;
 import io.althing.platform.grpc.CoalescingMarshaller;
+import io.althing.platform.usage.UserMeters;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
@@ -23,14 +24,21 @@ final class WatchService {
     private static final int JOINED_BYTES = 16 << 10;
 
     private final Member member;
+    private final UserMeters userMeters;
     private final Executor executor;
     private final ScheduledExecutorService timers;
     private final WatchResponses responses;
     private final long progressMillis;
 
     /// @param executor runs the streams, each on one thread at a time
-    WatchService(Member member, EtcdOptions options, Executor executor, ScheduledExecutorService timers) {
+    WatchService(
+            Member member,
+            UserMeters userMeters,
+            EtcdOptions options,
+            Executor executor,
+            ScheduledExecutorService timers) {
         this.member = member;
+        this.userMeters = userMeters;
         this.executor = executor;
         this.timers = timers;
         this.responses = new WatchResponses(member, options);
@@ -54,7 +62,8 @@ final class WatchService {
                         (ServerCallStreamObserver<List<WatchResponse>>) out,
                         joinedBytes,
                         executor,
-                        stream -> new StreamWatchers(member, responses, timers, progressMillis, stream)))
+                        stream -> new StreamWatchers(
+                                member, userMeters.watchCounter(), responses, timers, progressMillis, stream)))
                 .startCall(call, headers);
     }
 }

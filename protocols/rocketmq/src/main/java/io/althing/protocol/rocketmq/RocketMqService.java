@@ -37,6 +37,7 @@ import apache.rocketmq.v2.TelemetryCommand;
 import apache.rocketmq.v2.UpdateOffsetRequest;
 import apache.rocketmq.v2.UpdateOffsetResponse;
 import com.google.protobuf.Message;
+import io.althing.platform.usage.UsageInterceptor;
 import io.althing.protocol.rocketmq.client.ClientCall;
 import io.althing.protocol.rocketmq.client.ClientSessions;
 import io.althing.protocol.rocketmq.client.RocketMqAuthenticator;
@@ -178,6 +179,7 @@ final class RocketMqService extends MessagingServiceGrpc.MessagingServiceImplBas
 
     @Override
     public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatResponse> call) {
+        UsageInterceptor.currentMeter().markRenewal();
         respond(request, call, this::heartbeat, HeartbeatResponse.getDefaultInstance());
     }
 
@@ -244,6 +246,7 @@ final class RocketMqService extends MessagingServiceGrpc.MessagingServiceImplBas
     @Override
     public StreamObserver<TelemetryCommand> telemetry(StreamObserver<TelemetryCommand> call) {
         requests.increment();
+        UsageInterceptor.currentMeter().markRenewal();
         try {
             return sessions.open(authenticator.current(), call);
         } catch (StatusException e) {

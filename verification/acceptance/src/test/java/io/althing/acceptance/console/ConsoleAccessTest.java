@@ -3,13 +3,17 @@ package io.althing.acceptance.console;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static io.althing.acceptance.console.ConsoleBrowser.button;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 import io.althing.acceptance.Cluster;
 import io.althing.acceptance.LocalCluster;
+import io.althing.client.Althing;
+import io.althing.client.AlthingOptions;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -185,6 +189,29 @@ class ConsoleAccessTest {
             assertThat(dialog).isHidden();
             button(page, "Save").click();
             assertThat(page.locator("[data-test=value]")).hasText("second");
+        }
+        assertNoOtherErrors();
+    }
+
+    @Test
+    void aLimitIsSetAndTheUserThatItSlowsIsShown() throws Exception {
+        letAnnReadApps();
+        gateway.post("/v3/auth/enable", Map.of());
+        try (Page page = open("access");
+                Althing ann = Althing.connect(
+                        List.of(cluster.endpoint(0).toString()),
+                        AlthingOptions.defaults().login("ann", "ann"))) {
+            login(page, "root", "root");
+            button(page, "Set a limit").click();
+            Locator dialog = page.getByRole(AriaRole.DIALOG);
+            dialog.locator("select").first().selectOption("role ann");
+            dialog.locator("select").last().selectOption("stored-bytes");
+            submit(page, Map.of("Value", "10"));
+            assertThat(page.locator("[data-test=limits] tbody tr")).containsText(new String[] {"role ann", "user ann"});
+
+            assertThatThrownBy(() -> ann.kv().put("app/b", "too much").await()).hasMessageContaining("stored-bytes");
+
+            assertThat(page.locator("[data-test=usage]")).containsText("stored-bytes: 0 delayed, 1 refused");
         }
         assertNoOtherErrors();
     }

@@ -199,4 +199,9 @@ public final class ConfigAccess {
                     }
                 });
     }
+
+    /// See [StateAccess#requireWatch].
+    public void requireWatch(Caller caller) {
+        state.requireWatch(caller);
+    }
 }

@@ -35,13 +35,31 @@ final class StateWaits {
     ///
     /// @param after the revision up to which the range is known
     void follow(WaitingCall<?> call, KeyRange range, long after, Consumer<KeyspaceView> check) {
+        call.hold(() -> feed(range, after, check)::close);
+    }
+
+    /// As [#follow], for a call that counts as a watch of its user.
+    private void watch(Caller caller, WaitingCall<?> call, KeyRange range, long after, Consumer<KeyspaceView> check) {
+        UnaryResponses.checked(
+                call,
+                () -> call.hold(() -> {
+                    var counter = context.userMeters().watchCounter();
+                    counter.add(caller);
+                    var feed = feed(range, after, check);
+                    return () -> {
+                        feed.close();
+                        counter.close();
+                    };
+                }));
+    }
+
+    private ChangeFeed feed(KeyRange range, long after, Consumer<KeyspaceView> check) {
         Member member = context.member();
         var listener = ChangeFeed.waking(
                 () -> check.accept(member.store().keys(CoordinationModule.NUMBER)),
                 () -> member.store().revision());
         var executor = context.waitingCalls().callbackExecutor();
-        call.hold(() -> new ChangeFeed(
-                member.store().watches(CoordinationModule.NUMBER), executor, range, after + 1, listener)::close);
+        return new ChangeFeed(member.store().watches(CoordinationModule.NUMBER), executor, range, after + 1, listener);
     }
 
     /// Serves a call that waits for a condition and changes nothing.
@@ -72,7 +90,7 @@ final class StateWaits {
                     } else if (waitMillis == 0 || isReached.test(first.response)) {
                         call.onNext(first.response);
                     } else {
-                        follow(call, range, first.revision, keys -> {
+                        watch(caller, call, range, first.revision, keys -> {
                             A now = response.apply(keys);
                             if (isReached.test(now)) {
                                 respond.accept(now);

@@ -72,7 +72,11 @@ public final class AccessKeys {
                 pattern,
                 access,
                 request -> handler.apply(
-                        request, authentication.require(access, caller(request, application.apply(request)))));
+                        request,
+                        authentication.require(
+                                access,
+                                caller(request, application.apply(request)),
+                                request.client().meter())));
     }
 
     /// Returns the user on whose behalf an application reads: its own, or that of the connection's

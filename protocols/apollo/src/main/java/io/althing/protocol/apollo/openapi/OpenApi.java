@@ -50,11 +50,7 @@ public record OpenApi(Member member, ConfigAccess access, Namespaces namespaces,
                 method,
                 PATH + path,
                 RouteAccess.USER,
-                request -> callers.find(
-                                RouteAccess.USER,
-                                request.header("Authorization"),
-                                request.client().address(),
-                                request.client().certificateUser())
+                request -> callers.find(RouteAccess.USER, request.header("Authorization"), request.client())
                         .thenCompose(caller -> handler.apply(request, caller)));
     }
 

@@ -35,10 +35,12 @@ final class AgentChecks {
                 ApiRoute.filtered("/v1/agent/checks", AgentChecks::list),
                 ApiRoute.put("/v1/agent/check/register", AgentChecks::register),
                 ApiRoute.put("/v1/agent/check/deregister/{*}", AgentChecks::deregister),
-                ApiRoute.put("/v1/agent/check/pass/{*}", call -> report(call, Health.PASSING, call.parameter("note"))),
-                ApiRoute.put("/v1/agent/check/warn/{*}", call -> report(call, Health.WARNING, call.parameter("note"))),
+                ApiRoute.renewal(
+                        "/v1/agent/check/pass/{*}", call -> report(call, Health.PASSING, call.parameter("note"))),
+                ApiRoute.renewal(
+                        "/v1/agent/check/warn/{*}", call -> report(call, Health.WARNING, call.parameter("note"))),
                 ApiRoute.put("/v1/agent/check/fail/{*}", call -> report(call, Health.CRITICAL, call.parameter("note"))),
-                ApiRoute.put("/v1/agent/check/update/{*}", AgentChecks::update),
+                ApiRoute.renewal("/v1/agent/check/update/{*}", AgentChecks::update),
                 ApiRoute.put("/v1/agent/maintenance", AgentChecks::setMaintenance));
     }
 

@@ -6,10 +6,20 @@ import java.util.function.Consumer;
 
 /// A call of the API.
 ///
+/// @param isRenewal see [io.althing.platform.usage.ClientMeter#markRenewal]
 /// @param handler runs on the event loop of all clients and must not block. It responds, now or
 ///     later, or throws an [ApiException]
-public record ApiRoute(String method, String pattern, RouteAccess access, Consumer<ApiCall> handler)
+public record ApiRoute(String method, String pattern, RouteAccess access, boolean isRenewal, Consumer<ApiCall> handler)
         implements RoutePattern {
+    public ApiRoute(String method, String pattern, RouteAccess access, Consumer<ApiCall> handler) {
+        this(method, pattern, access, false, handler);
+    }
+
+    /// A write that keeps a session or a check alive.
+    public static ApiRoute renewal(String path, Consumer<ApiCall> handler) {
+        return new ApiRoute("PUT", path, RouteAccess.USER, true, handler);
+    }
+
     /// A read that needs a user.
     public static ApiRoute get(String path, Consumer<ApiCall> handler) {
         return new ApiRoute("GET", path, RouteAccess.USER, handler);

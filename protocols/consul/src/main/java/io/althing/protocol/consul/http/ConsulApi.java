@@ -76,6 +76,9 @@ public final class ConsulApi {
             ApiRoute route,
             RegistryLocation registry,
             Disconnection disconnection) {
+        if (route.isRenewal()) {
+            exchange.client().meter().markRenewal();
+        }
         environment
                 .authenticator()
                 .find(

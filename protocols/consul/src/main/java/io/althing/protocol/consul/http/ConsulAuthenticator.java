@@ -25,7 +25,7 @@ public final class ConsulAuthenticator {
             ClientConnection client,
             Consumer<Caller> then,
             Consumer<ApiException> refused) {
-        callers.find(access, token, client.address(), client.certificateUser()).whenComplete((caller, error) -> {
+        callers.find(access, token, client).whenComplete((caller, error) -> {
             if (error == null) {
                 then.accept(caller);
             } else {
@@ -37,7 +37,11 @@ public final class ConsulAuthenticator {
     private static ApiException errorOf(Throwable error, String token) {
         return switch (Status.fromThrowable(error).getCode()) {
             case UNAVAILABLE -> new ApiException(500, "No cluster leader");
-            case RESOURCE_EXHAUSTED -> new ApiException(429, "too many wrong passwords: try again later");
+            case RESOURCE_EXHAUSTED ->
+                new ApiException(
+                        429,
+                        String.valueOf(Status.fromThrowable(error).getDescription())
+                                .replaceFirst("^\\w+: ", ""));
             case PERMISSION_DENIED -> ApiException.permissionDenied();
             default -> token.isEmpty() ? ApiException.permissionDenied() : new ApiException(403, "ACL not found");
         };

@@ -203,6 +203,7 @@ public final class NacosConfigs {
             long knownRevision,
             Runnable changed,
             Runnable onEnd) {
+        access.requireWatch(caller);
         return access.subscribe(caller, namespace, client, knownRevision, _ -> changed.run(), _ -> onEnd.run());
     }
 }

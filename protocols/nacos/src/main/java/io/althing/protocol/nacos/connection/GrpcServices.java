@@ -16,6 +16,7 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.grpc.ResponseBudget;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.permission.RouteAccess;
+import io.althing.platform.usage.UsageInterceptor;
 import io.althing.protocol.nacos.wire.Messages;
 import io.althing.protocol.nacos.wire.NacosError;
 import io.althing.protocol.nacos.wire.Payload;
@@ -137,7 +138,10 @@ public final class GrpcServices {
             Q request = Messages.read(payload, handler.type());
             request.putAllHeader(payload.headers());
             var caller = authenticator.find(
-                    handler.access(), payload.headers().get(NacosAuthenticator.TOKEN), connection.certificateUser());
+                    handler.access(),
+                    payload.headers().get(NacosAuthenticator.TOKEN),
+                    connection.certificateUser(),
+                    UsageInterceptor.currentMeter());
             result = handler.respond().apply(new RequestHandler.Call<>(connection, caller, request));
         } catch (RuntimeException e) {
             result = CompletableFuture.failedFuture(e);

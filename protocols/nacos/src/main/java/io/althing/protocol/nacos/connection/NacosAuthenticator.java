@@ -3,6 +3,7 @@ package io.althing.protocol.nacos.connection;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.ClientAuthentication;
 import io.althing.platform.permission.RouteAccess;
+import io.althing.platform.usage.ClientMeter;
 import io.althing.store.auth.Caller;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -24,7 +25,7 @@ public final class NacosAuthenticator {
     /// @param token null or empty for none
     /// @param certificateUser empty for none
     /// @throws StatusRuntimeException if authentication is on and the route does not admit the client
-    public Caller find(RouteAccess access, @Nullable String token, String certificateUser) {
+    public Caller find(RouteAccess access, @Nullable String token, String certificateUser, ClientMeter meter) {
         Caller caller = authentication.caller(token == null || token.isEmpty() ? null : token, certificateUser);
         if (caller.user() == null && !authentication.admits(access, caller)) {
             throw Status.UNAUTHENTICATED
@@ -32,6 +33,6 @@ public final class NacosAuthenticator {
                             + authentication.howToAdmit())
                     .asRuntimeException();
         }
-        return authentication.require(access, caller);
+        return authentication.require(access, caller, meter);
     }
 }

@@ -150,7 +150,11 @@ public final class HttpApi {
     private CompletableFuture<NacosHttpResponse> respond(Route route, NacosHttpRequest call) {
         // A client logs in again with the token that has expired.
         if (route.access() != RouteAccess.PUBLIC) {
-            authenticator.find(route.access(), call.token(), call.client().certificateUser());
+            authenticator.find(
+                    route.access(),
+                    call.token(),
+                    call.client().certificateUser(),
+                    call.client().meter());
         }
         return route.handler().apply(call);
     }
@@ -167,7 +171,11 @@ public final class HttpApi {
     }
 
     private Caller caller(NacosHttpRequest call) {
-        return authenticator.find(RouteAccess.USER, call.token(), call.client().certificateUser());
+        return authenticator.find(
+                RouteAccess.USER,
+                call.token(),
+                call.client().certificateUser(),
+                call.client().meter());
     }
 
     private NamespaceId namespace(NacosHttpRequest call) {

@@ -61,6 +61,7 @@ final class ServiceReader {
     ///
     /// @param onEnd runs if the caller has lost the permission, or the member stops
     Subscription follow(Call<?> call, ServiceId service, String clusters, Executor executor, Runnable onEnd) {
+        access.requireWatch(call.caller());
         var notifier = new ChangeNotifier(call.connection(), executor, () -> {
             ServiceInfo info = access.readNow(keys -> read(new RegistryView(keys), service, clusters, false));
             var request = NotifySubscriberRequest.buildNotifySubscriberRequest(info);

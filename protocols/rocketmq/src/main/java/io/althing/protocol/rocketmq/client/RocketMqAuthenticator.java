@@ -4,6 +4,7 @@ import apache.rocketmq.v2.Code;
 import io.althing.node.Member;
 import io.althing.platform.authentication.ClientAuthentication;
 import io.althing.platform.permission.RouteAccess;
+import io.althing.platform.usage.UsageInterceptor;
 import io.althing.protocol.rocketmq.wire.StatusException;
 import io.althing.store.auth.Caller;
 import io.grpc.ServerInterceptor;
@@ -47,6 +48,7 @@ public final class RocketMqAuthenticator {
     /// The client whose request the current thread handles. To be called within the handler itself.
     ///
     /// @throws StatusException if it has no id, or authentication is on and its signature is not valid
+    /// @throws io.grpc.StatusRuntimeException if its user is above a limit
     public ClientCall current() {
         var headers = CallHeaders.current();
         if (headers.clientId().isEmpty()) {
@@ -57,6 +59,7 @@ public final class RocketMqAuthenticator {
             throw unauthorized("authentication is on: set the access key and the secret of the client, or "
                     + authentication.howToAdmit());
         }
+        UsageInterceptor.currentMeter().admit(caller);
         return new ClientCall(headers.clientId(), caller);
     }
 

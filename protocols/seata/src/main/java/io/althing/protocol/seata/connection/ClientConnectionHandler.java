@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.seata.core.protocol.AbstractIdentifyRequest;
 import org.apache.seata.core.protocol.AbstractIdentifyResponse;
 import org.apache.seata.core.protocol.AbstractMessage;
@@ -90,6 +91,7 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
         response.setVersion(registration.getVersion());
         response.setIdentified(environment.authenticator().admits(client));
         if (response.isIdentified()) {
+            client.meter().admit(environment.authenticator().of(client));
             application = registration.getApplicationId();
             serviceGroup = String.valueOf(registration.getTransactionServiceGroup());
             if (registration instanceof RegisterRMRequest request && request.getResourceIds() != null) {
@@ -123,9 +125,16 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
                     new IllegalStateException("the client has sent a request before its registration"));
         }
         Caller caller = environment.authenticator().of(client);
-        return environment
-                .transactions()
-                .respond(new Client(name, serviceGroup, client.address(), memberAddress, caller), request);
+        var sender = new Client(name, serviceGroup, client.address(), memberAddress, caller);
+        client.meter().admit(caller);
+        long pauseNanos = client.meter().wholePauseNanos();
+        if (pauseNanos == 0) {
+            return environment.transactions().respond(sender, request);
+        }
+        // The protocol has no "try later", so a request above a rate waits.
+        var turn = new CompletableFuture<Void>();
+        channel.eventLoop().schedule(() -> turn.complete(null), pauseNanos, TimeUnit.NANOSECONDS);
+        return turn.thenCompose(_ -> environment.transactions().respond(sender, request));
     }
 
     private void respondToAll(int id, List<AbstractMessage> group) {

@@ -4,6 +4,7 @@ import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.ClientAuthentication;
 import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.usage.UserMeters;
 import io.althing.protocol.zookeeper.watch.TreeFollower;
 import io.althing.protocol.zookeeper.watch.WatchTable;
 import io.althing.protocol.zookeeper.wire.ResponseEncoder;
@@ -15,6 +16,7 @@ import io.netty.channel.Channel;
 public record ConnectionEnvironment(
         Member member,
         ClientAuthentication authentication,
+        UserMeters userMeters,
         ConnectionOptions options,
         OperatorCommands commands,
         ClientEventLoop eventLoop,
@@ -36,6 +38,7 @@ public record ConnectionEnvironment(
         return new ConnectionEnvironment(
                 member,
                 context.authentication("zookeeper"),
+                context.userMeters(),
                 options,
                 commands,
                 eventLoop,

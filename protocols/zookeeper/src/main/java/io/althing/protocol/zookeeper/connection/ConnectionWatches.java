@@ -41,16 +41,16 @@ final class ConnectionWatches {
         this.environment = environment;
         this.connection = connection;
         this.credentials = credentials;
-        this.watches = new WatchSet(client, this::send);
+        this.watches = new WatchSet(client, this::send, environment.userMeters().watchCounter());
     }
 
     WatchSet set() {
         return watches;
     }
 
-    /// Returns whether there was memory for the watch.
+    /// Returns whether there was memory for the watch, and its user may have it.
     boolean add(String path, int mode) {
-        return environment.watches().add(watches, path, mode);
+        return environment.watches().add(watches, credentials.chargedCaller(), path, mode);
     }
 
     private void send(WatchNotification event) {

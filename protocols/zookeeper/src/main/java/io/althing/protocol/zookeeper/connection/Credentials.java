@@ -71,6 +71,13 @@ final class Credentials {
                 users.stream(), Stream.ofNullable(authentication.anonymous().user()));
     }
 
+    /// Returns the user whose limits count: the first that has logged in, else that for anonymous clients.
+    Caller chargedCaller() {
+        return users.isEmpty()
+                ? authentication.anonymous()
+                : Caller.of(users.iterator().next());
+    }
+
     /// Returns the request with all users of this connection.
     Command authenticated(Command.ModuleRequest request) {
         var names = users().toList();

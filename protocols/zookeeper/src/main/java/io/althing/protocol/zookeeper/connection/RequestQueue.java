@@ -40,6 +40,10 @@ final class RequestQueue {
         return waitingBytes;
     }
 
+    Request first() {
+        return waiting.element();
+    }
+
     Request remove() {
         Request first = waiting.remove();
         waitingBytes -= first.sizeBytes();
@@ -49,14 +53,15 @@ final class RequestQueue {
     /// Removes the writes at the head that can be replicated together.
     ///
     /// @param overheadBytes what each takes in the log besides the request
-    List<Request> removeWrites(int overheadBytes) {
+    /// @param countMax at least 1
+    List<Request> removeWrites(int overheadBytes, long countMax) {
         var writes = new ArrayList<Request>();
         long bytes = 0;
         boolean hasAclChange = false;
         while (!waiting.isEmpty()
                 && !hasAclChange
                 && TreeOperations.isWrite(waiting.peek().type())
-                && writes.size() < TOGETHER_MAX
+                && writes.size() < Math.min(countMax, TOGETHER_MAX)
                 && (writes.isEmpty() || bytes + waiting.peek().sizeBytes() + overheadBytes <= TOGETHER_BYTES_MAX)) {
             bytes += waiting.peek().sizeBytes() + overheadBytes;
             // It writes the data of the node again, however short the request is.

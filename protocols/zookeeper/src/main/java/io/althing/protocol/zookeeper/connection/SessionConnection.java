@@ -48,6 +48,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
     private final ConnectionWatches watches;
     private final ReadRequests reads;
     private final RequestQueue requests = new RequestQueue();
+    private final RequestThrottle throttle;
     private final LoginRequests logins;
     private final ClientSession session;
     private final RequestCounts counts = new RequestCounts();
@@ -74,6 +75,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
                 channel.pipeline().get(SslHandler.class));
         this.watches = new ConnectionWatches(environment, this, credentials, client.address());
         this.reads = new ReadRequests(environment, credentials, watches);
+        this.throttle = new RequestThrottle(environment, this, channel, client.meter(), credentials);
         this.logins = new LoginRequests(environment, client, credentials);
         this.session = new ClientSession(environment, this, client.address());
         channel.eventLoop().schedule(this::closeWithoutSession, CONNECT_SECONDS_MAX, TimeUnit.SECONDS);
@@ -130,9 +132,11 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
                 environment.eventLoop().execute(this::process);
                 break;
             }
+            if (!throttle.admit(requests.first(), this::process)) {
+                break;
+            }
             // All writes need a login. Without one, each is refused by itself.
-            List<Request> writes =
-                    credentials.isLoggedIn() ? requests.removeWrites(credentials.sizeBytes()) : List.of();
+            List<Request> writes = credentials.isLoggedIn() ? throttle.removeWrites(requests) : List.of();
             if (writes.isEmpty()) {
                 process(requests.remove());
             } else if (session.isReadOnly()) {

@@ -1,5 +1,6 @@
 package io.althing.protocol.zookeeper.watch;
 
+import io.althing.platform.usage.WatchCounter;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -13,12 +14,16 @@ public final class WatchSet {
     final String client;
     final Consumer<WatchNotification> receiver;
 
+    /// Counts each watched path for the user.
+    final WatchCounter counter;
+
     /// About how much memory the watches take.
     long bytes;
 
     /// @param client its address, for logs
     /// @param receiver sends events to the client
-    public WatchSet(String client, Consumer<WatchNotification> receiver) {
+    public WatchSet(String client, Consumer<WatchNotification> receiver, WatchCounter counter) {
+        this.counter = counter;
         this.client = client;
         this.receiver = receiver;
     }

@@ -5,6 +5,8 @@ import io.althing.feature.zookeeper.state.TreeEvents;
 import io.althing.feature.zookeeper.state.ZnodeTree;
 import io.althing.node.metrics.LogThrottle;
 import io.althing.protocol.zookeeper.wire.ResponseEncoder;
+import io.althing.store.auth.Caller;
+import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -82,13 +84,20 @@ public final class WatchTable {
         return single.size() + shared.size();
     }
 
-    /// Returns whether there was memory for the watch.
-    public boolean add(WatchSet watches, String path, int mode) {
+    /// Returns whether there was memory for the watch, and its user may have it.
+    public boolean add(WatchSet watches, Caller caller, String path, int mode) {
         if (isFull(watches)) {
             logRefusal(watches);
             return false;
         }
         int before = watches.modes.getOrDefault(path, (byte) 0);
+        if (before == 0) {
+            try {
+                watches.counter.add(caller);
+            } catch (StatusRuntimeException _) {
+                return false;
+            }
+        }
         watches.modes.put(path, (byte) (before | mode));
         if (before == 0) {
             count.incrementAndGet();
@@ -137,6 +146,7 @@ public final class WatchTable {
             return;
         }
         count.decrementAndGet();
+        watches.counter.remove();
         addBytes(watches, -WATCH_BYTES - path.length());
         var several = shared.get(path);
         if (several == null) {

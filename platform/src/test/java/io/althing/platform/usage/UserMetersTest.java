@@ -1,0 +1,187 @@
+package io.althing.platform.usage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.althing.platform.metrics.PrometheusText;
+import io.althing.store.account.AccountEntry;
+import io.althing.store.auth.AuthState;
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.User;
+import io.althing.store.auth.UserLimit;
+import io.althing.store.auth.UserLimits;
+import io.althing.store.data.Bytes;
+import io.althing.store.tree.Tree;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// Rates, connections and watches, with a clock that the test moves.
+class UserMetersTest {
+    private static final long SECOND = 1_000_000_000;
+    private static final Caller ANN = Caller.of("ann");
+
+    private AuthState auth =
+            AuthState.OFF.enabled(Bytes.utf8("key")).with(user("ann")).with(user("bob"));
+    private long now = -5 * SECOND;
+    private final UserMeters meters =
+            new UserMeters(() -> auth, account -> AccountEntry.find(Tree.empty(), account), () -> now);
+    private final ClientMeter connection = meters.connect();
+
+    private static User user(String name) {
+        return new User(name, "", 1, new TreeSet<>());
+    }
+
+    private void limit(UserLimit limit, long value) {
+        auth = auth.with(user("ann").withLimits(auth.permissions("ann").limits().with(UserLimits.of(limit, value))));
+    }
+
+    private ClientMeter request(Caller caller) {
+        ClientMeter request = connection.request();
+        request.admit(caller);
+        return request;
+    }
+
+    private LimitUse use(UserLimit limit) {
+        return meters.recentUse().getFirst().getValue().get(limit.ordinal());
+    }
+
+    @Test
+    void requestsAboveTheRateAreDelayedAndThenRefused() {
+        limit(UserLimit.REQUESTS_PER_SECOND, 2);
+
+        assertThat(Stream.generate(() -> request(ANN).pauseNanos()).limit(4))
+                .containsExactly(0L, 0L, SECOND / 2, SECOND);
+        assertThatThrownBy(() -> request(ANN))
+                .hasMessageContaining(
+                        "etcdserver: too many requests: user ann has reached its limit requests-per-second of 2");
+
+        assertThat(request(Caller.of("bob")).pauseNanos()).isZero();
+        assertThat(use(UserLimit.REQUESTS_PER_SECOND))
+                .isEqualTo(new LimitUse(UserLimit.REQUESTS_PER_SECOND, 4, 2, 2, 1));
+        now += 3 * SECOND / 2;
+        assertThat(request(ANN).pauseNanos()).as("a refusal takes nothing").isZero();
+    }
+
+    @Test
+    void aClientThatWaitsForItsResponsesGetsItsRateAndNoError() {
+        limit(UserLimit.REQUESTS_PER_SECOND, 100);
+        long began = now;
+        for (int i = 0; i < 1_100; i++) {
+            long pauseNanos = request(ANN).pauseNanos();
+            now += pauseNanos;
+        }
+        assertThat((now - began) / 1e9).isBetween(9.99, 10.01);
+    }
+
+    @Test
+    void aLargeResponseIsPaidOffButRenewalsGoOn() {
+        limit(UserLimit.BYTES_PER_SECOND, 1_000);
+        limit(UserLimit.REQUESTS_PER_SECOND, 1);
+        limit(UserLimit.CONNECTIONS, 1);
+        ClientMeter read = request(ANN);
+        read.transferred(11_000);
+
+        assertThat(read.pauseNanos()).isEqualTo(SECOND);
+        assertThatThrownBy(() -> request(ANN)).hasMessageContaining("limit bytes-per-second of 1000");
+        for (int i = 0; i < 1_000; i++) {
+            ClientMeter renewal = meters.connect().request();
+            renewal.markRenewal();
+            renewal.admit(ANN);
+            renewal.transferred(1);
+            assertThat(renewal.pauseNanos()).isZero();
+        }
+        now += 11 * SECOND;
+        assertThat(request(ANN).pauseNanos()).isZero();
+    }
+
+    @Test
+    void aStreamWaitsForItsOwnTurnAndGoesOnWhenTheLimitIsRemoved() {
+        limit(UserLimit.REQUESTS_PER_SECOND, 1);
+        connection.admit(ANN);
+        connection.admit(ANN);
+        ClientMeter flood = meters.connect();
+        for (int i = 0; i < 100; i++) {
+            flood.admit(ANN);
+        }
+
+        assertThat(connection.wholePauseNanos()).isEqualTo(SECOND);
+        assertThat(flood.wholePauseNanos()).isEqualTo(101 * SECOND);
+        limit(UserLimit.REQUESTS_PER_SECOND, 0);
+        assertThat(flood.pauseNanos()).isZero();
+    }
+
+    @Test
+    void bytesThatArriveDuringThePauseOfAStreamDelayOnlyItsNextRequest() {
+        limit(UserLimit.BYTES_PER_SECOND, 10);
+        connection.admit(ANN);
+        connection.transferred(30);
+
+        connection.transferred(50);
+
+        assertThat(connection.wholePauseNanos()).isEqualTo(2 * SECOND);
+        now += 2 * SECOND;
+        connection.admit(ANN);
+        assertThat(connection.wholePauseNanos()).isEqualTo(5 * SECOND);
+    }
+
+    @Test
+    void aConnectionCountsOnceUntilItIsClosed() {
+        limit(UserLimit.CONNECTIONS, 1);
+        request(ANN);
+        request(ANN);
+        ClientMeter second = meters.connect();
+        assertThatThrownBy(() -> second.request().admit(ANN)).hasMessageContaining("limit connections of 1");
+
+        connection.close();
+        request(ANN);
+
+        assertThat(use(UserLimit.CONNECTIONS).used())
+                .as("after a request that outlived its connection")
+                .isZero();
+        second.request().admit(ANN);
+    }
+
+    @Test
+    void watchesFollowALoginAndEndWithTheirCounter() {
+        limit(UserLimit.WATCHES, 2);
+        WatchCounter counter = meters.watchCounter();
+        counter.add(Caller.ANONYMOUS);
+        counter.add(ANN);
+        assertThatThrownBy(() -> meters.watchCounter().add(ANN)).hasMessageContaining("limit watches of 2");
+
+        counter.remove();
+        counter.add(ANN);
+        counter.close();
+        counter.remove();
+        counter.add(ANN);
+
+        assertThat(use(UserLimit.WATCHES)).isEqualTo(new LimitUse(UserLimit.WATCHES, 0, 2, 0, 1));
+    }
+
+    @Test
+    void theReportForgetsWhatIsOlderThanTwoSamples() {
+        request(ANN);
+        connection.close();
+        meters.sample();
+        assertThat(meters.recentUse()).hasSize(1);
+        meters.sample();
+        assertThat(meters.recentUse()).isEmpty();
+    }
+
+    @Test
+    void metricsNameAHundredUsersAndNoUnknownOne() {
+        request(Caller.of("the name in some certificate"));
+        for (int i = 0; i < 130; i++) {
+            auth = auth.with(user("user" + i));
+            request(Caller.of("user" + i));
+        }
+        var page = new PrometheusText();
+
+        new UserMetrics(meters).writeMetrics(page);
+
+        assertThat(page.toString().lines().filter(line -> line.startsWith("althing_user_requests_total")))
+                .hasSize(101)
+                .contains("althing_user_requests_total{user=\"(other)\"} 30");
+    }
+}

@@ -1,0 +1,95 @@
+package io.althing.protocol.zookeeper.connection;
+
+import io.althing.platform.usage.ClientMeter;
+import io.althing.protocol.zookeeper.wire.OpCode;
+import io.althing.protocol.zookeeper.wire.Request;
+import io.althing.protocol.zookeeper.wire.Response;
+import io.grpc.StatusRuntimeException;
+import io.netty.channel.Channel;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/// Holds the requests of one connection to the limits of its user. The protocol has no "try later" that
+/// all clients know, so requests above a rate wait in their queue. Belongs to the event loop.
+final class RequestThrottle {
+    private static final System.Logger LOG = System.getLogger(RequestThrottle.class.getName());
+    private static final int PING_XID = -2;
+
+    /// These keep a session alive, or come before its user is known.
+    private static final Set<Integer> FREE = Set.of(OpCode.PING, OpCode.AUTH, OpCode.SASL, OpCode.CLOSE_SESSION);
+
+    private final ConnectionEnvironment environment;
+    private final SessionConnection connection;
+    private final Channel channel;
+    private final ClientMeter meter;
+    private final Credentials credentials;
+    private boolean isWaiting;
+
+    RequestThrottle(
+            ConnectionEnvironment environment,
+            SessionConnection connection,
+            Channel channel,
+            ClientMeter meter,
+            Credentials credentials) {
+        this.environment = environment;
+        this.connection = connection;
+        this.channel = channel;
+        this.meter = meter;
+        this.credentials = credentials;
+    }
+
+    /// Charges the next request to the user. Returns false if it must wait, or if the user has too many
+    /// connections: then this one is closed, and the client tries another member.
+    ///
+    /// @param resume runs after the wait
+    boolean admit(Request next, Runnable resume) {
+        if (FREE.contains(next.type())) {
+            return true;
+        }
+        long pauseNanos = meter.pauseNanos();
+        if (pauseNanos == 0) {
+            return charge();
+        }
+        if (!isWaiting) {
+            isWaiting = true;
+            channel.eventLoop().schedule(() -> waited(resume), pauseNanos, TimeUnit.NANOSECONDS);
+        }
+        return false;
+    }
+
+    /// Removes the writes that are replicated together. The first of them is admitted.
+    List<Request> removeWrites(RequestQueue requests) {
+        List<Request> writes = requests.removeWrites(credentials.sizeBytes(), meter.batchMax());
+        for (int i = 1; i < writes.size(); i++) {
+            charge();
+        }
+        return writes;
+    }
+
+    private boolean charge() {
+        try {
+            meter.admit(credentials.chargedCaller());
+            return true;
+        } catch (StatusRuntimeException e) {
+            LOG.log(System.Logger.Level.DEBUG, "event=zookeeper_client_refused reason=\"{0}\"", e.getMessage());
+            connection.close();
+            return false;
+        }
+    }
+
+    /// The client's pings wait behind its requests, or are not even read. Neither side must take the other
+    /// for dead; clients accept the response to a ping at any time.
+    private void waited(Runnable resume) {
+        isWaiting = false;
+        if (!channel.config().isAutoRead() && connection.isOpen()) {
+            connection.session().heard();
+        }
+        if (meter.pauseNanos() > 0) {
+            connection.write(environment
+                    .encoder()
+                    .response(PING_XID, environment.tree().current().zxid(), Response.EMPTY));
+        }
+        resume.run();
+    }
+}
