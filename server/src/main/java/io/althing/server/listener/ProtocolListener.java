@@ -106,8 +106,8 @@ final class ProtocolListener implements MetricsSource {
         var tcp = protocol.tcpEndpoints().stream()
                 .map(endpoint -> new TcpPort(
                         endpoint.listen(),
-                        (channel, client) ->
-                                counted(channel, client.meter(), endpoint.handlers().apply(client)),
+                        (channel, client) -> counted(
+                                channel, client.meter(), endpoint.handlers().apply(client)),
                         endpoint.detectsTls()));
         var http = protocol.httpEndpoints().stream()
                 .map(endpoint -> new TcpPort(

@@ -393,12 +393,12 @@ class LimitsTest {
         }
         assertThat(ctl.run("limit", "remove", "user", user, "--watches").code()).isZero();
         assertThat(ctl.run("limit", "show", "-o", "json").out())
-                .contains(
-                        "\"own\":{\"connections\":7},\"inForce\":{\"connections\":7,\"stored-bytes\":1024,\"watches\":5}");
+                .contains("\"own\":{\"connections\":7},"
+                        + "\"inForce\":{\"connections\":7,\"stored-bytes\":1024,\"watches\":5}");
         assertThat(ctl.run("audit").out()).contains("role.limit").contains("stored-bytes 1024, watches 5");
         assertThat(ctl.run("limit", "set", "user", "root", "--watches", "1").err())
                 .contains("root has no limits");
-        assertThat(ctl.run("limit", "set", "user", "nobody", "--watches", "1").err())
+        assertThat(ctl.run("limit", "set", "user", "unknown", "--watches", "1").err())
                 .contains("not found");
         assertThat(ctl.run("limit", "set", "user", user, "--watches", "1MB").code())
                 .isEqualTo(2);
