@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
 public final class BulkAdmission {
     /// The last batch may exceed it.
     @Limit(
-            of = "messages and large values in the log that are not applied yet, each counted with 1 KiB more",
+            of = "messages and large values in the log that are not applied yet, each counted with 2 KiB more",
             unit = Limit.Unit.BYTES,
             beyond = "further ones wait for their turn")
     static final long IN_FLIGHT_COST_MAX = 384 << 10;

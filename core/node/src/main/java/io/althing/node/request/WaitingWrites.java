@@ -31,7 +31,7 @@ final class WaitingWrites {
     /// Further batches for liveness only. They are small, so that a flood of locks gains little by them.
     private static final int LIVENESS_BATCHES_MAX = 2;
 
-    private static final long LIVENESS_BATCH_COST_MAX = 64 << 10;
+    private static final long LIVENESS_BATCH_COST_MAX = 128 << 10;
 
     /// More than the leader admits, so that it has the next batch of each user at hand.
     private static final long USER_BULK_COST_MAX = 1 << 20;
@@ -86,7 +86,7 @@ final class WaitingWrites {
         /// Commands that wait or are in flight.
         private final Map<WorkClass, Integer> outstanding = new EnumMap<>(WorkClass.class);
 
-        long waitingCost;
+        long waitingBytes;
         int flows;
         int bulkBatches;
         long bulkCost;
@@ -108,7 +108,7 @@ final class WaitingWrites {
         final WriteRequest.Sender sender;
         final User user;
         final ArrayDeque<WriteRequest> requests = new ArrayDeque<>(4);
-        long waitingCost;
+        long waitingBytes;
         int inFlight;
         int bulkInFlight;
 
@@ -118,7 +118,7 @@ final class WaitingWrites {
         }
     }
 
-    private final long costMax;
+    private final long bytesMax;
     private final Map<WriteRequest.Sender, Flow> flows = new LinkedHashMap<>();
     private final Map<String, User> users = new HashMap<>();
     private final FairQueue<Flow> liveness = new FairQueue<>();
@@ -127,16 +127,16 @@ final class WaitingWrites {
     /// Users that have bulk waiting and may open another batch.
     private final ArrayDeque<User> bulkRotation = new ArrayDeque<>();
 
-    private long waitingCost;
+    private long waitingBytes;
     private boolean isShared;
     private int batches;
     private int livenessBatches;
     private int bulkBatches;
     private long bulkCost;
 
-    /// @param costMax of all requests that wait
-    WaitingWrites(long costMax) {
-        this.costMax = costMax;
+    /// @param bytesMax of all requests that wait
+    WaitingWrites(long bytesMax) {
+        this.bytesMax = bytesMax;
     }
 
     /// Adds a request, unless its sender or its user has too much waiting. Their limits are multiples
@@ -150,13 +150,13 @@ final class WaitingWrites {
             flow.user.flows++;
             flows.put(sender, flow);
         }
-        long free = Math.max(0, costMax - waitingCost);
-        if (flow.waitingCost > 3 * free
-                || flow.user.waitingCost > 7 * free && request.workClass() != WorkClass.LIVENESS) {
+        long free = Math.max(0, bytesMax - waitingBytes);
+        if (flow.waitingBytes > 3 * free
+                || flow.user.waitingBytes > 7 * free && request.workClass() != WorkClass.LIVENESS) {
             return false;
         }
         flow.requests.add(request);
-        charge(flow, request.cost());
+        charge(flow, request.memoryBytes());
         flow.user.count(request.workClass(), request.commands().size());
         if (flow.requests.size() == 1) {
             schedule(flow);
@@ -169,10 +169,10 @@ final class WaitingWrites {
         isShared = value;
     }
 
-    private void charge(Flow flow, long cost) {
-        flow.waitingCost += cost;
-        flow.user.waitingCost += cost;
-        waitingCost += cost;
+    private void charge(Flow flow, long bytes) {
+        flow.waitingBytes += bytes;
+        flow.user.waitingBytes += bytes;
+        waitingBytes += bytes;
     }
 
     private void schedule(Flow flow) {
@@ -200,7 +200,7 @@ final class WaitingWrites {
     }
 
     boolean isEmpty() {
-        return waitingCost == 0;
+        return waitingBytes == 0;
     }
 
     /// Removes the requests of the next batch; null if none may be sent now.
@@ -260,7 +260,7 @@ final class WaitingWrites {
 
     private void take(Flow flow, Selection selection) {
         WriteRequest request = flow.requests.remove();
-        charge(flow, -request.cost());
+        charge(flow, -request.memoryBytes());
         flow.inFlight++;
         flow.bulkInFlight += selection.isBulk() ? 1 : 0;
         selection.taken.add(
@@ -301,7 +301,7 @@ final class WaitingWrites {
             while (!flow.requests.isEmpty() && condition.test(flow.requests.element())) {
                 WriteRequest request = flow.requests.remove();
                 removed.add(request);
-                charge(flow, -request.cost());
+                charge(flow, -request.memoryBytes());
                 flow.user.count(request.workClass(), -request.commands().size());
             }
             if (flow.requests.isEmpty() && flow.inFlight == 0) {

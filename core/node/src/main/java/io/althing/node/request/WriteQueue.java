@@ -38,7 +38,7 @@ public final class WriteQueue {
             of = "writes that wait at a member, each counted with 1 KiB more; at most a quarter of the heap",
             unit = Limit.Unit.BYTES,
             beyond = "try later: from 3/4 of it for one connection, from 7/8 for one user")
-    private static final long WAITING_COST_MAX = 128L << 20;
+    private static final long WAITING_BYTES_MAX = 128L << 20;
 
     /// If a batch was applied so recently, requests wait for their turn and not for a leader.
     private static final long PROGRESS_NANOS = 500_000_000L;
@@ -61,11 +61,11 @@ public final class WriteQueue {
     /// Arrived commands that are not deferred.
     private final AtomicInteger urgent = new AtomicInteger();
 
-    private final AtomicLong waitingCost = new AtomicLong();
-    private final long waitingCostMax =
-            Math.min(WAITING_COST_MAX, Runtime.getRuntime().maxMemory() / 4);
+    private final AtomicLong waitingBytes = new AtomicLong();
+    private final long waitingBytesMax =
+            Math.min(WAITING_BYTES_MAX, Runtime.getRuntime().maxMemory() / 4);
     private final ConcurrentHashMap<Long, PendingBatch> open = new ConcurrentHashMap<>();
-    private final WaitingWrites queued = new WaitingWrites(waitingCostMax);
+    private final WaitingWrites queued = new WaitingWrites(waitingBytesMax);
     private final ArrayDeque<PendingBatch> inOrder = new ArrayDeque<>();
     private final ArrayDeque<PendingBatch> unaddressed = new ArrayDeque<>();
     private final RecentUsers recentUsers;
@@ -92,7 +92,7 @@ public final class WriteQueue {
         this.nodeMetrics = nodeMetrics;
         nodeMetrics.queue("writes", waiting::get);
         nodeMetrics.queue("batches", open::size);
-        nodeMetrics.budget("writes", waitingCost::get, waitingCostMax);
+        nodeMetrics.budget("writes", waitingBytes::get, waitingBytesMax);
         this.batchSender = batchSender;
         // A random start: the leader may remember batches from before this member's restart, and
         // must not take new ones for repetitions of them.
@@ -128,7 +128,7 @@ public final class WriteQueue {
             isTooLarge |= each.length > commandMaxBytes;
         }
         // Only for a core thread that does not keep up: it refuses the senders of floods before this.
-        boolean isFull = waitingCost.get() >= waitingCostMax;
+        boolean isFull = waitingBytes.get() >= waitingBytesMax;
         count(request, 1);
         if (isTooLarge || isFull) {
             refuse(request, isTooLarge ? Reason.TOO_LARGE : Reason.OVERLOADED);
@@ -144,7 +144,7 @@ public final class WriteQueue {
     private void count(WriteRequest request, int sign) {
         int commands = sign * request.commands().size();
         waiting.addAndGet(commands);
-        waitingCost.addAndGet(sign * request.cost());
+        waitingBytes.addAndGet(sign * request.memoryBytes());
         nodeMetrics.of(request.workClass()).waiting.addAndGet(commands);
     }
 

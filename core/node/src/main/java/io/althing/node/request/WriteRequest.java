@@ -44,8 +44,11 @@ record WriteRequest(
     /// For commands that share a batch, together.
     private static final int ORDINARY_REQUEST_BYTES_MAX = 128 << 10;
 
-    /// What a command costs besides its bytes, in memory while it waits and in time when it is applied.
-    private static final int COMMAND_COST = 1 << 10;
+    /// A command takes about as much time as so many further bytes.
+    private static final int COMMAND_COST = 2 << 10;
+
+    /// The memory of a command that waits, with its client's call, besides its bytes.
+    private static final int COMMAND_MEMORY_BYTES = 1 << 10;
 
     /// The requests of one sender keep their order: see [WriteSource].
     ///
@@ -133,6 +136,10 @@ record WriteRequest(
 
     long cost() {
         return costOf(commands.size(), sizeBytes);
+    }
+
+    long memoryBytes() {
+        return sizeBytes + (long) commands.size() * COMMAND_MEMORY_BYTES;
     }
 
     void refuse(Outcome.Reason reason) {
