@@ -77,9 +77,11 @@ public final class FloodTrial implements Trial {
         List<Althing> clients = new ArrayList<>();
         try {
             clients.add(connect(endpoints.getFirst(), "locker"));
+            // gRPC assigns its network threads in turn: the next client never has that of the lock.
+            endpoints.reversed().forEach(endpoint -> clients.add(connect(endpoint, "heavy")));
+            List<Althing> heavy = List.copyOf(clients.subList(1, clients.size()));
             clients.add(connect(endpoints.getLast(), "light"));
-            endpoints.forEach(endpoint -> clients.add(connect(endpoint, "heavy")));
-            return measure(scale.loadProfile(), clients.get(0), clients.get(1), clients.subList(2, clients.size()));
+            return measure(scale.loadProfile(), clients.getFirst(), clients.getLast(), heavy);
         } finally {
             clients.forEach(Althing::close);
             try (Althing root = connect(endpoints.getFirst(), "root")) {
@@ -130,9 +132,9 @@ public final class FloodTrial implements Trial {
         all.add(Measurement.lower("lock alone: p50 ms", alone.latencies.millis(50)));
         all.add(Measurement.lower("lock alone: p99 ms", alone.latencies.millis(99)));
         for (Flood flood : FLOODS) {
-            Loop floodAlone = loop(flood, 1, List.of(heavy.getLast()));
+            Loop floodAlone = loop(flood, 1, List.of(heavy.getFirst()));
             Loop.measure(warmUp, profile.seconds(), List.of(floodAlone));
-            Loop flooding = loop(flood, 1, List.of(heavy.getLast()));
+            Loop flooding = loop(flood, 1, List.of(heavy.getFirst()));
             Loop beside = lock.get();
             Loop.measure(warmUp, profile.seconds(), List.of(flooding, beside));
             String name = flood.name + ": ";
