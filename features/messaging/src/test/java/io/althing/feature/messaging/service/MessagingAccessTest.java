@@ -8,6 +8,7 @@ import io.althing.feature.messaging.MessagingFeature;
 import io.althing.feature.messaging.state.MessagingModule;
 import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingOperation.Take;
+import io.althing.feature.messaging.state.MessagingRequest;
 import io.althing.feature.messaging.state.MessagingResponse.Published;
 import io.althing.feature.messaging.state.MessagingResponse.Result;
 import io.althing.feature.messaging.state.model.Delivery;
@@ -29,6 +30,7 @@ import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.module.WorkClass;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -217,6 +219,18 @@ class MessagingAccessTest {
                         StatusRuntimeException.class,
                         error -> assertThat(GrpcErrors.reason(error)).isEqualTo("NO_SUCH_TOPIC"))
                 .hasMessageContaining("ctl topic create other");
+    }
+
+    @Test
+    void consumersDoNotWaitBehindProducers() {
+        var message = new Message("", "", "", List.of(), Collections.emptySortedMap(), Bytes.utf8("b"), 0);
+        var publish = new MessagingOperation.Publish("orders", List.of(message), "", 0, 0);
+        var take = new Take("orders", "mail", "", 10, 1 << 20, LONG_MILLIS, false, 0, false);
+        var machine = MessagingModule.MACHINE;
+        assertThat(machine.workClass(machine.command(MessagingRequest.of(publish))))
+                .isEqualTo(WorkClass.BULK);
+        assertThat(machine.workClass(machine.command(MessagingRequest.of(take))))
+                .isEqualTo(WorkClass.ORDINARY);
     }
 
     @Test
