@@ -28,6 +28,7 @@ class SourceStyleTest {
     private static final List<String[]> BANNED_CODE = List.of(
             new String[] {"Thread" + ".sleep(", "wait for a condition"},
             new String[] {"TO" + "DO", "do it, or say in the changelog's known limits that it is not done"},
+            new String[] {"keys.timeMillis()" + " + ", "use keys.timeAfter, which survives a jump of the clocks"},
             new String[] {"FIX" + "ME", "fix it"},
             new String[] {"@Dis" + "abled", "find the race"});
 

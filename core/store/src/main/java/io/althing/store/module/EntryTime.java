@@ -21,6 +21,13 @@ public record EntryTime(long millis, long stepAtMillis, long stepMillis) {
         return endMillis < stepAtMillis || endMillis > Long.MAX_VALUE - stepMillis ? endMillis : endMillis + stepMillis;
     }
 
+    /// Returns the time to record as the start of a period whose end is computed from it later.
+    ///
+    /// @param lengthMillis 0 if it has no end
+    public long startOf(long lengthMillis) {
+        return lengthMillis > 0 ? after(lengthMillis) - lengthMillis : calendarMillis();
+    }
+
     /// Returns the time as it would be after the step.
     public long calendarMillis() {
         return millis + stepMillis;

@@ -114,8 +114,8 @@ final class TreeWriter {
         validPath(path);
         require(tree.node(path) == null, ZooKeeperError.NODE_EXISTS);
         require(parent.kind() != NodeKind.EPHEMERAL, ZooKeeperError.NO_CHILDREN_FOR_EPHEMERALS);
-        var node = NodeRecord.created(
-                zxid, changeMillis(create.kind() == NodeKind.TTL ? create.ttlMillis() : 0), create, acl, session);
+        long ttlMillis = create.kind() == NodeKind.TTL ? create.ttlMillis() : 0;
+        var node = NodeRecord.created(zxid, time.startOf(ttlMillis), create, acl, session);
         quotas.check(path, node.dataLength(), 1);
 
         var childCounts = new ChildCounts(0, 0, zxid);
@@ -169,7 +169,7 @@ final class TreeWriter {
         quotas.check(path, addedBytes, 0);
         int version = nextVersion(node.content().version(), setData.version());
 
-        var changed = node.withContent(Content.of(zxid, changeMillis(node.ttlMillis()), version, data));
+        var changed = node.withContent(Content.of(zxid, time.startOf(node.ttlMillis()), version, data));
         var childCounts = tree.childCounts(path, node);
         putWithData(path, changed, data);
         schedule(path, dueMillis(node, childCounts), dueMillis(changed, childCounts));
@@ -410,10 +410,5 @@ final class TreeWriter {
         ZooKeeperError error() {
             return error;
         }
-    }
-
-    /// Returns the time to record for a change. The TTL of a node, if it has one, is counted from it.
-    private long changeMillis(long ttlMillis) {
-        return ttlMillis > 0 ? time.after(ttlMillis) - ttlMillis : time.calendarMillis();
     }
 }
