@@ -14,6 +14,8 @@ import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.node.Outcome;
 import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.UserLimit;
+import io.althing.store.auth.UserLimits;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -143,6 +145,22 @@ class RegistryDirectoryTest {
                 .isEqualTo(10);
         assertThat(answer("geo-db.query.consul.", Type.A)).isEqualTo("NXDOMAIN");
         assertThat(answer("other.query.consul.", Type.A)).isEqualTo("NXDOMAIN");
+    }
+
+    @Test
+    void queriesAboveTheLimitOfItsUserAreDropped() throws Exception {
+        write(new AuthChange.AddUser("root", ""));
+        write(new AuthChange.GrantRole("root", "root"));
+        write(new AuthChange.AddUser("anonymous@dns", ""));
+        write(new AuthChange.LimitUser("anonymous@dns", UserLimits.of(UserLimit.BYTES_PER_SECOND, 1)));
+        write(new AuthChange.Enable(Bytes.utf8("key")));
+        assertThat(answer("web.service.consul.", Type.A)).isEqualTo("NXDOMAIN");
+
+        var resolver = new SimpleResolver(fixture.udp());
+        resolver.setTimeout(Duration.ofMillis(500));
+        var query = Message.newQuery(Record.newRecord(Name.fromString("web.service.consul."), Type.A, DClass.IN));
+
+        assertThat(resolver.sendAsync(query)).failsWithin(Duration.ofSeconds(60));
     }
 
     @Test

@@ -43,7 +43,10 @@ final class SeataFixture implements AutoCloseable {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        handlers.apply(new ClientConnection("127.0.0.1", "")).forEach(channel.pipeline()::addLast);
+                        var meter = context.userMeters().connect();
+                        channel.closeFuture().addListener(_ -> meter.close());
+                        handlers.apply(new ClientConnection("127.0.0.1", "", meter))
+                                .forEach(channel.pipeline()::addLast);
                     }
                 })
                 .bind("127.0.0.1", 0)

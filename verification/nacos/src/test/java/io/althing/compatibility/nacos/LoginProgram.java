@@ -12,7 +12,7 @@ public final class LoginProgram extends ClientProgram {
     static final String PASSWORD = "secret";
     static final String GROUP = "orders";
 
-    private static ConfigService connect(String addresses, String password) throws NacosException {
+    static ConfigService connect(String addresses, String password) throws NacosException {
         Properties settings = settings(addresses);
         settings.put(PropertyKeyConst.USERNAME, USER);
         settings.put(PropertyKeyConst.PASSWORD, password);

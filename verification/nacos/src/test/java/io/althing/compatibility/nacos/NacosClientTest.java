@@ -9,10 +9,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -84,5 +86,15 @@ class NacosClientTest {
         cluster.turnAuthenticationOn(
                 LoginProgram.USER, LoginProgram.PASSWORD, "config/default/" + LoginProgram.GROUP + "/");
         version.run(LoginProgram.class, cluster.addresses(), () -> {});
+    }
+
+    @Order(3)
+    @Test
+    void aUserAboveItsLimitIsRefused() throws Exception {
+        cluster.turnAuthenticationOn(
+                LoginProgram.USER, LoginProgram.PASSWORD, "config/default/" + LoginProgram.GROUP + "/");
+        var limits = List.of(1L, 0L).iterator();
+        ClientVersion.NACOS_3.run(
+                LimitedProgram.class, cluster.addresses(), () -> cluster.limit(LoginProgram.USER, limits.next()));
     }
 }

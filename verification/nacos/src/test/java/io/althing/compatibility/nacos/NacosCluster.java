@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.client.Althing;
 import io.althing.node.Member;
 import io.althing.platform.authentication.PasswordHasher;
+import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.UserLimit;
+import io.althing.store.auth.UserLimits;
 import io.althing.store.command.AuthChange;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -93,6 +96,14 @@ final class NacosCluster implements AutoCloseable {
             member.write(change, applied::complete);
             assertThat(applied.get(60, TimeUnit.SECONDS)).asString().doesNotContain("Failed");
         }
+    }
+
+    /// @param bytesPerSecond 0 removes the limit
+    void limit(String user, long bytesPerSecond) {
+        var change = new AuthChange.LimitUser(user, UserLimits.of(UserLimit.BYTES_PER_SECOND, bytesPerSecond));
+        var applied = new CompletableFuture<Object>();
+        members.member(0).write(change.onBehalfOf(Caller.of("root")), applied::complete);
+        assertThat(applied.join()).asString().contains("Done");
     }
 
     /// A client of the SDK.

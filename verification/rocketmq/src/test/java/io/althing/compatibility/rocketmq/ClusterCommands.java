@@ -7,8 +7,14 @@ import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
+import io.althing.store.auth.UserLimit;
+import io.althing.store.auth.UserLimits;
+import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
 import io.althing.testkit.LeaderChoice;
 import io.althing.testkit.TestCluster;
 import java.util.List;
@@ -66,6 +72,11 @@ public final class ClusterCommands implements UnaryOperator<String> {
                     cluster.restart(Integer.parseInt(words[1]));
                     yield "";
                 }
+                case "admit-anonymous" -> admitAnonymous();
+                case "limit-bytes" ->
+                    asRoot(new AuthChange.LimitRole(
+                            "all", UserLimits.of(UserLimit.BYTES_PER_SECOND, Long.parseLong(words[1]))));
+                case "auth-off" -> asRoot(new AuthChange.Disable());
                 case "close" -> {
                     cluster.close();
                     yield "";
@@ -75,6 +86,25 @@ public final class ClusterCommands implements UnaryOperator<String> {
         } catch (Exception e) {
             throw new AssertionError(command, e);
         }
+    }
+
+    /// Turns authentication on, with the role `all` for clients without a login.
+    private String admitAnonymous() throws Exception {
+        var all = new RangePermission(RangePermission.Access.READ_WRITE, new KeyRange(Bytes.EMPTY, null));
+        asRoot(new AuthChange.AddUser(User.ROOT, ""));
+        asRoot(new AuthChange.GrantRole(User.ROOT, "root"));
+        asRoot(new AuthChange.AddRole("all"));
+        asRoot(new AuthChange.GrantPermission("all", all));
+        asRoot(new AuthChange.AddUser("anonymous@rocketmq", ""));
+        asRoot(new AuthChange.GrantRole("anonymous@rocketmq", "all"));
+        return asRoot(new AuthChange.Enable(Bytes.utf8("key")));
+    }
+
+    /// Returns once the leader has applied the change.
+    private String asRoot(AuthChange change) throws Exception {
+        var applied = new CompletableFuture<Object>();
+        cluster.member(cluster.leader()).write(change.onBehalfOf(Caller.of(User.ROOT)), applied::complete);
+        return applied.get(60, TimeUnit.SECONDS).toString();
     }
 
     /// The leader first.

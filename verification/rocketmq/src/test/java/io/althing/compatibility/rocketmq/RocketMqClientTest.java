@@ -109,6 +109,26 @@ class RocketMqClientTest {
     }
 
     @Test
+    void aProducerAboveTheLimitOfItsUserIsToldWhichLimit() throws Exception {
+        cluster.createTopic("limited", "NORMAL");
+        cluster.changeAuth("admit-anonymous");
+        try (var producer = producer("limited")) {
+            cluster.changeAuth("limit-bytes 1");
+
+            assertThatThrownBy(() -> {
+                        // Each member admits one message before the debt is there.
+                        for (int i = 0; i < 10; i++) {
+                            producer.send(message("limited", "x".repeat(1_000)).build());
+                        }
+                    })
+                    .hasStackTraceContaining("TooManyRequestsException")
+                    .hasStackTraceContaining("anonymous@rocketmq has reached its limit bytes-per-second of 1");
+        } finally {
+            cluster.changeAuth("auth-off");
+        }
+    }
+
+    @Test
     void aMessageKeepsAllItsParts() throws Exception {
         cluster.createTopic("orders", "NORMAL");
         try (var producer = producer("orders");

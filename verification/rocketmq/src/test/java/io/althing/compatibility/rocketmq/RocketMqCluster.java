@@ -87,6 +87,11 @@ final class RocketMqCluster implements AutoCloseable {
         commands.apply("turn-off-at-leader");
     }
 
+    /// Runs a command of [ClusterCommands] that changes users or roles.
+    void changeAuth(String command) {
+        assertThat(commands.apply(command)).contains("Done");
+    }
+
     void restart(String member) {
         commands.apply("restart " + member);
     }
