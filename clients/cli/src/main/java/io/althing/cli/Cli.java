@@ -22,7 +22,6 @@ import io.althing.cli.diagnostics.CheckCommands;
 import io.althing.cli.diagnostics.DoctorCommand;
 import io.althing.cli.diagnostics.SlowCommand;
 import io.althing.cli.diagnostics.TopCommand;
-import io.althing.cli.diagnostics.UsageCommand;
 import io.althing.cli.importer.ImportCommand;
 import io.althing.cli.kv.DelCommand;
 import io.althing.cli.kv.EditCommand;
@@ -269,7 +268,7 @@ public final class Cli {
                         "Roles: add, delete, get, list, grant-permission, revoke-permission."),
                 Subcommand.of(
                         "limit",
-                        () -> LimitCommands.of(terminal, new UsageCommand(terminal)),
+                        () -> LimitCommands.of(terminal),
                         "Limits of users and roles: set, remove, show, usage."),
                 Subcommand.of(
                         "audit",

@@ -1,11 +1,13 @@
 package io.althing.cli.admin;
 
+import static io.althing.cli.diagnostics.UsageCommand.format;
+import static io.althing.cli.diagnostics.UsageCommand.isSize;
+
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
-import io.althing.cli.command.HasArguments;
-import io.althing.cli.terminal.ByteSize;
+import io.althing.cli.diagnostics.UsageCommand;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.Terminal;
@@ -31,21 +33,9 @@ public final class LimitCommands {
 
     private LimitCommands() {}
 
-    /// @param usage the subcommand that shows the use by user
-    public static CommandLine of(Terminal terminal, HasArguments usage) {
-        return CommandGroup.of(new SetLimits(terminal), new Remove(terminal), new Show(terminal), usage);
-    }
-
-    /// Returns a value as people read it.
-    public static String format(LimitKind kind, long value) {
-        if (value == Limits.UNLIMITED) {
-            return "unlimited";
-        }
-        return isSize(kind) ? ByteSize.of(value) : Long.toString(value);
-    }
-
-    private static boolean isSize(LimitKind kind) {
-        return kind == LimitKind.BYTES_PER_SECOND || kind == LimitKind.STORED_BYTES;
+    public static CommandLine of(Terminal terminal) {
+        return CommandGroup.of(
+                new SetLimits(terminal), new Remove(terminal), new Show(terminal), new UsageCommand(terminal));
     }
 
     private static long parse(LimitKind kind, String text) {

@@ -1,16 +1,17 @@
 package io.althing.cli.diagnostics;
 
 import com.google.gson.JsonObject;
-import io.althing.cli.admin.LimitCommands;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommonOptions;
 import io.althing.cli.command.HasArguments;
+import io.althing.cli.terminal.ByteSize;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.Terminal;
 import io.althing.cli.terminal.TextTable;
 import io.althing.client.limits.LimitKind;
+import io.althing.client.limits.Limits;
 import io.althing.client.limits.UserUsage;
 import io.althing.client.limits.UserUsage.Use;
 import java.util.ArrayList;
@@ -88,8 +89,8 @@ public final class UsageCommand implements Callable<Integer>, HasArguments {
                 for (UserUsage user : users) {
                     List<String> cells = new ArrayList<>(List.of(EscapedText.cell(user.user())));
                     Stream.of(LimitKind.values())
-                            .forEach(kind -> cells.add(
-                                    LimitCommands.format(kind, use(user, kind).used())));
+                            .forEach(kind ->
+                                    cells.add(format(kind, use(user, kind).used())));
                     cells.add(slowedBy(user).isEmpty() ? "-" : String.join("; ", slowedBy(user)));
                     table.row(cells.toArray(String[]::new));
                 }
@@ -101,8 +102,8 @@ public final class UsageCommand implements Callable<Integer>, HasArguments {
         List<String> parts = new ArrayList<>();
         user.limits().forEach((kind, use) -> {
             if (use.delayed() + use.refused() > 0) {
-                parts.add(kind.label() + (use.max() == 0 ? "" : " " + LimitCommands.format(kind, use.max())) + ": "
-                        + use.delayed() + " delayed, " + use.refused() + " refused");
+                parts.add(kind.label() + (use.max() == 0 ? "" : " " + format(kind, use.max())) + ": " + use.delayed()
+                        + " delayed, " + use.refused() + " refused");
             }
         });
         return parts;
@@ -123,5 +124,18 @@ public final class UsageCommand implements Callable<Integer>, HasArguments {
                                 "refused",
                                 use.refused())));
         return out;
+    }
+
+    /// Returns a value as people read it.
+    public static String format(LimitKind kind, long value) {
+        if (value == Limits.UNLIMITED) {
+            return "unlimited";
+        }
+        return isSize(kind) ? ByteSize.of(value) : Long.toString(value);
+    }
+
+    /// Whether a limit counts bytes.
+    public static boolean isSize(LimitKind kind) {
+        return kind == LimitKind.BYTES_PER_SECOND || kind == LimitKind.STORED_BYTES;
     }
 }
