@@ -232,6 +232,10 @@ public final class CommandCodec {
     }
 
     private static void writeGrant(ByteWriter out, Command.GrantLease grant) {
+        if (grant.ttl().isNegative()) {
+            // No member could read the entry.
+            throw new IllegalArgumentException("a lease cannot have a negative TTL");
+        }
         out.writeByte(GRANT_LEASE)
                 .writeVarint(grant.id())
                 .writeVarint(grant.ttl().toMillis());

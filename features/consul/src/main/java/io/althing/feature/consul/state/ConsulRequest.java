@@ -36,6 +36,9 @@ public sealed interface ConsulRequest {
         @Override
         public void validate() {
             ConsulModule.requireAtMost(SESSION_BYTES_MAX, ValueCodec.sizeOf(session), "bytes of a session");
+            if (session.ttl().isNegative() || session.lockDelay().isNegative()) {
+                throw new IllegalArgumentException("the TTL and the lock delay of a session cannot be negative");
+            }
             if (session.ttl().toDays() > 365 || session.lockDelay().toDays() > 365) {
                 throw new IllegalArgumentException("the TTL and the lock delay of a session are at most a year");
             }

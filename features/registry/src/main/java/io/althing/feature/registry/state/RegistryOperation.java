@@ -7,6 +7,7 @@ import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.Node;
+import io.althing.platform.encoding.Validated;
 import java.util.List;
 
 /// One change of the registry. Conditions compare the change revision: [#ANY] for none, 0 if nothing
@@ -68,7 +69,14 @@ public sealed interface RegistryOperation {
     /// Notes that a member runs health checks until the lease ends.
     ///
     /// @param member its id
-    record RunChecks(long member, long lease) implements RegistryOperation {}
+    record RunChecks(long member, long lease) implements RegistryOperation, Validated {
+        @Override
+        public void validate() {
+            if (lease == 0) {
+                throw new IllegalArgumentException("a member that runs checks needs a lease");
+            }
+        }
+    }
 
     /// Notes that all subscribers of a member know that an instance is draining.
     ///

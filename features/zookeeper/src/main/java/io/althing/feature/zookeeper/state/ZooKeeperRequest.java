@@ -53,7 +53,16 @@ public sealed interface ZooKeeperRequest {
     ///
     /// @param lastZxid of that tree; all later changes have a greater one
     /// @param source where the tree comes from, for the audit log
-    record BeginImport(long lastZxid, String source) implements ZooKeeperRequest {}
+    record BeginImport(long lastZxid, String source) implements ZooKeeperRequest, Validated {
+        /// Later changes get greater zxids, which must not overflow.
+        @Override
+        public void validate() {
+            if (lastZxid > 1L << 62) {
+                throw new IllegalArgumentException(
+                        "the last zxid of an imported tree is at most 2^62, not " + lastZxid);
+            }
+        }
+    }
 
     /// Creates or replaces nodes as they were in another tree. Fails if a parent does not exist yet.
     record ImportNodes(List<ImportedNode> nodes) implements ZooKeeperRequest {

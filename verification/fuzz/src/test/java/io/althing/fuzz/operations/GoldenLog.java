@@ -1,0 +1,92 @@
+package io.althing.fuzz.operations;
+
+import io.althing.journal.Journal;
+import io.althing.journal.JournalException;
+import io.althing.journal.JournalOptions;
+import io.althing.journal.disk.LocalDisk;
+import io.althing.node.MemberStartException;
+import io.althing.node.recovery.LogEntryHandler;
+import io.althing.node.request.CommandBatch;
+import io.althing.node.runtime.MemberStartup;
+import io.althing.raft.log.EntryKind;
+import io.althing.raft.log.LogEntry;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.command.Command;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.zip.InflaterInputStream;
+
+/// The log of the newest golden data directory. It has each operation in a state in which it succeeds,
+/// which random requests reach too seldom.
+record GoldenLog(List<Entry> entries, List<Example> examples) {
+    private static final String FILE = "clients/src/test/resources/golden/level-" + FeatureLevel.NEWEST + ".golden";
+
+    record Entry(long index, long timeMillis, List<Command> commands) {}
+
+    /// @param entry the place of its entry in [#entries]
+    /// @param position of its command in that entry
+    record Example(int entry, int position, Target target, Record request) {}
+
+    /// @param directory empty
+    static GoldenLog read(Path directory, List<Target> targets)
+            throws IOException, MemberStartException, JournalException {
+        unpack(directory);
+        var log = new GoldenLog(new ArrayList<>(), new ArrayList<>());
+        var identity = MemberStartup.storedIdentity(directory).orElseThrow().identity();
+        try (var journal =
+                Journal.open(new LocalDisk(), directory.resolve("journal"), identity, JournalOptions.DEFAULT)) {
+            for (LogEntry entry : journal.read(journal.start().position().index() + 1, Integer.MAX_VALUE)) {
+                if (entry.kind() == EntryKind.COMMAND) {
+                    var batch = CommandBatch.decode(entry.payload());
+                    log.add(
+                            new Entry(entry.index(), batch.timeMillis(), LogEntryHandler.decodeCommands(batch)),
+                            targets);
+                }
+            }
+        }
+        return log;
+    }
+
+    /// `PackedDirectory` in `verification/clients` writes this format.
+    private static void unpack(Path directory) throws IOException {
+        Path file = Path.of(Files.exists(Path.of("verification")) ? "verification" : "..", FILE);
+        List<String> parts = List.of(Files.readString(file).replace("\r", "").split("\nfile ", -1));
+        for (String part : parts.subList(1, parts.size())) {
+            String[] words = part.split("\\s", 3);
+            Path target = directory.resolve(words[0]);
+            Files.createDirectories(target.getParent());
+            try (var in = new InflaterInputStream(
+                    new ByteArrayInputStream(Base64.getMimeDecoder().decode(words[2])))) {
+                Files.write(target, Arrays.copyOf(in.readAllBytes(), Integer.parseInt(words[1])));
+            }
+        }
+    }
+
+    private void add(Entry entry, List<Target> targets) {
+        for (int position = 0; position < entry.commands.size(); position++) {
+            Command plain = entry.commands.get(position).unwrap();
+            for (Command command : plain instanceof Command.Batch batch ? batch.commands() : List.of(plain)) {
+                for (Target target : targets) {
+                    if (target.requestOf(command) instanceof Record request) {
+                        examples.add(new Example(entries.size(), position, target, request));
+                    }
+                }
+            }
+        }
+        entries.add(entry);
+    }
+
+    /// Returns all that comes before an example.
+    List<Entry> before(Example example) {
+        var all = new ArrayList<>(entries.subList(0, example.entry));
+        Entry own = entries.get(example.entry);
+        all.add(new Entry(own.index, own.timeMillis, own.commands.subList(0, example.position)));
+        return all;
+    }
+}
