@@ -153,6 +153,10 @@ final class AgentHttpApi implements HttpHandler {
         if (own != null) {
             return own;
         }
+        if (!isRead && exchange.getRequestHeaders().containsKey(CheckRunner.HEADER)) {
+            // Any client that may write to the registry chooses the request of a check.
+            return ServerResponse.text(403, "Permission denied: a health check changes nothing through an agent");
+        }
         Map<String, List<String>> commands = method.equals("PUT") ? scripts.commandsIn(request.path(), body) : Map.of();
         if (!commands.isEmpty()) {
             return isFromLocalProgram(exchange)
@@ -171,10 +175,8 @@ final class AgentHttpApi implements HttpHandler {
                 : servers.send(method, ofThisNode(request).uri(), token, body, FORWARDED);
     }
 
-    /// A health check is not one: any client that may write to the registry chooses its request.
     private static boolean isFromLocalProgram(HttpExchange exchange) {
-        return exchange.getRemoteAddress().getAddress().isLoopbackAddress()
-                && !exchange.getRequestHeaders().containsKey(CheckRunner.HEADER);
+        return exchange.getRemoteAddress().getAddress().isLoopbackAddress();
     }
 
     /// Members answer such a request as if they were the agent of this node. Cached ones are not

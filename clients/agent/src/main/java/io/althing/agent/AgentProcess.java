@@ -65,7 +65,7 @@ public final class AgentProcess implements AutoCloseable {
     private AgentProcess(AgentOptions options) throws IOException {
         this.options = options;
         this.sockets = listen("--gossip", options.gossip(), address -> new GossipSockets(address, options.keys()));
-        this.servers = new Servers(options.servers());
+        this.servers = new Servers(options.servers(), options.token());
         this.files = new CacheFiles(options.dataDirectory());
         QueryCache cache = new QueryCache(servers, files, InstantSource.system());
         this.registry = new NodeRegistry(servers, options);

@@ -1,5 +1,6 @@
 package io.althing.agent;
 
+import io.althing.protocol.consul.http.ApiCall;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -41,12 +42,19 @@ final class Servers {
             .connectTimeout(CONNECT_TIMEOUT)
             .build();
     private final List<URI> members;
+    private final String ownToken;
     private final Set<OpenQuery> openQueries = ConcurrentHashMap.newKeySet();
     private volatile int current;
 
     private record OpenQuery(URI member, Future<?> response, LongConsumer onConfirmed) {}
 
     Servers(List<URI> members) {
+        this(members, "");
+    }
+
+    /// @param ownToken shows members that a registration comes through this agent; empty for none
+    Servers(List<URI> members, String ownToken) {
+        this.ownToken = ownToken;
         this.members = members;
     }
 
@@ -152,6 +160,9 @@ final class Servers {
                                 : HttpRequest.BodyPublishers.ofByteArray(body));
         if (!token.isEmpty()) {
             request.header("X-Consul-Token", token);
+        }
+        if (!ownToken.isEmpty() && method.equals("PUT")) {
+            request.header(ApiCall.AGENT_TOKEN_HEADER, ownToken);
         }
         return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray());
     }

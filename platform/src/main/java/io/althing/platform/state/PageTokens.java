@@ -3,6 +3,7 @@ package io.althing.platform.state;
 import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.Limit;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
@@ -14,7 +15,10 @@ import javax.crypto.spec.SecretKeySpec;
 /// Turns the key of the row after which a list continues into a token, and back. The key of a row that
 /// the caller may not read is sealed with AES-GCM. Its nonce is derived from the secret and the key, so
 /// that no random numbers are needed.
-final class PageTokens {
+public final class PageTokens {
+    @Limit(of = "rows that one page of a list examines", beyond = "the page is shorter, and has a token for the next")
+    public static final int SCAN_MAX = 10_000;
+
     /// Begins a sealed token, and is not in the alphabet of Base64.
     private static final String SEALED = "~";
 
@@ -30,7 +34,8 @@ final class PageTokens {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(key.array());
     }
 
-    static String sealed(Bytes key, Bytes secret) {
+    /// @param secret see [io.althing.store.module.KeyspaceView#secret]
+    public static String sealed(Bytes key, Bytes secret) {
         byte[] content = new ByteWriter(BLOCK_BYTES).writeBytes(key).toByteArray();
         byte[] padded = Arrays.copyOf(content, Math.ceilDiv(content.length, BLOCK_BYTES) * BLOCK_BYTES);
         try {
@@ -44,7 +49,7 @@ final class PageTokens {
     }
 
     /// @throws IllegalArgumentException if the token is malformed, or was sealed with another secret
-    static Bytes keyOf(String token, Bytes secret) {
+    public static Bytes keyOf(String token, Bytes secret) {
         if (!token.startsWith(SEALED)) {
             return Bytes.wrap(Base64.getUrlDecoder().decode(token));
         }

@@ -3,7 +3,6 @@ package io.althing.platform.state;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
-import io.althing.store.data.Limit;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
@@ -27,9 +26,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param range for watches
 public record Slice<K, V>(Table<K, V> table, KeyRange range) {
-    @Limit(of = "rows that one page of a list examines", beyond = "the page is shorter, and has a token for the next")
-    private static final int PAGE_SCAN_MAX = 10_000;
-
     /// Leaves out the rows before those with these parts.
     public Slice<K, V> from(Object... parts) {
         return beginAt(table.prefix(parts));
@@ -147,7 +143,7 @@ public record Slice<K, V>(Table<K, V> table, KeyRange range) {
                 }
                 lastReadable = row;
             }
-            if (++scanned > Math.max(limit, PAGE_SCAN_MAX) && all.hasNext()) {
+            if (++scanned > Math.max(limit, PageTokens.SCAN_MAX) && all.hasNext()) {
                 return new Page<>(rows, PageTokens.sealed(row.pair().key(), keys.secret()));
             }
         }

@@ -45,6 +45,6 @@ public final class ZooKeeperFeature implements Feature {
     @Override
     public RunningFeature start(ProtocolContext context, ProtocolSettings settings) {
         context.provide(DueZnodes.Settings.class, new DueZnodes.Settings(settings.get(CLEANUP_INTERVAL)));
-        return RunningFeature.serving(new ZnodesService(context.access(ZooKeeperModule.MACHINE)));
+        return RunningFeature.serving(new ZnodesService(context));
     }
 }

@@ -25,6 +25,10 @@ import java.util.concurrent.TimeUnit;
 final class SeataFixture implements AutoCloseable {
     final SoloMember member = new SoloMember();
     final ProtocolContext context = new ProtocolContext(member, TestOptions.DEFAULT);
+
+    /// The user of the connections that are opened from now on.
+    volatile String certificateUser = "";
+
     private final RunningFeature transactions;
     private final Protocol protocol;
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
@@ -45,7 +49,7 @@ final class SeataFixture implements AutoCloseable {
                     protected void initChannel(Channel channel) {
                         var meter = context.userMeters().connect();
                         channel.closeFuture().addListener(_ -> meter.close());
-                        handlers.apply(new ClientConnection("127.0.0.1", "", meter))
+                        handlers.apply(new ClientConnection("127.0.0.1", certificateUser, meter))
                                 .forEach(channel.pipeline()::addLast);
                     }
                 })

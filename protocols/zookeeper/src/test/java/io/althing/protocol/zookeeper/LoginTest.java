@@ -110,6 +110,26 @@ class LoginTest {
     }
 
     @Test
+    void theHashOfAUsersPasswordIsNotStored() throws Exception {
+        try (var server = new ZooKeeperFixture()) {
+            enableAuthentication(server);
+            var client = server.client();
+            client.addAuthInfo("digest", "ann:1".getBytes(UTF_8));
+            var byHash = new Id("digest", DigestAuthenticationProvider.generateDigest("ann:1"));
+            var other = new Id("digest", DigestAuthenticationProvider.generateDigest("anna:1"));
+
+            client.create("/app", null, ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+            client.create("/app/own", null, Arrays.asList(new ACL(ZooDefs.Perms.ALL, byHash)), CreateMode.PERSISTENT);
+            client.create("/app/other", null, Arrays.asList(new ACL(ZooDefs.Perms.ALL, other)), CreateMode.PERSISTENT);
+
+            assertThat(client.getACL("/app", null).getFirst().getId().getId()).isEqualTo("ann:*");
+            client.setData("/app/own", new byte[1], -1);
+            assertThatThrownBy(() -> client.setData("/app/other", new byte[1], -1))
+                    .isInstanceOf(KeeperException.NoAuthException.class);
+        }
+    }
+
+    @Test
     void aLaterLoginTakesNothingAway() throws Exception {
         String digest = DigestAuthenticationProvider.generateDigest("super:all");
         try (var server = new ZooKeeperFixture(Map.of(ZooKeeperProtocolModule.SUPER_DIGEST, digest))) {

@@ -480,7 +480,9 @@ class RbacMatrixTest {
         rules.put(
                 "althing.v1.Znodes/Get",
                 new Rule(Needs.READ, GetZnodeRequest.newBuilder().setPath("k").build()));
-        rules.put("althing.v1.Znodes/List", new Rule(Needs.LOGIN, ListZnodesRequest.getDefaultInstance()));
+        rules.put(
+                "althing.v1.Znodes/List",
+                new Rule(Needs.READ, ListZnodesRequest.newBuilder().setPath("k").build()));
         ZnodeOperation set = ZnodeOperation.newBuilder()
                 .setSet(SetZnode.newBuilder().setPath("k"))
                 .build();

@@ -20,6 +20,7 @@ import io.althing.platform.read.Observer;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
 import io.althing.platform.read.Subscription;
+import io.althing.platform.state.Refusal;
 import io.althing.store.auth.Caller;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -95,7 +96,19 @@ public final class ConfigAccess {
         if (config == null) {
             throw ConfigRefusal.NO_SUCH_RELEASE.because("the namespace " + namespace.path() + " has no release");
         }
+        config.sources().forEach(source -> requireCluster(caller, namespace, source.namespace()));
         return config.map(release -> decrypt(caller, reader, release));
+    }
+
+    /// A file can come from the cluster of the client's zone, or from the default one. The caller must be allowed to
+    /// read its namespace there, too. What is inherited from a default cluster was shared on purpose.
+    private void requireCluster(Caller caller, NamespaceId asked, NamespaceId source) {
+        NamespaceId own = asked.inCluster(source.cluster());
+        boolean isShared = !source.equals(own) && source.cluster().equals(NamespaceId.DEFAULT);
+        if (!isShared && !own.equals(asked) && !mayRead(caller, ConfigPermission.RELEASES, own)) {
+            throw Refusal.Kind.PERMISSION_DENIED.because("the file of " + asked.path() + " comes from another"
+                    + " cluster: the user needs READ for " + ConfigPermission.RELEASES.key(own));
+        }
     }
 
     ConfigLookup lookup(ConfigReader reader, NamespaceId namespace, ConfigClient client) {

@@ -5,6 +5,7 @@ import io.althing.feature.transactions.state.TransactionReader;
 import io.althing.feature.transactions.state.TransactionRefusal;
 import io.althing.feature.transactions.state.TransactionRequest;
 import io.althing.feature.transactions.state.TransactionsModule;
+import io.althing.feature.transactions.state.model.DueCall;
 import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.read.Consistency;
@@ -87,6 +88,12 @@ public record TransactionAccess(StateAccess<TransactionRequest> state) {
     /// Returns whether a caller has the permission to read a transaction now.
     public boolean mayRead(Caller caller, Transaction transaction) {
         return state.mayRead(caller, toRead(transaction));
+    }
+
+    /// Returns whether a caller may get a call and report its outcome.
+    public boolean mayFinish(Caller caller, DueCall due) {
+        return state.mayRead(
+                caller, ReadPermission.toWrite(TransactionReader.permissionKey(due.application(), due.transaction())));
     }
 
     public static ReadPermission toRead(Transaction transaction) {

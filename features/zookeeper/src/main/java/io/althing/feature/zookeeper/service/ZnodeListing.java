@@ -9,10 +9,10 @@ import io.althing.api.v1.ZooKeeperSession;
 import io.althing.feature.zookeeper.state.ZnodeTree;
 import io.althing.feature.zookeeper.state.ZooKeeperError;
 import io.althing.platform.grpc.PageLimit;
+import io.althing.platform.state.PageTokens;
+import io.althing.store.data.Bytes;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.Predicate;
 
 /// Builds pages of znodes and sessions from one state.
 record ZnodeListing(ZnodeTree tree) {
@@ -21,28 +21,40 @@ record ZnodeListing(ZnodeTree tree) {
 
     private static final int EPHEMERALS_MAX = 100;
 
-    /// The token of a page is the name of its last node, so it names nothing that the caller may not read.
+    /// The token of a page is the name of its last node, or a slash and a sealed name.
     ///
-    /// @param mayRead judges a path
-    ListZnodesResponse nodes(ListZnodesRequest request, Predicate<String> mayRead) {
+    /// @param secret seals the name of a node that the caller may not read
+    ListZnodesResponse nodes(ListZnodesRequest request, TreeAccess access, Bytes secret) {
         String path = request.getPath();
-        if (tree.find(path) == null) {
+        var parent = tree.find(path);
+        if (parent == null) {
             throw ZnodesService.error(ZooKeeperError.NO_NODE, path);
         }
+        access.requireAcl(path, parent);
         String prefix = path.equals("/") ? path : path + "/";
+        String token = request.getPage();
+        String after = token.startsWith("/")
+                ? PageTokens.keyOf(token.substring(1), secret).toString()
+                : token;
         var response = ListZnodesResponse.newBuilder().setZxid(tree.zxid());
         int bytes = 0;
-        Iterator<String> names = tree.childrenAfter(path, request.getPage())
-                .filter(name -> mayRead.test(prefix + name))
-                .iterator();
-        while (names.hasNext()) {
+        String last = "";
+        Iterator<String> names = tree.childrenAfter(path, after).iterator();
+        for (int scanned = 1; names.hasNext(); scanned++) {
             String name = names.next();
-            var node = Objects.requireNonNull(tree.find(prefix + name));
-            Znode message = ZnodeMessages.node(prefix + name, node, request.getStatOnly());
-            response.addNodes(message);
-            bytes += message.getSerializedSize();
-            if (response.getNodesCount() >= PageLimit.of(request.getLimit()) || bytes >= PAGE_BYTES) {
-                return response.setNextPage(names.hasNext() ? name : "").build();
+            var node = access.hasRole(prefix + name) ? tree.find(prefix + name) : null;
+            if (node != null && access.isInAcl(node)) {
+                if (response.getNodesCount() >= PageLimit.of(request.getLimit()) || bytes >= PAGE_BYTES) {
+                    return response.setNextPage(last).build();
+                }
+                Znode message = access.shown(prefix + name, node, request.getStatOnly());
+                response.addNodes(message);
+                bytes += message.getSerializedSize();
+                last = name;
+            }
+            if (scanned > PageTokens.SCAN_MAX && names.hasNext()) {
+                return response.setNextPage("/" + PageTokens.sealed(Bytes.utf8(name), secret))
+                        .build();
             }
         }
         return response.build();

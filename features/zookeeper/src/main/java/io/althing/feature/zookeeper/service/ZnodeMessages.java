@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class ZnodeMessages {
     private ZnodeMessages() {}
 
-    static Znode node(String path, io.althing.feature.zookeeper.state.Znode node, boolean isStatOnly) {
+    static Znode node(
+            String path, io.althing.feature.zookeeper.state.Znode node, List<AclEntry> acl, boolean isStatOnly) {
         var message = Znode.newBuilder()
                 .setPath(path)
                 .setKind(kind(node.kind()))
@@ -36,7 +37,7 @@ final class ZnodeMessages {
         if (data != null) {
             message.setData(ByteStrings.toByteString(data));
         }
-        for (AclEntry each : node.acl()) {
+        for (AclEntry each : acl) {
             message.addAcl(ZnodeAcl.newBuilder()
                     .setPermissions(each.permissions())
                     .setScheme(each.scheme())

@@ -1,5 +1,6 @@
 package io.althing.feature.zookeeper.service;
 
+import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import static io.althing.platform.authentication.AuthenticationInterceptor.currentCaller;
 import static io.althing.platform.grpc.UnaryResponses.respond;
 
@@ -17,13 +18,14 @@ import io.althing.api.v1.WriteZnodesResponse;
 import io.althing.api.v1.Znode;
 import io.althing.api.v1.ZnodesGrpc;
 import io.althing.feature.zookeeper.state.AclCheck;
-import io.althing.feature.zookeeper.state.Identity;
 import io.althing.feature.zookeeper.state.SessionAttachment;
 import io.althing.feature.zookeeper.state.TreeOperation;
 import io.althing.feature.zookeeper.state.ZnodeTree;
 import io.althing.feature.zookeeper.state.ZooKeeperError;
 import io.althing.feature.zookeeper.state.ZooKeeperRequest;
 import io.althing.feature.zookeeper.state.ZooKeeperResponse;
+import io.althing.node.Member;
+import io.althing.platform.ProtocolContext;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
 import io.althing.store.auth.Caller;
@@ -34,21 +36,20 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 
-/// althing.v1.Znodes: the tree of ZooKeeper's clients, for operators. The permissions of the cluster
-/// apply to it, not the ACLs of the nodes.
+/// althing.v1.Znodes: the tree of ZooKeeper's clients, for operators. See [TreeAccess] for who may use it.
 public final class ZnodesService extends ZnodesGrpc.ZnodesImplBase {
     /// An ensemble begins a new epoch, in the upper half of the zxid, with each leader. It would need
     /// an election per second for 34 years to come here.
     private static final long GREATEST_IMPORTED_ZXID = 1L << 62;
 
-    private static final List<Identity> SUPER = List.of(new Identity("super", ""));
-
     private final StateAccess<ZooKeeperRequest> state;
 
-    public ZnodesService(StateAccess<ZooKeeperRequest> state) {
-        this.state = state;
+    private final Member member;
+
+    public ZnodesService(ProtocolContext context) {
+        this.state = context.access(ZooKeeperModule.MACHINE);
+        this.member = context.member();
     }
 
     private static ReadPermission toRead(String path) {
@@ -57,27 +58,34 @@ public final class ZnodesService extends ZnodesGrpc.ZnodesImplBase {
 
     @Override
     public void get(GetZnodeRequest request, StreamObserver<Znode> call) {
+        Caller caller = currentCaller();
         respond(
                 call,
-                () -> state.read(currentCaller(), toRead(request.getPath()), keys -> {
+                () -> state.read(caller, toRead(request.getPath()), keys -> {
                     var node = new ZnodeTree(keys).find(request.getPath());
                     if (node == null) {
                         throw error(ZooKeeperError.NO_NODE, request.getPath());
                     }
-                    return ZnodeMessages.node(request.getPath(), node, false);
+                    var access = TreeAccess.of(member.store(), caller);
+                    access.requireAcl(request.getPath(), node);
+                    return access.shown(request.getPath(), node, false);
                 }));
     }
 
     @Override
     public void list(ListZnodesRequest request, StreamObserver<ListZnodesResponse> call) {
         Caller caller = currentCaller();
-        Predicate<String> mayRead = path -> state.mayRead(caller, toRead(path));
+        // Whether a node exists is told only to a caller with a role for it, or for a node below it.
+        ReadPermission permission = (authorizer, _) -> AclCheck.hasRoleBelow(authorizer, caller, request.getPath())
+                ? null
+                : toRead(request.getPath()).check(authorizer, caller);
         respond(
                 call,
                 () -> state.read(
                         caller,
-                        ReadPermission.ANY_USER,
-                        keys -> new ZnodeListing(new ZnodeTree(keys)).nodes(request, mayRead)));
+                        permission,
+                        keys -> new ZnodeListing(new ZnodeTree(keys))
+                                .nodes(request, TreeAccess.of(member.store(), caller), keys.secret())));
     }
 
     @Override
@@ -98,7 +106,11 @@ public final class ZnodesService extends ZnodesGrpc.ZnodesImplBase {
             List<TreeOperation> operations = request.getOperationsList().stream()
                     .map(ZnodeMessages::operation)
                     .toList();
-            var write = new ZooKeeperRequest.Write(SessionAttachment.NONE, SUPER, true, operations);
+            var write = new ZooKeeperRequest.Write(
+                    SessionAttachment.NONE,
+                    TreeAccess.of(member.store(), currentCaller()).identities(),
+                    true,
+                    operations);
             return submit(currentCaller(), write).thenApply(ZnodesService::written);
         });
     }
@@ -180,14 +192,10 @@ public final class ZnodesService extends ZnodesGrpc.ZnodesImplBase {
             case NO_CHILDREN_FOR_EPHEMERALS ->
                 refused("the parent of " + path + " is ephemeral, so it cannot have children");
             case QUOTA_EXCEEDED -> refused("a quota does not allow the change of " + path);
-            case OK,
-                    SYSTEM_ERROR,
-                    THROTTLED,
-                    RUNTIME_INCONSISTENCY,
-                    UNIMPLEMENTED,
-                    NO_AUTH,
-                    SESSION_EXPIRED,
-                    SESSION_MOVED -> refused(path + ": " + error);
+            case NO_AUTH ->
+                Status.PERMISSION_DENIED.withDescription("an ACL does not allow this for " + path + ": ask root");
+            case OK, SYSTEM_ERROR, THROTTLED, RUNTIME_INCONSISTENCY, UNIMPLEMENTED, SESSION_EXPIRED, SESSION_MOVED ->
+                refused(path + ": " + error);
         };
         return status.asRuntimeException();
     }

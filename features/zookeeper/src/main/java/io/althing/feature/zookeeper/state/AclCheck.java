@@ -21,6 +21,9 @@ public final class AclCheck {
     private static final String SASL = "sasl";
     private static final String SUPER = "super";
 
+    /// Ends the identity of a user of the cluster. No hash is spelled like this.
+    private static final String ANY_HASH = ":*";
+
     /// A longer ACL would cost much at each access, and `auth` multiplies it by the identities of
     /// the client.
     @Limit(of = "entries in the ACL of a ZooKeeper node")
@@ -72,11 +75,30 @@ public final class AclCheck {
         for (Identity identity : identities) {
             if (identity.scheme().equals(entry.scheme())
                     && (identity.id().equals(entry.id())
+                            || entry.scheme().equals(DIGEST) && isOfUser(entry.id(), identity.id())
                             || entry.scheme().equals(IP) && IpNetwork.contains(entry.id(), identity.id()))) {
                 return true;
             }
         }
         return false;
+    }
+
+    /// Returns the identity of a client whose password the cluster has checked. It matches each entry `digest` with
+    /// the name of the user, so that the unsalted hash of the password is neither in the log nor in an ACL.
+    public static Identity ofUser(String user) {
+        return new Identity(DIGEST, user + ANY_HASH);
+    }
+
+    private static boolean isOfUser(String entry, String identity) {
+        return identity.endsWith(ANY_HASH) && entry.regionMatches(0, identity, 0, identity.length() - 1);
+    }
+
+    /// Returns an entry as a client sees it that may not change the ACL.
+    public static AclEntry withoutHash(AclEntry entry) {
+        int colon = entry.id().indexOf(':');
+        return entry.scheme().equals(DIGEST) && colon >= 0
+                ? new AclEntry(entry.permissions(), DIGEST, entry.id().substring(0, colon) + ":x")
+                : entry;
     }
 
     private static boolean isWorld(AclEntry entry) {

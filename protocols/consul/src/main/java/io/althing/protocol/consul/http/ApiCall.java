@@ -4,6 +4,7 @@ import com.google.gson.JsonElement;
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.read.Consistency;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /// One request and its response. Any thread.
 public final class ApiCall {
+    /// With this header an agent adds its own token to a request that it passes on.
+    public static final String AGENT_TOKEN_HEADER = "X-Althing-Agent-Token";
+
     private static final System.Logger LOG = System.getLogger(ApiCall.class.getName());
 
     /// The copy of another registry is confirmed more often while its source can be reached.
@@ -119,6 +123,18 @@ public final class ApiCall {
         return node.isEmpty()
                 ? ""
                 : RegistryLocation.LOCAL.view(environment.member().store()).spellingOfNode(node);
+    }
+
+    /// Finds the user of the agent that passes the request on, which is anonymous if there is none.
+    public void findAgent(Consumer<Caller> next) {
+        environment
+                .authenticator()
+                .find(
+                        RouteAccess.FILTERED,
+                        request.agentToken(),
+                        exchange.client(),
+                        agent -> run(() -> next.accept(agent)),
+                        this::respond);
     }
 
     /// All values of a parameter that can be repeated.

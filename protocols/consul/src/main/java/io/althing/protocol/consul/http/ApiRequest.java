@@ -14,7 +14,14 @@ import java.util.stream.Stream;
 ///
 /// @param parts what the placeholders of the route stand for
 /// @param token empty for none
-record ApiRequest(String path, List<String> parts, Map<String, List<String>> parameters, String token, Bytes body) {
+/// @param agentToken the own token of an agent that passes the request on; empty for none
+record ApiRequest(
+        String path,
+        List<String> parts,
+        Map<String, List<String>> parameters,
+        String token,
+        String agentToken,
+        Bytes body) {
     private static final String BEARER = "Bearer ";
 
     /// The data centre of the parameter `datacenter` or `dc`; empty for none.
@@ -36,6 +43,7 @@ record ApiRequest(String path, List<String> parts, Map<String, List<String>> par
                 parts,
                 parameters,
                 token(http, parameters),
+                http.headers().get(ApiCall.AGENT_TOKEN_HEADER, ""),
                 Bytes.wrap(ByteBufUtil.getBytes(http.content())));
     }
 

@@ -19,6 +19,7 @@ import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.kv.TransactionStep.OnKeys;
 import io.althing.protocol.consul.kv.TransactionStep.OnRegistry;
+import io.althing.protocol.consul.registry.CheckPermissions;
 import io.althing.protocol.consul.registry.KnownSpellings;
 import io.althing.protocol.consul.registry.RegistryProposer;
 import io.althing.store.StoreView;
@@ -118,7 +119,10 @@ final class TransactionCall {
             commands.add(new RegistryRequest(changes).command());
         }
         // The results may be long.
-        call.write(new Command.Batch(commands), result -> call.onReader(() -> written(result)));
+        CheckPermissions.require(
+                call,
+                changes,
+                () -> call.write(new Command.Batch(commands), result -> call.onReader(() -> written(result))));
     }
 
     private void written(CommandResult result) {

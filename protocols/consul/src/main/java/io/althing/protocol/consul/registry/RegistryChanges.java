@@ -63,7 +63,8 @@ public final class RegistryChanges {
         }
     }
 
-    public void put(Check check) {
+    public void put(Check given) {
+        Check check = given.registeredBy(call.caller().user());
         var known = view.check(check.id());
         var operation = new RegistryOperation.PutCheck(check, RegistryOperation.ANY);
         if (known == null || !known.value().equals(check)) {

@@ -24,14 +24,17 @@ public final class RegistryProposer {
             done.run();
             return;
         }
-        call.write(new RegistryRequest(operations).command(), result -> {
-            if (result instanceof CommandResult.ModuleResult(var _, RegistryResponse response)) {
-                switch (response) {
-                    case RegistryResponse.Done _ -> done.run();
-                    case Refused refusal -> refused.accept(refusal);
-                }
-            }
-        });
+        CheckPermissions.require(
+                call,
+                operations,
+                () -> call.write(new RegistryRequest(operations).command(), result -> {
+                    if (result instanceof CommandResult.ModuleResult(var _, RegistryResponse response)) {
+                        switch (response) {
+                            case RegistryResponse.Done _ -> done.run();
+                            case Refused refusal -> refused.accept(refusal);
+                        }
+                    }
+                }));
     }
 
     /// As before; the client gets an error that says what is missing.

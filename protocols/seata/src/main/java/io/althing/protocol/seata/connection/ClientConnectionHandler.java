@@ -191,6 +191,11 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
         return channel.isActive();
     }
 
+    /// Any thread.
+    Caller caller() {
+        return environment.authenticator().of(client);
+    }
+
     /// IP address of the client. Any thread.
     String address() {
         return client.address();

@@ -109,7 +109,7 @@ public final class Participants implements ParticipantCaller {
                     CallOutcomes.succeeded(due, "the application had undone it itself", new byte[0]));
         }
         var target = BranchTarget.of(due.call());
-        var connection = connection(target, due.attempt());
+        var connection = connection(due);
         if (connection == null) {
             return CompletableFuture.completedFuture(CallOutcomes.unreachable("no application with this resource is"
                     + " connected to this member: the clients' list of servers must have all members"));
@@ -127,24 +127,28 @@ public final class Participants implements ParticipantCaller {
 
     /// Whether [#call] finds the application, or does not need it.
     boolean canFinish(DueCall due) {
-        return due.tried() == TryState.FAILED || connection(BranchTarget.of(due.call()), due.attempt()) != null;
+        return due.tried() == TryState.FAILED || connection(due) != null;
     }
 
     /// First one at the address where the branch was registered. Another one with each attempt, as
     /// one may not respond.
-    private @Nullable ClientConnectionHandler connection(BranchTarget target, int attempt) {
-        var candidates = connectionsFor(target)
+    private @Nullable ClientConnectionHandler connection(DueCall due) {
+        var target = BranchTarget.of(due.call());
+        var candidates = connectionsFor(due)
                 .filter(ClientConnectionHandler::isReading)
                 .sorted(Comparator.comparing(each -> !each.address().equals(target.address())))
                 .toList();
-        return candidates.isEmpty() ? null : candidates.get((attempt - 1) % candidates.size());
+        return candidates.isEmpty() ? null : candidates.get((due.attempt() - 1) % candidates.size());
     }
 
-    /// The connections that may finish a branch.
-    private Stream<ClientConnectionHandler> connectionsFor(BranchTarget target) {
+    /// The connections that may finish a branch. A client can claim any resource and application, so its user must
+    /// also be allowed to change the transaction.
+    private Stream<ClientConnectionHandler> connectionsFor(DueCall due) {
+        var target = BranchTarget.of(due.call());
         return byResource.getOrDefault(target.resource(), List.of()).stream()
                 .filter(each ->
-                        target.isForAnyApplication() || each.application().equals(target.application()));
+                        target.isForAnyApplication() || each.application().equals(target.application()))
+                .filter(each -> access.mayFinish(each.caller(), due));
     }
 
     private static AbstractBranchEndRequest request(DueCall due, BranchTarget target) {
@@ -174,7 +178,7 @@ public final class Participants implements ParticipantCaller {
         var call = calls.get(id);
         if (call == null
                 || !isFor(call.due(), response)
-                || connectionsFor(BranchTarget.of(call.due().call())).noneMatch(connection::equals)) {
+                || connectionsFor(call.due()).noneMatch(connection::equals)) {
             return;
         }
         var turn = isSaga(call.due()) && response.getResultCode() != ResultCode.Failed

@@ -1,5 +1,6 @@
 package io.althing.protocol.zookeeper.connection;
 
+import io.althing.feature.zookeeper.state.AclCheck;
 import io.althing.feature.zookeeper.state.Identity;
 import io.althing.node.Outcome;
 import io.althing.platform.authentication.PasswordHasher.PasswordCheck;
@@ -9,6 +10,7 @@ import io.althing.protocol.zookeeper.wire.Records;
 import io.althing.protocol.zookeeper.wire.Request;
 import io.althing.protocol.zookeeper.wire.Response;
 import io.althing.store.auth.User;
+import io.althing.store.cluster.FeatureLevel;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -92,7 +94,9 @@ final class LoginRequests {
             return FAILED;
         }
         credentials.logIn(user);
-        return credentials.add(identity) ? Response.EMPTY : FAILED;
+        // Members without this level compare hashes only.
+        boolean isKnown = environment.member().store().membership().featureLevel() >= FeatureLevel.BOUNDED_WORK;
+        return credentials.add(isKnown ? AclCheck.ofUser(user) : identity) ? Response.EMPTY : FAILED;
     }
 
     /// As in ACLs: the hash of the user and the password.

@@ -1,5 +1,6 @@
 package io.althing.protocol.zookeeper.connection;
 
+import io.althing.feature.zookeeper.state.AclCheck;
 import io.althing.feature.zookeeper.state.AclEntry;
 import io.althing.feature.zookeeper.state.Identity;
 import io.althing.feature.zookeeper.state.Znode;
@@ -230,15 +231,8 @@ final class ReadRequests {
         }
         var shown = isAdministrator
                 ? node.acl()
-                : node.acl().stream().map(ReadRequests::withoutHash).toList();
+                : node.acl().stream().map(AclCheck::withoutHash).toList();
         return new GetACLResponse(Records.acl(shown), Records.stat(node.stat()));
-    }
-
-    private static AclEntry withoutHash(AclEntry entry) {
-        int colon = entry.id().indexOf(':');
-        return entry.scheme().equals("digest") && colon >= 0
-                ? new AclEntry(entry.permissions(), entry.scheme(), entry.id().substring(0, colon) + ":x")
-                : entry;
     }
 
     private Record ephemerals(@Nullable Record body, long session) {

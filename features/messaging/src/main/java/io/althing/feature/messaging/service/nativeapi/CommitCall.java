@@ -50,7 +50,7 @@ final class CommitCall {
         }
         if (request.getMessagesCount() > 0) {
             var messages = request.getMessagesList().stream()
-                    .map(each -> MessagingMessages.publish(each, member.clockStatus()))
+                    .map(each -> MessagingMessages.publish(caller, each, member.clockStatus()))
                     .toArray(MessagingOperation[]::new);
             var publish = MessagingRequest.of(messages);
             commands.add(MessagingModule.MACHINE.command(publish));

@@ -10,6 +10,7 @@ import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Delivery;
 import io.althing.feature.messaging.state.model.Handle;
 import io.althing.feature.messaging.state.model.Message;
+import io.althing.feature.messaging.state.model.MessagingNames;
 import io.althing.feature.messaging.state.model.Position;
 import io.althing.feature.messaging.state.model.StoredMessage;
 import io.althing.feature.messaging.state.model.Topic;
@@ -17,7 +18,13 @@ import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.node.ClockStatus;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.grpc.RequiredField;
+import io.althing.store.auth.Caller;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -25,6 +32,8 @@ import java.util.concurrent.TimeUnit;
 ///
 /// A message that cannot be converted throws an [IllegalArgumentException].
 final class MessagingMessages {
+    private static final int PRODUCER_HASH_BYTES = 16;
+
     private MessagingMessages() {}
 
     static Topic topic(io.althing.api.v1.Topic topic) {
@@ -86,7 +95,22 @@ final class MessagingMessages {
         return orDefault(wire, ifZero);
     }
 
-    static MessagingOperation.Publish publish(PublishRequest request, ClockStatus clock) {
+    /// Returns the name under which the requests of a producer are remembered. Each user has names of its own, so
+    /// that it cannot make the request of another user look like a repeated one. Nor can it name that of a
+    /// transaction, which has a slash.
+    private static String producer(Caller caller, String name) {
+        MessagingNames.checkText("name of a producer", name, MessagingOperation.Publish.PRODUCER_LENGTH_MAX);
+        // A name has no line break.
+        String scoped = Objects.requireNonNullElse(caller.user(), "") + "\n" + name;
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(scoped.getBytes(StandardCharsets.UTF_8));
+            return name.isEmpty() ? "" : HexFormat.of().formatHex(hash, 0, PRODUCER_HASH_BYTES);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java runtime has SHA-256", e);
+        }
+    }
+
+    static MessagingOperation.Publish publish(Caller caller, PublishRequest request, ClockStatus clock) {
         long nowMillis = clock.majorityMillis();
         long sentMillis =
                 request.getMessagesCount() == 0 ? 0 : request.getMessages(0).getBornMillis();
@@ -95,7 +119,7 @@ final class MessagingMessages {
                 request.getMessagesList().stream()
                         .map(each -> message(each, nowMillis))
                         .toList(),
-                request.getProducer(),
+                producer(caller, request.getProducer()),
                 request.getSequence(),
                 clock.toClusterMillis(request.getDeliverAtMillis(), sentMillis));
     }

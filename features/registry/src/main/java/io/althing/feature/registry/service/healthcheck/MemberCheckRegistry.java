@@ -12,9 +12,14 @@ import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.platform.controller.ControllerContext;
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.User;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The replicated registry, through one member.
@@ -35,25 +40,34 @@ record MemberCheckRegistry(ControllerContext context) implements CheckRegistry {
         return read(view -> alias(view, check));
     }
 
-    private static CheckResult alias(RegistryView view, Check check) {
+    private CheckResult alias(RegistryView view, Check check) {
         String target = check.definition().target();
         int slash = target.indexOf('/');
         String node = slash <= 0 ? check.id().node() : target.substring(0, slash);
         String instance = target.substring(slash + 1);
-        Health health =
-                instance.isEmpty() ? nodeHealth(view, node) : instanceHealth(view, new InstanceId(node, instance));
+        String user = check.definition().options().getOrDefault(Check.USER_OPTION, User.ROOT);
+        var authorizer = context.member().store().authorizer();
+        Predicate<Bytes> mayRead = name -> authorizer.checkRead(Caller.of(user), KeyRange.single(name)) == null;
+        Health health = instance.isEmpty()
+                ? nodeHealth(view, node, mayRead)
+                : instanceHealth(view, new InstanceId(node, instance), mayRead);
         return new CheckResult(
                 health == null ? Health.CRITICAL : health,
-                "The health of " + node + "/" + instance + (health == null ? ", which does not exist" : ""));
+                "The health of " + node + "/" + instance
+                        + (health == null ? ", which does not exist or may not be read" : ""));
     }
 
-    private static @Nullable Health instanceHealth(RegistryView view, InstanceId id) {
+    private static @Nullable Health instanceHealth(RegistryView view, InstanceId id, Predicate<Bytes> mayRead) {
         Registered<ServiceInstance> instance = view.instance(id);
-        return instance == null ? null : instance.value().health();
+        return instance == null
+                        || !mayRead.test(RegistryView.serviceName(
+                                instance.value().definition().service()))
+                ? null
+                : instance.value().health();
     }
 
-    private static @Nullable Health nodeHealth(RegistryView view, String node) {
-        if (view.node(node) == null) {
+    private static @Nullable Health nodeHealth(RegistryView view, String node, Predicate<Bytes> mayRead) {
+        if (view.node(node) == null || !mayRead.test(RegistryView.nodeName(node))) {
             return null;
         }
         return view.checks(node).stream()

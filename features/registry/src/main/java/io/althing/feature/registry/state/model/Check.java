@@ -1,11 +1,13 @@
 package io.althing.feature.registry.state.model;
 
+import org.jspecify.annotations.Nullable;
 /// A health check of an instance, or of a node and so of all its instances.
 ///
 /// @param title for people
 /// @param instance name of the instance on the same node; empty for a check of the node
 /// @param output of the last run, or what was reported
 /// @param notes for people
+
 public record Check(
         CheckId id,
         String title,
@@ -13,4 +15,17 @@ public record Check(
         Health health,
         String output,
         String notes,
-        CheckDefinition definition) {}
+        CheckDefinition definition) {
+    /// The option of an alias that names the user who registered it: it shows only what that user may read.
+    public static final String USER_OPTION = "user";
+
+    /// Returns this check as it is stored for a user.
+    ///
+    /// @param user null while authentication is off
+    public Check registeredBy(@Nullable String user) {
+        if (user == null || definition.kind() != CheckKind.ALIAS) {
+            return this;
+        }
+        return new Check(id, title, instance, health, output, notes, definition.withOption(USER_OPTION, user));
+    }
+}

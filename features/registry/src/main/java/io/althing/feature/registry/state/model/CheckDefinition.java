@@ -3,6 +3,7 @@ package io.althing.feature.registry.state.model;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// How and how often a check finds out the health.
 ///
@@ -57,6 +58,22 @@ public record CheckDefinition(
     private static Duration inRange(Duration time) {
         Duration max = Duration.ofDays(36_500);
         return time.isNegative() ? Duration.ZERO : Duration.ofMillis((time.compareTo(max) > 0 ? max : time).toMillis());
+    }
+
+    CheckDefinition withOption(String name, String value) {
+        var more = new TreeMap<>(options);
+        more.put(name, value);
+        return new CheckDefinition(
+                kind,
+                target,
+                more,
+                interval,
+                timeout,
+                successesBeforePassing,
+                failuresBeforeWarning,
+                failuresBeforeCritical,
+                deregisterAfter,
+                agent);
     }
 
     /// The target for people to read: `***` stands for all between the scheme and the last `@`. A

@@ -1,0 +1,52 @@
+package io.althing.feature.zookeeper.service;
+
+import io.althing.feature.zookeeper.state.AclCheck;
+import io.althing.feature.zookeeper.state.AclEntry;
+import io.althing.feature.zookeeper.state.Identity;
+import io.althing.feature.zookeeper.state.Znode;
+import io.althing.feature.zookeeper.state.ZooKeeperError;
+import io.althing.store.StoreView;
+import io.althing.store.auth.Caller;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.command.Authorizer;
+import java.util.List;
+
+/// What a caller of the native API may do with nodes. Root is ZooKeeper's superuser. Any other user needs a role,
+/// and is judged by ACLs like a client of ZooKeeper that has logged in with the user's password.
+record TreeAccess(Authorizer authorizer, Caller caller, List<Identity> identities) {
+    private static final List<Identity> SUPER = List.of(new Identity("super", ""));
+
+    static TreeAccess of(StoreView store, Caller caller) {
+        Authorizer authorizer = store.authorizer();
+        if (authorizer.checkRoot(caller) == null) {
+            return new TreeAccess(authorizer, caller, SUPER);
+        }
+        String user = caller.user();
+        if (user == null || store.membership().featureLevel() < FeatureLevel.BOUNDED_WORK) {
+            return new TreeAccess(authorizer, caller, List.of());
+        }
+        return new TreeAccess(authorizer, caller, List.of(AclCheck.ofUser(user), new Identity("sasl", user)));
+    }
+
+    boolean hasRole(String path) {
+        return AclCheck.checkRoleToRead(authorizer, caller, path) == null;
+    }
+
+    boolean isInAcl(Znode node) {
+        return AclCheck.isAllowed(node.acl(), AclEntry.READ, identities);
+    }
+
+    void requireAcl(String path, Znode node) {
+        if (!isInAcl(node)) {
+            throw ZnodesService.error(ZooKeeperError.NO_AUTH, path);
+        }
+    }
+
+    /// Returns a node for a response. Only root sees the hashes of passwords.
+    io.althing.api.v1.Znode shown(String path, Znode node, boolean isStatOnly) {
+        List<AclEntry> acl = identities.equals(SUPER)
+                ? node.acl()
+                : node.acl().stream().map(AclCheck::withoutHash).toList();
+        return ZnodeMessages.node(path, node, acl, isStatOnly);
+    }
+}

@@ -1,0 +1,78 @@
+package io.althing.protocol.seata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.protocol.seata.wire.Frame;
+import io.althing.store.auth.RangePermission;
+import io.althing.store.command.AuthChange;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.seata.core.model.BranchType;
+import org.apache.seata.core.protocol.transaction.BranchRegisterRequest;
+import org.apache.seata.core.protocol.transaction.BranchRollbackRequest;
+import org.apache.seata.core.protocol.transaction.GlobalBeginRequest;
+import org.apache.seata.core.protocol.transaction.GlobalBeginResponse;
+import org.apache.seata.core.protocol.transaction.GlobalRollbackRequest;
+import org.apache.seata.core.protocol.transaction.GlobalStatusRequest;
+import org.apache.seata.core.protocol.transaction.GlobalStatusResponse;
+import org.junit.jupiter.api.Test;
+
+class ResourceOwnersTest {
+    @Test
+    void aClientThatClaimsTheResourceOfAnotherUserGetsNoCall() throws Exception {
+        try (var server = new SeataFixture(Map.of())) {
+            enableAuthentication(server);
+            server.certificateUser = "thief";
+            try (var thief = RawClient.registered(server.port(), "shop", "reserve")) {
+                server.certificateUser = "shop";
+                try (var manager = RawClient.registered(server.port(), "shop", "");
+                        var resource = RawClient.registered(server.port(), "shop", "reserve")) {
+                    String xid = rollBackOneBranch(manager, resource);
+
+                    assertThat(resource.receive().message()).isInstanceOf(BranchRollbackRequest.class);
+                    var status = new GlobalStatusRequest();
+                    status.setXid(xid);
+                    assertThat((Object) thief.call(status))
+                            .as("the first frame that it gets")
+                            .isInstanceOf(GlobalStatusResponse.class);
+                }
+            }
+        }
+    }
+
+    private static String rollBackOneBranch(RawClient manager, RawClient resource) throws Exception {
+        var begin = new GlobalBeginRequest();
+        begin.setTimeout(3_600_000);
+        String xid = manager.<GlobalBeginResponse>call(begin).getXid();
+        var branch = new BranchRegisterRequest();
+        branch.setXid(xid);
+        branch.setBranchType(BranchType.TCC);
+        branch.setResourceId("reserve");
+        resource.call(branch);
+        var rollback = new GlobalRollbackRequest();
+        rollback.setXid(xid);
+        manager.send(Frame.Type.REQUEST, 100, rollback);
+        return xid;
+    }
+
+    private static void enableAuthentication(SeataFixture server) throws Exception {
+        var ofShop = KeyRange.prefix(Bytes.utf8("transaction/shop/"));
+        for (AuthChange change : List.of(
+                new AuthChange.AddUser("root", ""),
+                new AuthChange.GrantRole("root", "root"),
+                new AuthChange.AddUser("thief", ""),
+                new AuthChange.AddUser("shop", ""),
+                new AuthChange.AddRole("shop"),
+                new AuthChange.GrantPermission("shop", new RangePermission(RangePermission.Access.READ_WRITE, ofShop)),
+                new AuthChange.GrantRole("shop", "shop"),
+                new AuthChange.Enable(Bytes.utf8("key")))) {
+            var applied = new CompletableFuture<Object>();
+            server.member.write(change, applied::complete);
+            applied.get(10, TimeUnit.SECONDS);
+        }
+    }
+}
