@@ -151,12 +151,8 @@ class TableTest {
 
     @Test
     void aPageEndsAmongRowsThatTheCallerMayNotReadAndItsTokenNamesNone() {
-        for (int from = 0; from < 25_000; from += 500) {
-            var names = IntStream.range(from, from + 500)
-                    .mapToObj("hidden-%05d"::formatted)
-                    .toList();
-            act(keys -> names.forEach(name -> NOTES.put(keys, name, new Note("bob", ""))));
-        }
+        act(keys -> IntStream.range(0, 2 * PageTokens.SCAN_MAX + 10)
+                .forEach(i -> NOTES.put(keys, "hidden-%05d".formatted(i), new Note("bob", ""))));
         act(keys -> NOTES.put(keys, "mine", new Note("ann", "")));
         Predicate<Row<String, Note>> mayRead = row -> row.key().equals("mine");
 

@@ -435,6 +435,19 @@ class ArchitectureRulesTest {
     }
 
     @Test
+    void theServerCompilesOnlyItsOwnExpressionsWithTheEngineOfTheJdk() {
+        check(noClasses()
+                .that()
+                .resideInAnyPackage("io.althing.platform..", "io.althing.feature..", "io.althing.protocol..")
+                .should()
+                .accessTargetWhere(DescribedPredicate.describe(
+                        "a pattern is compiled that is no constant",
+                        access -> access.getTarget().getFullName().startsWith("java.util.regex.Pattern.compile(")
+                                && !access.getOrigin().getName().equals("<clinit>")))
+                .because("a client's expression can backtrack for years: see Regex"));
+    }
+
+    @Test
     void javaSerializationIsNotUsed() {
         check(noClasses()
                 .should()

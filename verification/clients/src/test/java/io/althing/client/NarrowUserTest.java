@@ -25,8 +25,8 @@ class NarrowUserTest {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = TestCluster.start(
-                1, "--protocols=consul", "--consul-listen-urls=http://127.0.0.1:0", "--bcrypt-cost=4");
+        cluster =
+                TestCluster.start(1, "--protocols=consul", "--consul-listen-urls=tcp://127.0.0.1:0", "--bcrypt-cost=4");
         var prefixes = Map.of(
                 "root", List.<String>of(),
                 "eve", List.of("config/o/a/e/dev/", "service/eve", "topic/shared", "/tree", "eve/"),
@@ -124,9 +124,9 @@ class NarrowUserTest {
         String publish = "{'topic': 'shared', 'messages': [{'body': 'eA=='}], 'producer': 'order-2/send'}";
 
         for (String user : List.of("eve", "ann", "root")) {
-            assertThat(call(user, "messaging/publish", publish)).contains("offset");
+            assertThat(call(user, "messaging/publish", publish)).contains("positions");
         }
-        assertThat(call("ann", "messaging/publish", publish)).doesNotContain("offset");
+        assertThat(call("ann", "messaging/publish", publish)).doesNotContain("positions");
     }
 
     @Test

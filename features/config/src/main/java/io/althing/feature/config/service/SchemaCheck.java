@@ -14,13 +14,15 @@ import dev.harrel.jsonschema.ValidatorFactory;
 import dev.harrel.jsonschema.providers.GsonNode;
 import io.althing.feature.config.state.PropertiesText;
 import io.althing.feature.config.state.model.NamespaceFile;
+import io.althing.platform.program.ProgramException;
+import io.althing.platform.program.Steps;
 import java.math.BigDecimal;
 import java.util.Collection;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.constructor.StandardConstructor;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /// Checks files with a JSON Schema: JSON, YAML and properties. The items of properties are the
@@ -29,18 +31,17 @@ final class SchemaCheck {
     private static final Gson JSON =
             new GsonBuilder().setStrictness(Strictness.STRICT).create();
     private static final int FINDINGS_MAX = 10;
-
-    /// Aliases of YAML can stand for any number of elements.
-    private static final int ELEMENTS_MAX = 1 << 20;
-
-    private static final int DEPTH_MAX = 100;
+    private static final int FINDING_LENGTH_MAX = 300;
 
     private SchemaCheck() {}
 
     /// @throws IllegalArgumentException if it is no JSON Schema; the message continues a sentence
     static void checkSchema(String schema) {
         try {
-            validators().createValidator().registerSchema(JSON.fromJson(schema, JsonElement.class));
+            var steps = new Steps("the JSON Schema");
+            validators(steps).createValidator().registerSchema(parse(schema, steps));
+        } catch (ProgramException e) {
+            throw new IllegalArgumentException("cannot be used: " + e.getMessage(), e);
         } catch (JsonParseException | JsonSchemaException e) {
             throw new IllegalArgumentException("is no JSON Schema: " + e.getMessage(), e);
         } catch (StackOverflowError e) {
@@ -48,43 +49,54 @@ final class SchemaCheck {
         }
     }
 
-    private static ValidatorFactory validators() {
+    private static JsonElement parse(String json, Steps steps) {
+        JsonElement parsed = JSON.fromJson(json, JsonElement.class);
+        return new Documents(json, steps).measured(parsed == null ? JsonNull.INSTANCE : parsed);
+    }
+
+    private static ValidatorFactory validators(Steps steps) {
         return new ValidatorFactory()
                 .withJsonNodeFactory(new GsonNode.Factory())
-                .withEvaluatorFactory(SchemaPatterns.evaluators());
+                .withEvaluatorFactory(new SchemaKeywords(steps));
     }
 
     /// @throws IllegalArgumentException if the file does not comply; the message continues a
     ///     sentence that begins with the file
     static void check(String schema, NamespaceFile file) {
         try {
-            var rules = JSON.fromJson(schema, JsonElement.class);
-            var result = validators().validate((Object) rules, (Object) tree(file, rules));
+            var steps = new Steps("the JSON Schema");
+            var rules = parse(schema, steps);
+            var result = validators(steps).validate((Object) rules, (Object) tree(file, rules, steps));
             if (!result.isValid()) {
                 throw new IllegalArgumentException("does not comply with its JSON Schema: "
                         + result.getErrors().stream()
                                 .limit(FINDINGS_MAX)
                                 .map(error -> error.getInstanceLocation() + " " + error.getError())
+                                .map(text -> text.substring(0, Math.min(text.length(), FINDING_LENGTH_MAX)))
                                 .collect(Collectors.joining("; ")));
             }
         } catch (JsonParseException | YamlEngineException e) {
             throw new IllegalArgumentException("is not well-formed: " + e.getMessage(), e);
-        } catch (JsonSchemaException e) {
+        } catch (JsonSchemaException | ProgramException e) {
             throw new IllegalArgumentException("cannot be checked with its JSON Schema: " + e.getMessage(), e);
         } catch (StackOverflowError e) {
             throw new IllegalArgumentException("is nested too deeply, or its JSON Schema refers to itself", e);
         }
     }
 
-    private static JsonElement tree(NamespaceFile file, JsonElement schema) {
+    private static JsonElement tree(NamespaceFile file, JsonElement schema, Steps steps) {
         return switch (file.format()) {
-            case JSON -> JSON.fromJson(file.text(), JsonElement.class);
-            case YAML -> new YamlTree().of(new Load(LoadSettings.builder().build()).loadFromString(file.text()), 0);
+            case JSON -> parse(file.text(), steps);
+            case YAML -> {
+                var settings = LoadSettings.builder().build();
+                yield json(new StandardConstructor(settings)
+                        .constructSingleDocument(Documents.yaml(file.text(), settings, steps)));
+            }
             case PROPERTIES -> {
                 var items = new JsonObject();
                 PropertiesText.parse(file.text())
                         .forEach((name, value) -> items.add(name, item(value, type(schema, name))));
-                yield items;
+                yield new Documents(file.text(), steps).measured(items);
             }
             case TOML, XML, HTML, TEXT ->
                 throw new IllegalArgumentException("has a JSON Schema, which is only for properties, YAML and JSON");
@@ -104,6 +116,7 @@ final class SchemaCheck {
     private static JsonPrimitive item(String value, String type) {
         switch (type) {
             case "integer", "number" -> {
+                Documents.checkLength(value.length());
                 try {
                     return new JsonPrimitive(new BigDecimal(value.strip()));
                 } catch (NumberFormatException _) {
@@ -122,31 +135,23 @@ final class SchemaCheck {
         return new JsonPrimitive(value);
     }
 
-    /// A document of YAML as JSON.
-    private static final class YamlTree {
-        private int elements;
-
-        JsonElement of(@Nullable Object value, int depth) {
-            elements++;
-            if (elements > ELEMENTS_MAX || depth > DEPTH_MAX) {
-                throw new IllegalArgumentException("has too many elements, or is nested too deeply");
+    /// Returns a document of YAML as JSON.
+    private static JsonElement json(@Nullable Object value) {
+        return switch (value) {
+            case null -> JsonNull.INSTANCE;
+            case Map<?, ?> map -> {
+                var object = new JsonObject();
+                map.forEach((key, each) -> object.add(String.valueOf(key), json(each)));
+                yield object;
             }
-            return switch (value) {
-                case null -> JsonNull.INSTANCE;
-                case Map<?, ?> map -> {
-                    var object = new JsonObject();
-                    map.forEach((key, each) -> object.add(String.valueOf(key), of(each, depth + 1)));
-                    yield object;
-                }
-                case Collection<?> all -> {
-                    var array = new JsonArray();
-                    all.forEach(each -> array.add(of(each, depth + 1)));
-                    yield array;
-                }
-                case Boolean flag -> new JsonPrimitive(flag);
-                case Number number -> new JsonPrimitive(number);
-                case Object other -> new JsonPrimitive(other.toString());
-            };
-        }
+            case Collection<?> all -> {
+                var array = new JsonArray();
+                all.forEach(each -> array.add(json(each)));
+                yield array;
+            }
+            case Boolean flag -> new JsonPrimitive(flag);
+            case Number number -> new JsonPrimitive(number);
+            case Object other -> new JsonPrimitive(other.toString());
+        };
     }
 }

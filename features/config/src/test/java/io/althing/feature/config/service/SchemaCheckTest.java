@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.althing.feature.config.state.model.FileFormat;
 import io.althing.feature.config.state.model.NamespaceFile;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SchemaCheckTest {
@@ -65,10 +67,47 @@ class SchemaCheckTest {
                 "{\"patternProperties\": {\"a*a*a*a*a*a*a*a*$\": {}}}",
                 "{\"propertyNames\": {\"pattern\": \"a*a*a*a*a*a*a*a*$\"}}")) {
             checkName(schema, "aaa");
-            assertThatIllegalArgumentException()
-                    .isThrownBy(() -> checkName(schema, slow))
-                    .withMessageContaining("takes too long to check");
+            checkName(schema, slow);
         }
+        checkName("{\"propertyNames\": {\"pattern\": \"^\\\\u0061$\"}}", "a");
+    }
+
+    @Test
+    void referencesThatDoubleAtEachLevelEnd() {
+        String levels = IntStream.range(0, 40)
+                .mapToObj(i ->
+                        "'d%d': {'allOf': [{'$ref': '#/$defs/d%d'}, {'$ref': '#/$defs/d%<d'}]},".formatted(i, i + 1))
+                .collect(Collectors.joining());
+        String schema = ("{'$defs': {" + levels + "'d40': {}}, '$ref': '#/$defs/d0'}").replace('\'', '"');
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> checkName(schema, "a"))
+                .withMessageContaining("the JSON Schema takes too long");
+    }
+
+    @Test
+    void aShortFileCannotStandForALargeOne() {
+        String aliases = IntStream.range(0, 24)
+                .mapToObj(i -> "a%d: &a%<d [*a%d, *a%<d]\n".formatted(i + 1, i))
+                .collect(Collectors.joining("", "a0: &a0 x\n", ""));
+        checkRefused(FileFormat.YAML, aliases, "too many values");
+        checkRefused(FileFormat.YAML, aliases + "*a24 : 1", "too many values");
+        checkRefused(
+                FileFormat.JSON,
+                "{\"" + "k".repeat(100_000) + "\": [" + "1,".repeat(50_000) + "1]}",
+                "too many values");
+        checkRefused(FileFormat.JSON, "{\"port\": 1e9999}", "digits");
+    }
+
+    @Test
+    void aLargeFileIsChecked() {
+        String item = "{\"name\": \"orders-service\", \"port\": 8080, \"tags\": [\"a\", \"b\"]}";
+        String schema = """
+            {"items": {"type": "object", "required": ["name"], "additionalProperties": false, "properties": {
+              "name": {"type": "string", "pattern": "^[a-z-]+$"}, "port": {"type": "integer", "minimum": 1},
+              "tags": {"items": {"type": "string"}}}}}
+            """;
+        String file = "[" + (item + ",").repeat(10_000) + item + "]";
+        SchemaCheck.check(schema, new NamespaceFile(FileFormat.JSON, file));
     }
 
     @Test

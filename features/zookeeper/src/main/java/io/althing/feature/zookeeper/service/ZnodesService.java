@@ -1,6 +1,5 @@
 package io.althing.feature.zookeeper.service;
 
-import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import static io.althing.platform.authentication.AuthenticationInterceptor.currentCaller;
 import static io.althing.platform.grpc.UnaryResponses.respond;
 
@@ -22,6 +21,7 @@ import io.althing.feature.zookeeper.state.SessionAttachment;
 import io.althing.feature.zookeeper.state.TreeOperation;
 import io.althing.feature.zookeeper.state.ZnodeTree;
 import io.althing.feature.zookeeper.state.ZooKeeperError;
+import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import io.althing.feature.zookeeper.state.ZooKeeperRequest;
 import io.althing.feature.zookeeper.state.ZooKeeperResponse;
 import io.althing.node.Member;

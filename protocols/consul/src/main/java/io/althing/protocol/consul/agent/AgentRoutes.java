@@ -152,7 +152,7 @@ public final class AgentRoutes {
     }
 
     private static void members(ApiCall call) {
-        call.environment().member().health(health -> call.run(() -> members(call, health)));
+        call.environment().member().health(health -> call.onReader(() -> members(call, health)));
     }
 
     private static void members(ApiCall call, ClusterHealth health) {

@@ -73,9 +73,10 @@ public final class CatalogRoutes {
 
     private static SortedMap<String, SortedSet<String>> services(RegistryReader reader, Filter filter) {
         var found = new TreeMap<String, SortedSet<String>>();
+        var wanted = filter.forOneResult();
         for (String service : reader.view().services().keySet()) {
             for (Registered<ServiceInstance> instance : reader.instances(service)) {
-                if (filter.accepts(catalogForm(reader, instance))) {
+                if (wanted.test(catalogForm(reader, instance))) {
                     found.computeIfAbsent(service, _ -> new TreeSet<>())
                             .addAll(instance.value().definition().tags());
                 }

@@ -9,17 +9,18 @@ import io.althing.feature.consul.state.ConsulRequest;
 import io.althing.feature.consul.state.ConsulResponse;
 import io.althing.feature.consul.state.ConsulView;
 import io.althing.feature.consul.state.UserEvent;
-import io.althing.protocol.consul.filter.CountedText;
+import io.althing.platform.program.ProgramException;
+import io.althing.platform.program.Regex;
+import io.althing.platform.program.Steps;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.ApiRoute;
 import io.althing.protocol.consul.http.BlockingQuery;
+import io.althing.protocol.consul.json.NameRules;
 import io.althing.protocol.consul.kv.ConsulCommands;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
 
 /// Calls for events. Each agent lists all events that are for its node, unlike with Consul, where each
 /// event travels to each agent by itself and may be missing at some.
@@ -52,12 +53,8 @@ public final class EventRoutes {
 
     private static String nodeFilter(ApiCall call) {
         String filter = call.parameter("node");
-        try {
-            Pattern.compile(filter);
-            return filter;
-        } catch (PatternSyntaxException e) {
-            throw ApiException.badRequest("Invalid node filter: " + e.getDescription());
-        }
+        Regex.compile(filter, new Steps("the node filter"));
+        return filter;
     }
 
     private static void list(ApiCall call) {
@@ -77,20 +74,22 @@ public final class EventRoutes {
 
     private static List<UserEvent> events(ApiCall call, ConsulView view) {
         String name = call.parameter("name");
-        String node = call.agentNode();
+        String node = NameRules.checked("node name", call.agentNode());
         var permissions = call.permissions();
         return view.events().stream()
                 .filter(event -> name.isEmpty() || event.name().equals(name))
-                .filter(event -> isFor(node, event))
                 .filter(event -> permissions.allows(ConsulView.nameOfEvent(event.name())))
+                .filter(event -> isFor(node, event))
                 .toList();
     }
 
     private static boolean isFor(String node, UserEvent event) {
+        var steps = new Steps("the node filter");
         try {
-            return event.nodeFilter().isEmpty() || CountedText.find(Pattern.compile(event.nodeFilter()), node) != null;
-        } catch (ApiException _) {
-            // One client's expression that takes too long must not keep the list from all clients.
+            return event.nodeFilter().isEmpty()
+                    || Regex.compile(event.nodeFilter(), steps).isFoundIn(node, steps);
+        } catch (ProgramException _) {
+            // One client's expression that is not valid here must not keep the list from all clients.
             return false;
         }
     }

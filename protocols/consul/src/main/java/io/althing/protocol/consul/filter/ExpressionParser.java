@@ -1,11 +1,14 @@
 package io.althing.protocol.consul.filter;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonPrimitive;
+import io.althing.platform.program.Regex;
+import io.althing.platform.program.Steps;
 import io.althing.protocol.consul.http.ApiException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
-import java.util.regex.Pattern;
 
 /// Reads a filter expression. `not` binds closer than `and`, and `and` closer than `or`.
 final class ExpressionParser {
@@ -14,7 +17,10 @@ final class ExpressionParser {
     /// Parentheses and `not` within each other.
     private static final int DEPTH_MAX = 100;
 
+    private static final int COMPARISON_STEPS = 10;
+
     private final List<Token> tokens;
+    private final Steps compilation = new Steps("the filter");
     private int next;
     private int depth;
 
@@ -39,7 +45,7 @@ final class ExpressionParser {
         while (skip("or")) {
             Expression one = first;
             Expression other = both();
-            first = object -> one.test(object) || other.test(object);
+            first = (object, steps) -> one.test(object, steps) || other.test(object, steps);
         }
         return first;
     }
@@ -49,7 +55,7 @@ final class ExpressionParser {
         while (skip("and")) {
             Expression one = first;
             Expression other = single();
-            first = object -> one.test(object) && other.test(object);
+            first = (object, steps) -> one.test(object, steps) && other.test(object, steps);
         }
         return first;
     }
@@ -61,7 +67,7 @@ final class ExpressionParser {
         Expression expression;
         if (skip("not")) {
             Expression negated = single();
-            expression = object -> !negated.test(object);
+            expression = (object, steps) -> !negated.test(object, steps);
         } else if (skip("(")) {
             expression = either();
             expect(")");
@@ -89,8 +95,8 @@ final class ExpressionParser {
             boolean isNegated = skip("not");
             expect("empty");
             return isNegated
-                    ? object -> !FilterOperator.isEmpty(selector.of(object))
-                    : object -> FilterOperator.isEmpty(selector.of(object));
+                    ? (object, steps) -> !FilterOperator.isEmpty(select(selector, object, steps))
+                    : (object, steps) -> FilterOperator.isEmpty(select(selector, object, steps));
         }
         if (skip("==")) {
             return test(selector, value(), FilterOperator::equal);
@@ -103,16 +109,24 @@ final class ExpressionParser {
 
     private Expression matches(Selector selector) {
         expect("matches");
-        Pattern pattern = FilterOperator.pattern(value());
-        return object -> FilterOperator.matches(selector.of(object), pattern);
+        Regex pattern = Regex.compile(value(), compilation);
+        return (object, steps) -> FilterOperator.matches(select(selector, object, steps), pattern, steps);
     }
 
     private static Expression test(Selector selector, String value, BiPredicate<JsonElement, String> comparison) {
-        return object -> comparison.test(selector.of(object), value);
+        return (object, steps) -> comparison.test(select(selector, object, steps), value);
+    }
+
+    /// Returns a field of an object, and counts the work of comparing it.
+    private static JsonElement select(Selector selector, JsonElement object, Steps steps) {
+        JsonElement value = selector.of(object);
+        steps.charge(COMPARISON_STEPS * (value instanceof JsonArray list ? 1L + list.size() : 1)
+                + (value instanceof JsonPrimitive text ? text.getAsString().length() : 0));
+        return value;
     }
 
     private static Expression not(Expression negated) {
-        return object -> !negated.test(object);
+        return (object, steps) -> !negated.test(object, steps);
     }
 
     private String value() {

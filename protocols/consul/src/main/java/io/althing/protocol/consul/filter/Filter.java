@@ -3,8 +3,10 @@ package io.althing.protocol.consul.filter;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.althing.platform.program.Steps;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
+import java.util.function.Predicate;
 
 /// Selects those objects of a result that a client wants. It compares the fields of the JSON that
 /// the client would receive.
@@ -25,18 +27,21 @@ public final class Filter {
     /// @param text blank for the filter that accepts everything
     /// @throws ApiException if the expression is not valid
     public static Filter parse(String text) {
-        return new Filter(text.isBlank() ? _ -> true : new ExpressionParser(text).parse());
+        return new Filter(text.isBlank() ? (_, _) -> true : new ExpressionParser(text).parse());
     }
 
-    /// @throws ApiException if the expression does not fit the object, such as an unknown field
-    public boolean accepts(JsonElement object) {
-        return expression.test(object);
+    /// Returns the test for the objects of one result, whose steps are limited together. It throws an
+    /// [ApiException] if the expression does not fit an object, such as for an unknown field.
+    public Predicate<JsonElement> forOneResult() {
+        var steps = new Steps("the filter");
+        return object -> expression.test(object, steps);
     }
 
     public JsonArray apply(Iterable<? extends JsonElement> objects) {
         var accepted = new JsonArray();
+        var filter = forOneResult();
         for (JsonElement object : objects) {
-            if (accepts(object)) {
+            if (filter.test(object)) {
                 accepted.add(object);
             }
         }
@@ -46,8 +51,9 @@ public final class Filter {
     /// Selects by the values of an object, whose names are data.
     public JsonObject applyToValues(JsonObject objects) {
         var accepted = new JsonObject();
+        var filter = forOneResult();
         objects.asMap().forEach((name, object) -> {
-            if (accepts(object)) {
+            if (filter.test(object)) {
                 accepted.add(name, object);
             }
         });

@@ -4,13 +4,15 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import io.althing.platform.program.Regex;
+import io.althing.platform.program.Steps;
 import io.althing.protocol.consul.http.ApiException;
 import java.math.BigDecimal;
-import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
 
 /// The comparisons of filter expressions.
 final class FilterOperator {
+    private static final int NUMBER_LENGTH_MAX = 40;
+
     private FilterOperator() {}
 
     /// A missing value equals what is empty in its place: an empty text, 0 and `false`.
@@ -30,7 +32,8 @@ final class FilterOperator {
 
     private static BigDecimal number(String text) {
         try {
-            return new BigDecimal(text);
+            // Parsing takes time with the square of the length.
+            return new BigDecimal(text.length() > NUMBER_LENGTH_MAX ? "" : text);
         } catch (NumberFormatException _) {
             throw ApiException.badRequest("a number cannot be compared with \"" + text + "\"");
         }
@@ -65,20 +68,12 @@ final class FilterOperator {
         };
     }
 
-    static Pattern pattern(String text) {
-        try {
-            return Pattern.compile(text);
-        } catch (PatternSyntaxException e) {
-            throw new ApiException(400, "the regular expression is not valid: " + e.getDescription());
-        }
-    }
-
-    static boolean matches(JsonElement value, Pattern pattern) {
+    static boolean matches(JsonElement value, Regex pattern, Steps steps) {
         if (value instanceof JsonPrimitive text && text.isString()) {
-            return CountedText.find(pattern, text.getAsString()) != null;
+            return pattern.isFoundIn(text.getAsString(), steps);
         }
         if (value.isJsonNull()) {
-            return pattern.matcher("").find();
+            return pattern.isFoundIn("", steps);
         }
         throw ApiException.badRequest("only texts can be compared with a regular expression");
     }

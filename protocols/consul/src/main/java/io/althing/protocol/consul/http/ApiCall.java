@@ -5,6 +5,7 @@ import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.permission.RouteAccess;
+import io.althing.platform.program.ProgramException;
 import io.althing.platform.read.Consistency;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
@@ -280,6 +281,8 @@ public final class ApiCall {
             part.run();
         } catch (ApiException e) {
             respond(e);
+        } catch (ProgramException e) {
+            respond(ApiException.badRequest(String.valueOf(e.getMessage())));
         } catch (MemoryBudget.Refused e) {
             respond(ResponseMemory.error(e));
         }

@@ -3,14 +3,14 @@ package io.althing.protocol.consul.json;
 import io.althing.protocol.consul.http.ApiException;
 
 /// Checks the names that clients choose.
-final class NameRules {
+public final class NameRules {
     private static final int CHARACTERS_MAX = 255;
 
     private NameRules() {}
 
     /// @param what for the error, such as `service name`
     /// @throws ApiException if the name cannot be used
-    static String checked(String what, String name) {
+    public static String checked(String what, String name) {
         if (name.isEmpty()) {
             throw ApiException.badRequest("Missing " + what);
         }

@@ -5,6 +5,9 @@ import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import io.althing.feature.consul.state.PreparedQuery;
 import io.althing.feature.consul.state.Versioned;
+import io.althing.platform.program.ProgramException;
+import io.althing.platform.program.Regex;
+import io.althing.platform.program.Steps;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.JsonFields;
 import io.althing.protocol.consul.json.JsonLists;
@@ -13,8 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.UUID;
-import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 
 /// Definitions of prepared queries as clients send and receive them.
@@ -116,9 +117,9 @@ final class QueryJson {
         }
         String regexp = fields.text("Regexp");
         try {
-            Pattern.compile(regexp);
-        } catch (PatternSyntaxException e) {
-            throw ApiException.badRequest("Bad Template.Regexp: " + e.getDescription());
+            Regex.compile(regexp, new Steps("the template"));
+        } catch (ProgramException e) {
+            throw ApiException.badRequest("Bad Template.Regexp: " + e.getMessage());
         }
         return new PreparedQuery.Template(!type.isEmpty(), regexp, fields.flag("RemoveEmptyTags"));
     }

@@ -1,8 +1,8 @@
 package io.althing.protocol.consul.query;
 
 import io.althing.feature.consul.state.PreparedQuery;
-import io.althing.protocol.consul.filter.CountedText;
-import java.util.ArrayList;
+import io.althing.platform.program.Regex;
+import io.althing.platform.program.Steps;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -16,23 +16,22 @@ final class QueryTemplate {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^${}]*+)\\}");
     private static final Pattern GROUP = Pattern.compile("match\\((\\d{1,3})\\)");
 
+    /// So high that the result takes little memory.
+    private static final int STEPS_PER_CHARACTER = 100;
+
     private final PreparedQuery query;
     private final String name;
 
     /// The groups of the template's expression; empty if it does not match.
-    private final List<String> groups = new ArrayList<>();
+    private final List<String> groups;
+
+    private final Steps steps = new Steps("the template");
 
     private QueryTemplate(PreparedQuery query, String name) {
         this.query = query;
         this.name = name;
         String regexp = query.template().regexp();
-        var matcher = regexp.isEmpty() ? null : CountedText.find(Pattern.compile(regexp), name);
-        if (matcher != null) {
-            for (int i = 0; i <= matcher.groupCount(); i++) {
-                String group = matcher.group(i);
-                groups.add(group == null ? "" : group);
-            }
-        }
+        groups = regexp.isEmpty() ? List.of() : Regex.compile(regexp, steps).groupsIn(name, steps);
     }
 
     /// Returns the query as it is if it is no template.
@@ -86,6 +85,7 @@ final class QueryTemplate {
                 yield number < groups.size() ? groups.get(number) : "";
             }
         };
+        steps.charge(STEPS_PER_CHARACTER * (1L + value.length()));
         return Matcher.quoteReplacement(value);
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import io.althing.protocol.consul.http.ApiException;
+import java.util.Collections;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,7 +43,7 @@ class FilterTest {
                 ""
             })
     void anInstanceMatches(String expression) {
-        assertThat(Filter.parse(expression).accepts(INSTANCE)).isTrue();
+        assertThat(Filter.parse(expression).forOneResult().test(INSTANCE)).isTrue();
     }
 
     @ParameterizedTest
@@ -55,7 +56,7 @@ class FilterTest {
                 "Connect.Native != true"
             })
     void anInstanceDoesNotMatch(String expression) {
-        assertThat(Filter.parse(expression).accepts(INSTANCE)).isFalse();
+        assertThat(Filter.parse(expression).forOneResult().test(INSTANCE)).isFalse();
     }
 
     @ParameterizedTest
@@ -83,21 +84,29 @@ class FilterTest {
     @ValueSource(strings = {"Nodes == a", "Port == a", "Tags == v1", "Port is empty"})
     void anExpressionThatDoesNotFitTheObjectIsRefused(String expression) {
         Filter filter = Filter.parse(expression);
-        assertThatThrownBy(() -> filter.accepts(INSTANCE)).isInstanceOf(ApiException.class);
+        assertThatThrownBy(() -> filter.forOneResult().test(INSTANCE)).isInstanceOf(ApiException.class);
     }
 
     @Test
-    void anExpensiveRegularExpressionEnds() {
-        Filter filter = Filter.parse("Text matches `^(a|aa)+\\1x`");
-        JsonElement object = JsonParser.parseString("{\"Text\": \"" + "a".repeat(60) + "b\"}");
-        assertThatThrownBy(() -> filter.accepts(object)).hasMessageContaining("takes too long");
+    void aRegularExpressionThatOnlyBacktrackingCanRunIsRefused() {
+        assertThatThrownBy(() -> Filter.parse("Name matches `" + "(|)".repeat(45) + "(?!)`"))
+                .hasMessageContaining("no look-arounds");
     }
 
     @Test
-    void aLongRepetitionOfAGroupIsRefused() {
+    void theStepsOfAllObjectsAreLimitedTogether() {
+        Filter filter = Filter.parse("Text matches `^(a|b){100}$`");
+        JsonElement object = JsonParser.parseString("{\"Text\": \"" + "c".repeat(1_000) + "\"}");
+        assertThat(filter.apply(Collections.nCopies(100, object))).isEmpty();
+        assertThatThrownBy(() -> filter.apply(Collections.nCopies(1_000, object)))
+                .hasMessageContaining("takes too long");
+    }
+
+    @Test
+    void aGroupIsRepeatedAnyNumberOfTimes() {
         Filter filter = Filter.parse("Text matches `^(a|b)*$`");
         JsonElement object = JsonParser.parseString("{\"Text\": \"" + "ab".repeat(20_000) + "\"}");
-        assertThatThrownBy(() -> filter.accepts(object)).isInstanceOf(ApiException.class);
+        assertThat(filter.forOneResult().test(object)).isTrue();
     }
 
     @Test

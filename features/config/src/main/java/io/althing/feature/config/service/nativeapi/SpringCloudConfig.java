@@ -15,6 +15,7 @@ import io.althing.platform.endpoint.UrlEncoding;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.HttpStatus;
 import io.althing.platform.permission.RouteAccess;
+import io.althing.platform.program.Steps;
 import io.althing.store.auth.Caller;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -164,9 +165,10 @@ public final class SpringCloudConfig {
                         .orElse(0)));
         environment.add("state", JsonNull.INSTANCE);
         var sources = new JsonArray();
+        var steps = new Steps("the list of files");
         for (EffectiveConfig config : configs) {
             var values = new JsonObject();
-            FlatValues.of(config.file()).forEach(values::addProperty);
+            FlatValues.of(config.file(), steps).forEach(values::addProperty);
             if (values.keySet().stream().anyMatch(key -> key.startsWith("spring.config.activate."))) {
                 throw new IllegalArgumentException(config.release().namespace().path()
                         + " has spring.config.activate: give the values of each profile an environment of its own");

@@ -1,0 +1,127 @@
+package io.althing.feature.config.service;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import io.althing.platform.program.ProgramException;
+import io.althing.platform.program.Steps;
+import io.althing.store.data.Limit;
+import java.util.Optional;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
+import org.snakeyaml.engine.v2.nodes.Tag;
+
+/// Measures a client's YAML or JSON before anything is made of it. Its size is that of all its values, each with its
+/// whole path: an alias, or a long name above many values, lets a short text stand for any amount.
+public final class Documents {
+    @Limit(of = "nesting of a YAML or JSON file that is checked or flattened")
+    private static final int DEPTH_MAX = 100;
+
+    @Limit(of = "size of such a file with aliases and paths written out, in multiples of its text and 16 KiB")
+    private static final int GROWTH_MAX = 32;
+
+    private static final int TEXT_LENGTH_MIN = 16 << 10;
+
+    /// About the memory that a value takes besides its characters, in characters.
+    private static final int VALUE_SIZE = 50;
+
+    private static final int STEPS_PER_CHARACTER = 3;
+
+    /// Arithmetic with longer numbers or greater exponents takes too long.
+    private static final int NUMBER_LENGTH_MAX = 400;
+
+    private final Steps steps;
+    private long left;
+
+    /// @param text of the file
+    public Documents(String text, Steps steps) {
+        this.steps = steps;
+        this.left = (long) GROWTH_MAX * (text.length() + TEXT_LENGTH_MIN);
+    }
+
+    /// Returns the root of a YAML document, whose aliases are safe to follow; empty if there is none.
+    ///
+    /// @throws ProgramException if it is too large or too deep
+    /// @throws org.snakeyaml.engine.v2.exceptions.YamlEngineException if it is malformed
+    public static Optional<Node> yaml(String text, LoadSettings settings, Steps steps) {
+        try {
+            Optional<Node> root = new Compose(settings).composeString(text);
+            root.ifPresent(node -> new Documents(text, steps).measure(node, 0, 0));
+            return root;
+        } catch (StackOverflowError _) {
+            throw tooDeep();
+        }
+    }
+
+    private void measure(Node node, long pathLength, int depth) {
+        count(
+                pathLength
+                        + (node instanceof ScalarNode scalar ? scalar.getValue().length() : 0),
+                depth);
+        if (node instanceof MappingNode map) {
+            for (NodeTuple each : map.getValue()) {
+                if (!(each.getKeyNode() instanceof ScalarNode key)) {
+                    throw new ProgramException("the file has a key that is a list or a map: put it in quotes");
+                }
+                measure(each.getValueNode(), pathLength + key.getValue().length() + 1, depth + 1);
+            }
+        } else if (node instanceof SequenceNode list) {
+            list.getValue().forEach(each -> measure(each, pathLength + 4, depth + 1));
+        } else if (node.getTag().equals(Tag.INT) && node instanceof ScalarNode number) {
+            checkLength(number.getValue().length());
+        }
+    }
+
+    /// Returns a tree of JSON after measuring it.
+    ///
+    /// @throws ProgramException if it is too large or too deep
+    JsonElement measured(JsonElement root) {
+        measure(root, 0, 0);
+        return root;
+    }
+
+    private void measure(JsonElement element, long pathLength, int depth) {
+        count(
+                pathLength
+                        + (element instanceof JsonPrimitive value
+                                ? value.getAsString().length()
+                                : 0),
+                depth);
+        if (element instanceof JsonObject object) {
+            object.asMap().forEach((name, each) -> measure(each, pathLength + name.length() + 1, depth + 1));
+        } else if (element instanceof JsonArray array) {
+            array.forEach(each -> measure(each, pathLength + 4, depth + 1));
+        } else if (element instanceof JsonPrimitive number && number.isNumber()) {
+            checkLength(number.getAsString().length());
+            checkLength(Math.abs((long) number.getAsBigDecimal().scale()));
+        }
+    }
+
+    static void checkLength(long digits) {
+        if (digits > NUMBER_LENGTH_MAX) {
+            throw new ProgramException(
+                    "the file has a number with more than " + NUMBER_LENGTH_MAX + " digits: put it in quotes");
+        }
+    }
+
+    private void count(long size, int depth) {
+        if (depth > DEPTH_MAX) {
+            throw tooDeep();
+        }
+        left -= VALUE_SIZE + size;
+        if (left < 0) {
+            throw new ProgramException("the file has too many values with its aliases and paths written out");
+        }
+        steps.charge(STEPS_PER_CHARACTER * (VALUE_SIZE + size));
+    }
+
+    private static ProgramException tooDeep() {
+        return new ProgramException("the file is nested too deeply");
+    }
+}

@@ -1,0 +1,137 @@
+package io.althing.platform.program;
+
+import com.google.re2j.Matcher;
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
+import io.althing.store.data.Limit;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+
+/// A regular expression from a client, in the [syntax of RE2](https://github.com/google/re2/wiki/Syntax), as in Go. A
+/// search takes time in proportion to the text. There are no back-references and no look-arounds. Immutable.
+public final class Regex {
+    @Limit(of = "size of a regular expression, with its repetitions written out", unit = Limit.Unit.CHARACTERS)
+    private static final int SIZE_MAX = 3_000;
+
+    /// A class such as `\pL` has hundreds of ranges.
+    private static final int UNICODE_CLASS_SIZE = 100;
+
+    /// So high that a request compiles for some milliseconds at most, which an event loop can afford.
+    private static final int COMPILE_STEPS = 1_000;
+
+    /// RE2/J 1.8 never ends to look for the other cases of this character and some later ones.
+    private static final char FIRST_WITHOUT_CASES = '\u1c80';
+
+    private static final Pattern IGNORES_CASE = Pattern.compile("\\(\\?[msU]*i");
+    private static final Pattern REPETITION = Pattern.compile("\\{(?:\\d+,)?(\\d+),?}");
+
+    private final Pattern pattern;
+
+    private Regex(Pattern pattern) {
+        this.pattern = pattern;
+    }
+
+    /// @throws ProgramException if it is not valid or too large
+    public static Regex compile(String text, Steps steps) {
+        long size = text.length() > SIZE_MAX ? text.length() : sizeOf(text);
+        if (size > SIZE_MAX) {
+            throw new ProgramException("the regular expression has more than " + SIZE_MAX
+                    + " characters with its repetitions written out: write a shorter one");
+        }
+        if (IGNORES_CASE.matcher(text).find()
+                && (text.contains("\\x{") || text.chars().anyMatch(each -> each >= FIRST_WITHOUT_CASES))) {
+            throw new ProgramException(
+                    "a regular expression with (?i) cannot have \\x{…} or characters from U+1C80 on: omit (?i)");
+        }
+        steps.charge(COMPILE_STEPS * (size + 10));
+        try {
+            return new Regex(Pattern.compile(text));
+        } catch (PatternSyntaxException e) {
+            throw new ProgramException("the regular expression is not valid in the syntax of RE2, which has no"
+                    + " back-references and no look-arounds: " + e.getDescription());
+        }
+    }
+
+    /// Returns at least the size of an expression with its counted repetitions written out. RE2/J has no limit for
+    /// nested ones.
+    private static long sizeOf(String text) {
+        var outer = new ArrayDeque<Long>();
+        long size = 0;
+        long last = 0;
+        Matcher repetition = REPETITION.matcher(text);
+        for (int i = 0; i < text.length() && size <= SIZE_MAX; i++) {
+            char next = text.charAt(i);
+            if (next == '(') {
+                outer.push(size);
+                size = 0;
+            } else if (next == ')' && !outer.isEmpty()) {
+                // A group of flags is no operand: a repetition after it applies to what comes before it.
+                boolean isFlags = text.substring(text.lastIndexOf('(', i), i).matches("\\(\\?[-imsU]*");
+                last = size + 1 + (isFlags ? outer.peek() : 0);
+                size += outer.pop() + 1;
+            } else if (next == '{' && repetition.find(i) && repetition.start() == i) {
+                long times = repetition.group(1).length() > 4 ? SIZE_MAX : Long.parseLong(repetition.group(1));
+                size += last * times;
+                last *= times + 1;
+                i = repetition.end() - 1;
+            } else {
+                int end = endOfOperand(text, i);
+                String operand = text.substring(i, end);
+                size += 1L + UNICODE_CLASS_SIZE * (operand.split("\\\\[pP]", -1).length - 1L);
+                // An operator keeps its operand, and so does an empty quotation.
+                last = "*+?".indexOf(next) >= 0 || operand.startsWith("\\Q") ? last + 1 : 1;
+                i = end - 1;
+            }
+        }
+        return size + outer.stream().mapToLong(Long::longValue).sum();
+    }
+
+    /// Returns where a character, an escape, a quotation or a class ends, in which parentheses have no meaning.
+    private static int endOfOperand(String text, int start) {
+        if (text.startsWith("\\Q", start)) {
+            int end = text.indexOf("\\E", start + 2);
+            return end < 0 ? text.length() : end + 2;
+        }
+        int end = start + (text.charAt(start) == '\\' ? 2 : 1);
+        if (text.charAt(start) == '[') {
+            end += text.startsWith("^", end) ? 1 : 0;
+            for (boolean isFirst = true; end < text.length() && (isFirst || text.charAt(end) != ']'); isFirst = false) {
+                int named = text.startsWith("[:", end) ? text.indexOf(":]", end) : -1;
+                end = named >= 0 ? named + 2 : end + (text.charAt(end) == '\\' ? 2 : 1);
+            }
+            end++;
+        }
+        return Math.min(end, text.length());
+    }
+
+    /// Returns whether a part of a text matches.
+    ///
+    /// @throws ProgramException if the steps are used up
+    public boolean isFoundIn(String text, Steps steps) {
+        steps.charge(pattern.programSize() * (text.length() + 1L));
+        return pattern.matcher(text).find();
+    }
+
+    /// Returns the first match and then its groups, with an empty text for a group that took no part in it.
+    ///
+    /// @return empty if nothing matches
+    /// @throws ProgramException if the steps are used up
+    public List<String> groupsIn(String text, Steps steps) {
+        steps.charge(pattern.programSize() * (text.length() + 1L) * (pattern.groupCount() + 1));
+        Matcher matcher = pattern.matcher(text);
+        return IntStream.range(0, matcher.find() ? matcher.groupCount() + 1 : 0)
+                .mapToObj(group -> Objects.requireNonNullElse(matcher.group(group), ""))
+                .toList();
+    }
+
+    int programSize() {
+        return pattern.programSize();
+    }
+
+    @Override
+    public String toString() {
+        return pattern.pattern();
+    }
+}
