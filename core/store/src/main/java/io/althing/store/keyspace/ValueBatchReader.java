@@ -25,6 +25,9 @@ final class ValueBatchReader {
     /// To scan a change costs a third of reading a single version.
     private static final int REVISIONS_PER_PAIR = 3;
 
+    /// Rows that a scan reads and compares for each pair before the rest is looked up one by one.
+    private static final int SCAN_STEPS_PER_PAIR = 16;
+
     private final Engine engine;
     private final int keyspace;
     private final List<KeyValue> bare;
@@ -64,10 +67,12 @@ final class ValueBatchReader {
             long[] some = Arrays.copyOfRange(written, from, Math.min(written.length, from + TOGETHER));
             long first = revision(some[0]);
             long last = revision(some[some.length - 1]);
-            if (last - first <= (long) REVISIONS_PER_PAIR * some.length) {
-                walk(some, first, last);
-            } else {
+            if (last - first > (long) REVISIONS_PER_PAIR * some.length) {
                 lookUp(some);
+            } else if (!walk(some, first, last)) {
+                lookUp(Arrays.stream(some)
+                        .filter(each -> found[place(each)] == null)
+                        .toArray());
             }
         }
         return found;
@@ -87,10 +92,15 @@ final class ValueBatchReader {
     }
 
     /// @param some sorted by revision, like the rows
-    private void walk(long[] some, long first, long last) {
+    /// @return false if it gave up, because a revision can have any number of other changes
+    private boolean walk(long[] some, long first, long last) {
         int next = 0;
+        int stepsLeft = SCAN_STEPS_PER_PAIR * some.length;
         try (var cursor = engine.scan(Column.CHANGES, ChangeKey.from(first), ChangeKey.from(last + 1))) {
             while (next < some.length && cursor.next()) {
+                if (--stepsLeft < 0) {
+                    return false;
+                }
                 byte[] row = cursor.key();
                 long revision = ChangeKey.revision(row);
                 while (next < some.length && revision(some[next]) < revision) {
@@ -98,6 +108,7 @@ final class ValueBatchReader {
                 }
                 for (int i = next; i < some.length && revision(some[i]) == revision; i++) {
                     int place = place(some[i]);
+                    stepsLeft--;
                     if (found[place] == null && Arrays.equals(row, row(place))) {
                         var head = ChangeRecord.decodeHead(cursor.valueHead(ChangeRecord.MAX_HEAD_BYTES));
                         memoryBudget.reserve(head.valueBytes());
@@ -108,6 +119,7 @@ final class ValueBatchReader {
                 }
             }
         }
+        return true;
     }
 
     private void lookUp(long[] some) {

@@ -154,7 +154,8 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
     @Override
     public void publish(PublishRequest request, StreamObserver<PublishResponse> call) {
         respond(call, caller -> {
-            var publish = MessagingMessages.publish(caller, request, context.member().clockStatus());
+            var publish =
+                    MessagingMessages.publish(caller, request, context.member().clockStatus());
             long movedMillis =
                     publish.deliverAtMillis() == request.getDeliverAtMillis() ? 0 : publish.deliverAtMillis();
             return access.send(caller, Published.class, publish).thenApply(done -> response(done, movedMillis));
