@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.althing.acceptance.ProcessCluster;
 import io.althing.acceptance.Requests;
+import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.PutRequest;
@@ -163,6 +164,27 @@ class HugeRangeTest {
         awaitMemoryReleased();
         assertServesOthers();
         assertThat(cluster.metric(0, "althing_answers_refused_total")).isPositive();
+    }
+
+    @Test
+    void aWriteThatComparesAllValuesTwiceIsRefusedAndCounted() {
+        var compare = Compare.newBuilder()
+                .setKey(Requests.bytes("huge/"))
+                .setRangeEnd(Requests.bytes("huge0"))
+                .setTarget(Compare.CompareTarget.VALUE)
+                .setResult(Compare.CompareResult.NOT_EQUAL)
+                .setValue(Requests.bytes("other"));
+        var request = TxnRequest.newBuilder()
+                .addCompare(compare)
+                .addCompare(compare)
+                .addSuccess(Requests.put("compared", "all"))
+                .build();
+        assertThat(outcome(() -> KVGrpc.newBlockingStub(client)
+                        .withDeadlineAfter(SECONDS_MAX, TimeUnit.SECONDS)
+                        .txn(request)))
+                .contains("INVALID_ARGUMENT", "limit of 128 MiB", "smaller requests");
+        assertThat(cluster.metrics(0)).contains("althing_apply_refused_total{limit=\"READ_LIMIT\"} 1");
+        assertServesOthers();
     }
 
     private static String range(RangeRequest request) {
