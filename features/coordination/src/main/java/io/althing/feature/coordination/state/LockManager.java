@@ -39,9 +39,6 @@ final class LockManager {
     @Limit(of = "requests that wait for one lock, semaphore, election or barrier")
     private static final int WAITING_MAX = 100_000;
 
-    /// How soon a queue advances further if one command could not grant all that it can.
-    private static final Duration CONTINUATION = Duration.ofMillis(1);
-
     /// So many cancelled requests of a session are stored, each of another owner.
     private static final int CANCELLED_MAX = 64;
 
@@ -184,26 +181,8 @@ final class LockManager {
                 grant(next.ask());
             }
             if (keys.budget().isSpent()) {
-                grantLater();
+                LaterGrants.schedule(changed, keys);
             }
-        }
-    }
-
-    /// Leaves the changed resources to a timer that owns itself and holds nothing. Until it ends, new
-    /// requests queue behind those that wait, as always.
-    private void grantLater() {
-        List<ResourceRequest> left = changed.stream()
-                .distinct()
-                .filter(each -> queries.usage(each).waiting() > 0)
-                .map(each -> new ResourceRequest(each.resourceType(), each.name(), 1))
-                .toList();
-        changed.clear();
-        if (!left.isEmpty()) {
-            long timer = keys.grantLease(CONTINUATION);
-            TIMERS.put(
-                    keys,
-                    timer,
-                    new Acquire(new OwnerId(timer, ""), 0, left, CoordinationRequest.AcquireOptions.TRY, Bytes.EMPTY));
         }
     }
 
@@ -334,7 +313,7 @@ final class LockManager {
     /// A lease has ended: that of a session, or the timer of a hold.
     void leaseEnded(long lease, boolean isExpiry) {
         Acquire timed = TIMERS.get(keys, lease);
-        if (timed != null && timed.ownerId().session() == lease) {
+        if (timed != null && LaterGrants.isTimer(lease, timed)) {
             TIMERS.delete(keys, lease);
             timed.resources().forEach(each -> changed.add(each.id()));
         } else if (timed != null) {

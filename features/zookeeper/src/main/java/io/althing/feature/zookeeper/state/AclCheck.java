@@ -6,6 +6,7 @@ import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.Limit;
+import io.althing.store.data.WorkBudget;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,9 +28,17 @@ public final class AclCheck {
     /// A longer ACL would cost much at each access, and `auth` multiplies it by the identities of
     /// the client.
     @Limit(of = "entries in the ACL of a ZooKeeper node")
-    static final int ENTRIES_MAX = 1_000;
+    private static final int ENTRIES_MAX = 1_000;
+
+    /// To compare an entry with an identity may parse two addresses.
+    private static final int ACL_MATCH_STEPS = 4;
 
     private AclCheck() {}
+
+    /// Returns the steps of a budget that [#isAllowed] takes at most.
+    static long steps(List<AclEntry> acl, List<Identity> identities) {
+        return (long) ACL_MATCH_STEPS * acl.size() * identities.size();
+    }
 
     /// @param permission one of the constants of [AclEntry]
     public static boolean isAllowed(List<AclEntry> acl, int permission, List<Identity> identities) {
@@ -103,6 +112,12 @@ public final class AclCheck {
 
     private static boolean isWorld(AclEntry entry) {
         return entry.scheme().equals(WORLD) && entry.id().equals(ANYONE);
+    }
+
+    static @Nullable List<AclEntry> resolve(List<AclEntry> acl, List<Identity> identities, WorkBudget budget) {
+        long entries = Math.min(acl.size(), ENTRIES_MAX);
+        budget.step(entries * (entries + identities.size()));
+        return resolve(acl, identities);
     }
 
     /// Returns the ACL as it is stored: without duplicates, and with the identities of the client in

@@ -1,5 +1,7 @@
 package io.althing.feature.zookeeper.state;
 
+import static io.althing.feature.zookeeper.state.ZnodePaths.sequenceNumber;
+
 import io.althing.feature.zookeeper.state.NodeRecord.Content;
 import io.althing.feature.zookeeper.state.TreeTables.DueNode;
 import io.althing.feature.zookeeper.state.TreeTables.NodeKey;
@@ -22,9 +24,6 @@ final class TreeWriter {
     /// so a short transaction could otherwise need more memory than any member has.
     @Limit(of = "data and ACLs that one ZooKeeper transaction writes", unit = Limit.Unit.BYTES)
     private static final long WRITTEN_BYTES_MAX = 16 << 20;
-
-    /// To compare an entry with an identity may parse two addresses.
-    private static final int ACL_MATCH_STEPS = 4;
 
     private static final int DUE_NODES_MAX = 1_000;
 
@@ -103,7 +102,7 @@ final class TreeWriter {
                 !hasTtl || create.ttlMillis() > 0 && create.ttlMillis() <= TTL_MILLIS_MAX,
                 ZooKeeperError.BAD_ARGUMENTS);
         String parentPath = parent(create.path());
-        var acl = resolve(create.acl(), identities);
+        var acl = AclCheck.resolve(create.acl(), identities, keys.budget());
         if (acl == null) {
             throw new RefusedException(ZooKeeperError.INVALID_ACL);
         }
@@ -125,13 +124,6 @@ final class TreeWriter {
         events.add(new TreeEvent(TreeEvent.Type.CREATED, path));
         quotas.add(path, node.dataLength(), 1);
         return new ZooKeeperResponse.OperationResult(path, node.stat(childCounts));
-    }
-
-    /// Ten digits with leading zeros. After an overflow the first one is a minus sign.
-    private static String sequenceNumber(int number) {
-        String digits = Long.toString(Math.abs((long) number));
-        String sign = number < 0 ? "-" : "";
-        return sign + "0".repeat(Math.max(0, 10 - sign.length() - digits.length())) + digits;
     }
 
     private ZooKeeperResponse.OperationResult delete(TreeOperation.Delete delete, List<Identity> identities) {
@@ -180,7 +172,7 @@ final class TreeWriter {
 
     private ZooKeeperResponse.OperationResult setAcl(TreeOperation.SetAcl setAcl, List<Identity> identities) {
         String path = validPath(setAcl.path());
-        var acl = resolve(setAcl.acl(), identities);
+        var acl = AclCheck.resolve(setAcl.acl(), identities, keys.budget());
         if (acl == null) {
             throw new RefusedException(ZooKeeperError.INVALID_ACL);
         }
@@ -195,15 +187,13 @@ final class TreeWriter {
     void deleteEphemerals(long session) {
         // This cannot be refused, so the work for a node must not grow with the ACLs of other nodes.
         var parents = new TreeMap<String, NodeRecord>();
-        quotas.addTogether(() -> {
-            for (String path : tree.ephemerals(session)) {
-                String parentPath = parent(path);
-                var parent = parents.computeIfAbsent(
-                        parentPath, each -> existing(each).withoutAclAndData());
-                var node = existing(path);
-                remove(path, node, tree.childCounts(path, node), parentPath, parent);
-            }
-        });
+        quotas.addTogether(() -> tree.ephemerals(session).forEach(path -> {
+            String parentPath = parent(path);
+            var parent =
+                    parents.computeIfAbsent(parentPath, each -> existing(each).withoutAclAndData());
+            var node = existing(path);
+            remove(path, node, tree.childCounts(path, node), parentPath, parent);
+        }));
     }
 
     /// Deletes container and TTL nodes that are due, and returns their paths.
@@ -211,15 +201,13 @@ final class TreeWriter {
         var deleted = new ArrayList<String>();
         int characters = 0;
         for (String path : tree.dueNodes(time.millis(), DUE_NODES_MAX)) {
-            if (characters >= DUE_CHARACTERS_MAX) {
+            if (characters >= DUE_CHARACTERS_MAX
+                    || characters > 0 && keys.budget().isSpent()) {
                 break;
             }
             delete(path);
             deleted.add(path);
             characters += path.length();
-            if (keys.budget().isSpent()) {
-                break;
-            }
         }
         return deleted;
     }
@@ -374,14 +362,8 @@ final class TreeWriter {
     }
 
     private void requirePermission(NodeRecord node, int permission, List<Identity> identities) {
-        keys.budget().step((long) ACL_MATCH_STEPS * node.acl().size() * identities.size());
+        keys.budget().step(AclCheck.steps(node.acl(), identities));
         require(AclCheck.isAllowed(node.acl(), permission, identities), ZooKeeperError.NO_AUTH);
-    }
-
-    private @Nullable List<AclEntry> resolve(List<AclEntry> acl, List<Identity> identities) {
-        long entries = Math.min(acl.size(), AclCheck.ENTRIES_MAX);
-        keys.budget().step(entries * (entries + identities.size()));
-        return AclCheck.resolve(acl, identities);
     }
 
     /// Skips -1, which clients could not expect: it matches every version.

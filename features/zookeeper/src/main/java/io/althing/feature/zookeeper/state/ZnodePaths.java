@@ -58,4 +58,11 @@ final class ZnodePaths {
     private static boolean isRefused(char next) {
         return next < 0x20 || next >= 0x7F && next < 0xA0 || next >= 0xD800 && next <= 0xF8FF || next >= 0xFFF0;
     }
+
+    /// Ten digits with leading zeros. After an overflow the first one is a minus sign.
+    static String sequenceNumber(int number) {
+        String digits = Long.toString(Math.abs((long) number));
+        String sign = number < 0 ? "-" : "";
+        return sign + "0".repeat(Math.max(0, 10 - sign.length() - digits.length())) + digits;
+    }
 }
