@@ -5,10 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import apache.rocketmq.v2.Code;
 import io.althing.node.Outcome;
 import io.althing.platform.grpc.GrpcErrors;
+import io.althing.store.command.CommandResult;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
 class StatusesTest {
+    @Test
+    void aCommandThatFailedAtApplyIsAnInternalErrorWithoutEffect() {
+        var status = Statuses.of(GrpcErrors.of(CommandResult.Failure.INTERNAL_ERROR));
+
+        assertThat(status.getCode()).isEqualTo(Code.INTERNAL_ERROR);
+        assertThat(status.getMessage()).contains("has changed nothing", "event=apply_failed");
+    }
+
     @Test
     void anOverloadedMemberHasTooManyRequests() {
         var failure =
