@@ -18,6 +18,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
 import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
@@ -96,6 +97,10 @@ final class GrpcPorts {
                 .bossEventLoopGroup(loops)
                 .workerEventLoopGroup(loops)
                 .withChildOption(ChannelOption.ALLOCATOR, CoalescingBufferAllocator.ALLOCATOR)
+                // Connections take turns after each read of at most 64 KiB. By default a connection has 16
+                // reads, and all others wait while a thousand of its requests are decoded.
+                .withChildOption(
+                        ChannelOption.RECVBUF_ALLOCATOR, new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(1))
                 .addTransportFilter(CoalescingBufferAllocator.transportFilter())
                 .addTransportFilter(UsageInterceptor.connections(userMeters))
                 .directExecutor()
