@@ -55,6 +55,7 @@ import io.althing.api.v1.ListCountersRequest;
 import io.althing.api.v1.ListDatacentersRequest;
 import io.althing.api.v1.ListGroupsRequest;
 import io.althing.api.v1.ListInstancesRequest;
+import io.althing.api.v1.ListLimitsRequest;
 import io.althing.api.v1.ListNamespacesRequest;
 import io.althing.api.v1.ListNodesRequest;
 import io.althing.api.v1.ListResourcesRequest;
@@ -102,6 +103,7 @@ import io.althing.api.v1.SaveTopicRequest;
 import io.althing.api.v1.SeekRequest;
 import io.althing.api.v1.ServicesGrpc;
 import io.althing.api.v1.SetInstanceStateRequest;
+import io.althing.api.v1.SetLimitsRequest;
 import io.althing.api.v1.SetZnode;
 import io.althing.api.v1.SettleRequest;
 import io.althing.api.v1.Settlement;
@@ -415,6 +417,8 @@ class RbacMatrixTest {
         rules.put("althing.v1.Audit/List", new Rule(Needs.ROOT, ListAuditRequest.getDefaultInstance()));
         rules.put("althing.v1.Audit/Export", new Rule(Needs.ROOT, ExportAuditRequest.getDefaultInstance()));
         rules.put("althing.v1.Members/MoveLeader", new Rule(Needs.ROOT, MoveLeaderRequest.getDefaultInstance()));
+        rules.put("althing.v1.Limits/Set", new Rule(Needs.ROOT, SetLimitsRequest.getDefaultInstance()));
+        rules.put("althing.v1.Limits/List", new Rule(Needs.ROOT, ListLimitsRequest.getDefaultInstance()));
         rules.put("althing.v1.Activity/Look", new Rule(Needs.ROOT, LookActivityRequest.getDefaultInstance()));
     }
 
