@@ -6,6 +6,7 @@ import io.grpc.Attributes;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.KnownLength;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -30,6 +31,20 @@ public final class CountedRequests implements ServerCallHandler<InputStream, Inp
     /// A request up to this length cannot reach the limit of elements, and its parser limits the depth.
     private static final int UNCOUNTED_BYTES_MAX = 4 << 10;
 
+    /// gRPC's own marshaller for streams wraps them in a buffer, through which coalesced responses cannot
+    /// be sent.
+    private static final MethodDescriptor.Marshaller<InputStream> UNCHANGED = new MethodDescriptor.Marshaller<>() {
+        @Override
+        public InputStream stream(InputStream message) {
+            return message;
+        }
+
+        @Override
+        public InputStream parse(InputStream message) {
+            return message;
+        }
+    };
+
     private final ServerCallHandler<InputStream, InputStream> next;
 
     /// Null for a method with a parser of its own, which then counts by itself.
@@ -43,7 +58,7 @@ public final class CountedRequests implements ServerCallHandler<InputStream, Inp
     /// Returns a service whose requests are counted. The server does this for all services of protocols.
     @SuppressWarnings("unchecked") // All methods of the service that gRPC returns have streams as messages.
     public static ServerServiceDefinition of(ServerServiceDefinition service) {
-        ServerServiceDefinition unparsed = ServerInterceptors.useInputStreamMessages(service);
+        ServerServiceDefinition unparsed = ServerInterceptors.useMarshalledMessages(service, UNCHANGED);
         var counted = ServerServiceDefinition.builder(unparsed.getServiceDescriptor());
         for (ServerMethodDefinition<?, ?> original : service.getMethods()) {
             var method = (ServerMethodDefinition<InputStream, InputStream>)
