@@ -40,9 +40,9 @@ public final class FirstLogConfigurator extends ContextAwareBase implements Conf
             "io.grpc.netty.NettyServerStream",
             Level.ERROR,
             // Logs a stack trace for each call that a client ends in the middle, or against the rules of HTTP/2.
-"io.grpc.netty.NettyServerHandler",
-Level.ERROR,
-// Warns if there is no network card; the random number that replaces its address is as good.
+            "io.grpc.netty.NettyServerHandler",
+            Level.ERROR,
+            // Warns if there is no network card; the random number that replaces its address is as good.
             "io.netty.util.internal.MacAddressUtil",
             Level.ERROR,
             // Reports for each connection over a Unix socket that it has no options of TCP.

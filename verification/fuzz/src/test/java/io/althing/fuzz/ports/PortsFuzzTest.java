@@ -93,13 +93,19 @@ class PortsFuzzTest {
         for (Port port : member.ports()) {
             SplittableRandom random = seeded.split();
             clients.add(() -> {
+                // They stay open for a while: a busy member drops the requests of a client that has left.
+                List<Socket> sockets = new ArrayList<>();
                 for (int i = 0; i < REQUESTS_FOR_A_PORT; i++) {
                     Requests.Request request = requests.forPort(random, port.name());
                     exchange(
+                            sockets,
                             port,
                             random.nextInt(4) == 0
                                     ? Mutations.of(random, request.build(random, UnaryOperator.identity()))
                                     : request.build(random, part -> Mutations.of(random, part)));
+                }
+                for (Socket socket : sockets) {
+                    socket.close();
                 }
                 return port;
             });
@@ -112,21 +118,21 @@ class PortsFuzzTest {
     }
 
     /// Only the connection must succeed: the member may close it at any time, or wait for more.
-    private static void exchange(Port port, byte[] request) throws IOException {
+    private static void exchange(List<Socket> sockets, Port port, byte[] request) throws IOException {
         if (port.isUdp()) {
             try (var socket = new DatagramSocket()) {
                 socket.send(new DatagramPacket(request, Math.min(request.length, 8_000), port.address()));
             }
             return;
         }
-        try (var socket = new Socket(port.address().getAddress(), port.address().getPort())) {
-            socket.setSoTimeout(RESPONSE_MILLIS);
-            try {
-                socket.getOutputStream().write(request, 0, Math.min(request.length, 1 << 20));
-                socket.getInputStream().readNBytes(1 << 20);
-            } catch (IOException _) {
-                // No more responses.
-            }
+        var socket = new Socket(port.address().getAddress(), port.address().getPort());
+        sockets.add(socket);
+        socket.setSoTimeout(RESPONSE_MILLIS);
+        try {
+            socket.getOutputStream().write(request, 0, Math.min(request.length, 1 << 20));
+            socket.getInputStream().readNBytes(1 << 20);
+        } catch (IOException _) {
+            // No more responses.
         }
     }
 

@@ -135,13 +135,14 @@ public final class GrpcServices {
         ResponseBudget.Reservation memory = budget.open(call);
         CompletableFuture<R> result;
         try {
-            Q request = Messages.read(payload, handler.type());
-            request.putAllHeader(payload.headers());
+
             var caller = authenticator.find(
                     handler.access(),
                     payload.headers().get(NacosAuthenticator.TOKEN),
                     connection.certificateUser(),
                     UsageInterceptor.currentMeter());
+            Q request = Messages.read(payload, handler.type());
+            request.putAllHeader(payload.headers());
             result = handler.respond().apply(new RequestHandler.Call<>(connection, caller, request));
         } catch (RuntimeException e) {
             result = CompletableFuture.failedFuture(e);

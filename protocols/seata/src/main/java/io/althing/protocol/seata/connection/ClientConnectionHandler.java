@@ -1,6 +1,7 @@
 package io.althing.protocol.seata.connection;
 
 import io.althing.feature.transactions.state.model.BranchCall;
+import io.althing.node.metrics.LogThrottle;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.protocol.seata.transaction.Client;
 import io.althing.protocol.seata.wire.Frame;
@@ -33,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 /// calls.
 public final class ClientConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     private static final System.Logger LOG = System.getLogger(ClientConnectionHandler.class.getName());
+
+    /// Clients need no login to cause these lines. Guarded by itself.
+    private static final LogThrottle LOG_THROTTLE = new LogThrottle();
 
     /// With more requests under way, nothing more is read from the client.
     private static final int REQUESTS_MAX = 1_000;
@@ -97,7 +101,7 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
             if (registration instanceof RegisterRMRequest request && request.getResourceIds() != null) {
                 addResources(List.of(request.getResourceIds().split(",", RESOURCES_MAX + 1)));
             }
-        } else {
+        } else if (isLogged("refused")) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "event=seata_client_refused address={0} application=\"{1}\" reason=\"{2}\"",
@@ -225,9 +229,15 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
         close(cause);
     }
 
+    private static boolean isLogged(String event) {
+        synchronized (LOG_THROTTLE) {
+            return LOG_THROTTLE.admit(event, System.nanoTime()) >= 0;
+        }
+    }
+
     private void close(Throwable reason) {
         var cause = reason.getCause() == null ? reason : reason.getCause();
-        if (channel.isActive()) {
+        if (channel.isActive() && isLogged("disconnected")) {
             LOG.log(
                     System.Logger.Level.INFO,
                     "event=seata_client_disconnected address={0} application=\"{1}\" reason=\"{2}\"",
