@@ -41,7 +41,8 @@ final class InstanceFormat {
         String of = check.instance().isEmpty() ? "node " + check.node() : check.instance();
         String output = check.output().strip();
         return EscapedText.cell(of) + ": " + EscapedText.cell(check.title()) + " is " + word(check.health())
-                + (output.isEmpty() ? "" : ": " + EscapedText.cell(output));
+                + (output.isEmpty() ? "" : ": " + EscapedText.cell(output))
+                + (check.notes().isEmpty() ? "" : " (" + EscapedText.cell(check.notes()) + ")");
     }
 
     static JsonObject json(ServiceInstance instance) {
@@ -80,7 +81,9 @@ final class InstanceFormat {
                 "health",
                 word(each.health()),
                 "output",
-                each.output())));
+                each.output(),
+                "notes",
+                each.notes())));
         return all;
     }
 }

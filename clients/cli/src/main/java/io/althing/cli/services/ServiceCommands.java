@@ -14,6 +14,7 @@ import io.althing.client.discovery.ServiceAdmin.ServiceReport;
 import io.althing.client.discovery.ServiceAdmin.ServiceSummary;
 import io.althing.client.discovery.ServiceInstance;
 import java.util.List;
+import java.util.Set;
 import picocli.CommandLine;
 
 /// Commands for the service registry.
@@ -107,8 +108,10 @@ public final class ServiceCommands {
                         + "; `services list` shows all that you may read");
             }
             if (commonOptions.isStructured()) {
+                Set<ServiceInstance> overdue = Set.copyOf(report.overdue());
                 for (ServiceInstance each : report.instances()) {
                     var json = InstanceFormat.json(each);
+                    json.addProperty("overdue", overdue.contains(each));
                     json.add("failing", InstanceFormat.json(report.failing(each)));
                     commonOptions.print(json);
                 }
@@ -120,6 +123,12 @@ public final class ServiceCommands {
             if (!datacenterOption.name().isEmpty()) {
                 commonOptions.printNote(
                         "this copy was confirmed " + DatacentersCommand.duration(report.age()) + " ago");
+            }
+            if (!report.overdue().isEmpty()) {
+                commonOptions.print("");
+                report.overdue()
+                        .forEach(each -> commonOptions.print(EscapedText.cell(each.id())
+                                + " is overdue: it has expired together with many others, so clients still call it"));
             }
             if (!report.failing().isEmpty()) {
                 commonOptions.print("");

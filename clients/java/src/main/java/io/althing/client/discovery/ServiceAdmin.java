@@ -39,10 +39,14 @@ public final class ServiceAdmin {
 
     /// The instances of a service, and why some are not healthy.
     ///
+    /// @param overdue those of the instances that have expired. The registry keeps them for a while, and
+    ///     clients call them, because too many have expired at once
     /// @param age of the copy that this is from; zero for this data centre
-    public record ServiceReport(List<ServiceInstance> instances, List<FailingCheck> failing, Duration age) {
+    public record ServiceReport(
+            List<ServiceInstance> instances, List<ServiceInstance> overdue, List<FailingCheck> failing, Duration age) {
         public ServiceReport {
             instances = List.copyOf(instances);
+            overdue = List.copyOf(overdue);
             failing = List.copyOf(failing);
         }
 
@@ -59,8 +63,9 @@ public final class ServiceAdmin {
     ///
     /// @param instance the id of its instance; empty for a check of the node
     /// @param output what the check reported
+    /// @param notes what its author wrote for those who see it fail; empty for none
     public record FailingCheck(
-            String node, String instance, String title, ServiceInstance.Health health, String output) {}
+            String node, String instance, String title, ServiceInstance.Health health, String output, String notes) {}
 
     /// A machine, container or external host that runs instances.
     ///
@@ -133,6 +138,10 @@ public final class ServiceAdmin {
                         answer.getInstancesList().stream()
                                 .map(each -> ServiceInstance.of(each, datacenter))
                                 .toList(),
+                        answer.getInstancesList().stream()
+                                .filter(each -> each.getOverdue())
+                                .map(each -> ServiceInstance.of(each, datacenter))
+                                .toList(),
                         answer.getFailingList().stream()
                                 .map(ServiceAdmin::failing)
                                 .toList(),
@@ -187,7 +196,8 @@ public final class ServiceAdmin {
                 wire.getInstance(),
                 wire.getTitle(),
                 ServiceInstance.health(wire.getHealth()),
-                wire.getOutput());
+                wire.getOutput(),
+                wire.getNotes());
     }
 
     /// Returns the registered nodes, as far as this client may read them.

@@ -174,6 +174,7 @@ final class InstanceMessages {
                 .setHealth(message(instance.health()))
                 .setLease(instance.lease())
                 .setAgeMillis(ageMillis.applyAsLong(createRevision))
+                .setOverdue(instance.isOverdue())
                 .build();
     }
 }

@@ -93,6 +93,7 @@ final class RegistryListing {
                 .setTitle(check.title())
                 .setHealth(InstanceMessages.message(check.health()))
                 .setOutput(check.output())
+                .setNotes(check.notes())
                 .build();
     }
 
