@@ -14,15 +14,12 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.UnaryOperator;
 
-/// Forwards calls in gRPC-Web, as `ctl` and other short-lived clients make them, to a member. It
-/// records the messages of one method and can change its responses. A repeated request gets the
-/// response to the first one, so a client sees no other difference than that change.
-final class ChangingProxy implements AutoCloseable {
+/// Forwards calls in gRPC-Web, as `ctl` and other short-lived clients make them, to a member. A
+/// repeated request gets the response to the first one, so a client sees no other difference than
+/// the change of the response.
+final class ChangingProxy extends MessageProxy {
     private static final String CONTENT_TYPE = "application/grpc-web+proto";
     private static final int PREFIX_BYTES = 5;
 
@@ -31,17 +28,12 @@ final class ChangingProxy implements AutoCloseable {
         System.setProperty("sun.net.httpserver.nodelay", "true");
     }
 
-    final List<Message> requests = new CopyOnWriteArrayList<>();
-    final List<Message> responses = new CopyOnWriteArrayList<>();
-
     private final URI member;
     private final MethodDescriptor<? extends Message, ? extends Message> method;
     private final HttpServer server;
 
     /// Only the server's single thread uses this map.
     private final Map<String, byte[]> known = new HashMap<>();
-
-    private volatile UnaryOperator<Message> change = UnaryOperator.identity();
 
     ChangingProxy(URI member, MethodDescriptor<? extends Message, ? extends Message> method) throws IOException {
         this.member = member;
@@ -51,12 +43,9 @@ final class ChangingProxy implements AutoCloseable {
         server.start();
     }
 
+    @Override
     String endpoint() {
         return "http://127.0.0.1:" + server.getAddress().getPort();
-    }
-
-    void changeResponses(UnaryOperator<Message> other) {
-        change = other;
     }
 
     private void respond(HttpExchange exchange) throws IOException {
@@ -93,9 +82,7 @@ final class ChangingProxy implements AutoCloseable {
     }
 
     private byte[] changed(byte[] frames) {
-        Message original = method.parseResponse(firstMessage(frames));
-        responses.add(original);
-        byte[] message = change.apply(original).toByteArray();
+        byte[] message = pass(method.parseResponse(firstMessage(frames))).toByteArray();
         int trailers = PREFIX_BYTES + firstLength(frames);
         return ByteBuffer.allocate(PREFIX_BYTES + message.length + frames.length - trailers)
                 .put((byte) 0)

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
 import io.althing.api.v1.ConfigsGrpc;
-import io.althing.api.v1.DatacentersGrpc;
 import io.althing.api.v1.LocksGrpc;
 import io.althing.api.v1.MessagingGrpc;
 import io.althing.api.v1.ServicesGrpc;
@@ -15,7 +14,6 @@ import io.althing.api.v1.SessionsGrpc;
 import io.althing.api.v1.TransactionsGrpc;
 import io.althing.api.v1.ZnodesGrpc;
 import io.althing.client.Althing;
-import io.althing.client.AlthingOptions;
 import io.althing.client.Waiting;
 import io.althing.client.admin.HeldResource;
 import io.althing.client.admin.OpenSession;
@@ -70,7 +68,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Sets every field of the features' records, and follows it from the SDK through a member back to
-/// the SDK and to `ctl`. [FieldTrace] explains how a new field is noticed.
+/// the SDK and to `ctl`. [FieldTrace] explains how a new field is noticed, and
+/// [FieldCoverageTest] notices new calls and fields that are only stored.
 @Timeout(120)
 class EveryFieldTest {
     private static final List<Object> DEFAULTS = Arrays.asList(
@@ -92,16 +91,8 @@ class EveryFieldTest {
 
     @BeforeAll
     static void startWithUsers() {
-        // Without authentication, the fields with users stay empty.
         cluster = TestCluster.start(1, "--bcrypt-cost=4", "--health-check-networks=127.0.0.1");
-        try (Althing anonymous = Althing.connect(endpoint())) {
-            anonymous.access().addRole("root").await();
-            for (String user : List.of("root", "ann")) {
-                anonymous.access().addUser(user, FieldTrace.PASSWORD).await();
-                anonymous.access().grantRole(user, "root").await();
-            }
-            anonymous.access().enable().await();
-        }
+        TracedCluster.enableAuthentication(cluster);
         root = connect("root");
     }
 
@@ -116,7 +107,7 @@ class EveryFieldTest {
     }
 
     private static Althing connect(String user) {
-        return Althing.connect(List.of(endpoint()), AlthingOptions.defaults().login(user, FieldTrace.PASSWORD));
+        return TracedCluster.connect(cluster, user);
     }
 
     private static FieldTrace trace(MethodDescriptor<? extends Message, ? extends Message> method) {
@@ -207,7 +198,7 @@ class EveryFieldTest {
         assertThat(taken.expiresAt()).isAfter(taken.storedAt());
     }
 
-    private static List<Object> fields(ReceivedMessage of) {
+    static List<Object> fields(ReceivedMessage of) {
         List<Object> all = new ArrayList<>(List.of(of.text(), of.id(), of.orderKey(), of.tag(), of.keys()));
         all.addAll(List.of(of.properties(), of.sentAt(), of.storedAt(), of.queue(), of.offset()));
         all.addAll(List.of(of.attempt(), of.expiresAt()));
@@ -320,6 +311,7 @@ class EveryFieldTest {
             var report = trace(ServicesGrpc.getListInstancesMethod())
                     .unset("only the copy of another data centre has it", "stale_millis")
                     .unset("the member measures it coarsely", "instances.age_millis")
+                    .unset("EveryForeignFieldTest sets them", "instances.overdue", "failing.notes")
                     .notInSdk(
                             "subscribers warm up by it, and it would make equal instances differ",
                             "instances.age_millis")
@@ -330,17 +322,6 @@ class EveryFieldTest {
                     .unset("only the copy of another data centre has it", "stale_millis")
                     .notInSdk("the list of data centres has it", "stale_millis")
                     .read(sdk -> sdk.serviceAdmin().services("").await(), "services list");
-            trace(ServicesGrpc.getListNodesMethod())
-                    .unset(
-                            "only nodes of agents and of Consul's API have them",
-                            "nodes.address",
-                            "nodes.labels",
-                            "nodes.health",
-                            "nodes.failing")
-                    .read(sdk -> sdk.serviceAdmin().nodes("").await(), "agents --all");
-            trace(DatacentersGrpc.getListMethod())
-                    .unset("DatacentersTest has the second cluster that it needs", "others")
-                    .read(sdk -> sdk.serviceAdmin().datacenters().await(), "datacenters");
 
             assertThat(report.instances())
                     .contains(new ServiceInstance(
@@ -521,9 +502,6 @@ class EveryFieldTest {
         var found = trace(ZnodesGrpc.getGetMethod())
                 .unset("ephemeral nodes are not imported", "stat.ephemeral_owner")
                 .read(sdk -> sdk.znodes().get("/app").await(), "zk get /app");
-        trace(ZnodesGrpc.getListSessionsMethod())
-                .unset("only clients of ZooKeeper's protocol open sessions", "sessions")
-                .read(sdk -> sdk.znodes().sessions().toList(), "zk sessions");
 
         assertThat(found).isEqualTo(node);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Message;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
+import io.althing.client.Waiting;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
 import java.net.URI;
@@ -100,6 +101,51 @@ final class FieldTrace {
         }
     }
 
+    /// Like [#write], for a client that keeps its connection, as one with a session does.
+    <T> T send(Function<Althing, T> call) throws IOException {
+        try (var proxy = new GrpcProxy(member, method);
+                Althing althing = connect(proxy, AlthingOptions.defaults())) {
+            T result = call.apply(althing);
+            awaitAllSet(proxy.requests, "the SDK");
+            return result;
+        }
+    }
+
+    /// Checks that the SDK and the member each set every field in at least one message, and that
+    /// every field of the first response with content reaches the result of `call`. Returns that
+    /// result. Streams that `call` leaves open continue until all fields are set.
+    <T> T receive(Function<Althing, T> call) throws IOException {
+        try (var proxy = new GrpcProxy(member, method)) {
+            T result;
+            try (Althing althing = connect(proxy, AlthingOptions.defaults())) {
+                result = call.apply(althing);
+                awaitAllSet(proxy.requests, "the SDK");
+                awaitAllSet(proxy.responses, "the member");
+            }
+            List<String> fields = paths(proxy.responses);
+            Message first = proxy.responses.stream().filter(each -> each.getSerializedSize() > 0).findFirst().orElseThrow();
+            // A proxy of its own keeps late messages of the real stream out of the comparison.
+            try (var replaying = new GrpcProxy(member, method)) {
+                replaying.replay(first);
+                List<String> lost = lost(replaying, fields, () -> {
+                    try (Althing althing = connect(replaying, AlthingOptions.defaults())) {
+                        return call.apply(althing);
+                    }
+                });
+                assertThat(differences(lost, notInSdk, fields)).as("fields of %s in the SDK", method.getFullMethodName()).isEmpty();
+            }
+            return result;
+        }
+    }
+
+    private void awaitAllSet(List<Message> messages, String sender) {
+        try {
+            Waiting.until(() -> unsetFields(messages).isEmpty());
+        } catch (AssertionError e) {
+            throw new AssertionError("fields of %s that %s does not set: %s".formatted(method.getFullMethodName(), sender, unsetFields(messages)), e);
+        }
+    }
+
     private List<String> unsetFields(List<Message> messages) {
         return without(paths(messages), path -> isNamed(path, unset) || isSet(messages, path));
     }
@@ -116,7 +162,7 @@ final class FieldTrace {
     }
 
     /// Returns the fields whose value makes no difference to a reader.
-    private static List<String> lost(ChangingProxy proxy, List<String> fields, Supplier<?> reader) {
+    private static List<String> lost(MessageProxy proxy, List<String> fields, Supplier<?> reader) {
         proxy.responses.clear();
         proxy.changeResponses(response -> response);
         Object original = reader.get();
@@ -153,11 +199,13 @@ final class FieldTrace {
     }
 
     private static <T> T run(ChangingProxy proxy, Function<Althing, T> call) {
-        var options =
-                AlthingOptions.defaults().login("root", PASSWORD).shortLived().lazily();
-        try (Althing althing = Althing.connect(List.of(proxy.endpoint()), options)) {
+        try (Althing althing = connect(proxy, AlthingOptions.defaults().shortLived())) {
             return call.apply(althing);
         }
+    }
+
+    private static Althing connect(MessageProxy proxy, AlthingOptions options) {
+        return Althing.connect(List.of(proxy.endpoint()), options.login("root", PASSWORD).lazily());
     }
 
     private static String run(ChangingProxy proxy, String command) {
