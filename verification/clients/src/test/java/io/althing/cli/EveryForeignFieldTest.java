@@ -60,7 +60,10 @@ class EveryForeignFieldTest {
                 "--zookeeper-listen-urls=tcp://127.0.0.1:0");
         registerAndStopRenewing();
         registerWithConsul();
-        for (String command : List.of("role add guests", "role grant-permission guests readwrite --prefix /", "auth allow-anonymous zookeeper guests")) {
+        for (String command : List.of(
+                "role add guests",
+                "role grant-permission guests readwrite --prefix /",
+                "auth allow-anonymous zookeeper guests")) {
             var ran = CliRunner.of(cluster).run(command.split(" "));
             assertThat(ran.code()).as(ran.err()).isZero();
         }
@@ -70,7 +73,8 @@ class EveryForeignFieldTest {
 
     /// Registers more instances than may expire at once.
     private static void registerAndStopRenewing() {
-        var channel = Grpc.newChannelBuilder(cluster.endpoint(0).getAuthority(), InsecureChannelCredentials.create()).build();
+        var channel = Grpc.newChannelBuilder(cluster.endpoint(0).getAuthority(), InsecureChannelCredentials.create())
+                .build();
         try (Althing owner = cluster.connect()) {
             var lease = owner.leases().grant(ofSeconds(3)).await().keepAlive();
             for (int i = 0; i < 12; i++) {
@@ -79,7 +83,10 @@ class EveryForeignFieldTest {
                         .setService("mail")
                         .setHost("10.0.0.5");
                 var _ = ServicesGrpc.newBlockingStub(channel)
-                        .register(RegisterInstanceRequest.newBuilder().setInstance(instance).setLease(lease.id()).build());
+                        .register(RegisterInstanceRequest.newBuilder()
+                                .setInstance(instance)
+                                .setLease(lease.id())
+                                .build());
             }
             lease.abandon();
         } finally {
@@ -115,12 +122,19 @@ class EveryForeignFieldTest {
     @Test
     void datacenters() throws IOException {
         try (Althing other = remote.connect()) {
-            other.serviceAdmin().register(InstanceOptions.of("orders", "10.0.0.2", 80).id("one")).await();
-            other.serviceAdmin().register(InstanceOptions.of("orders", "10.0.0.3", 80).id("two")).await();
+            other.serviceAdmin()
+                    .register(InstanceOptions.of("orders", "10.0.0.2", 80).id("one"))
+                    .await();
+            other.serviceAdmin()
+                    .register(InstanceOptions.of("orders", "10.0.0.3", 80).id("two"))
+                    .await();
         }
         Waiting.until(() -> {
             var others = root.serviceAdmin().datacenters().await().others();
-            return others.size() == 2 && others.getFirst().instances() == 2 && others.getFirst().age().isPositive() && !others.getLast().problem().isEmpty();
+            return others.size() == 2
+                    && others.getFirst().instances() == 2
+                    && others.getFirst().age().isPositive()
+                    && !others.getLast().problem().isEmpty();
         });
 
         var found = trace(DatacentersGrpc.getListMethod())
@@ -128,7 +142,9 @@ class EveryForeignFieldTest {
                 .read(sdk -> sdk.serviceAdmin().datacenters().await(), "datacenters");
 
         assertThat(found.others()).extracting(ServiceAdmin.Datacenter::name).containsExactly("dc2", "dc3");
-        assertThat(found.others().getFirst()).extracting("hasCopy", "services", "instances").containsExactly(true, 1, 2);
+        assertThat(found.others().getFirst())
+                .extracting("hasCopy", "services", "instances")
+                .containsExactly(true, 1, 2);
         assertThat(found.others().getLast().hasCopy()).isFalse();
     }
 
@@ -140,24 +156,34 @@ class EveryForeignFieldTest {
 
         assertThat(nodes).filteredOn("name", "web-1").singleElement().satisfies(node -> {
             assertThat(node).extracting("address", "labels").containsExactly("10.0.0.7", Map.of("rack", "r4"));
-            assertThat(node.failing()).singleElement().extracting("title", "output", "notes").containsExactly("Disk", "91 % full", "delete old logs");
+            assertThat(node.failing())
+                    .singleElement()
+                    .extracting("title", "output", "notes")
+                    .containsExactly("Disk", "91 % full", "delete old logs");
         });
         assertThat(ctl("services show mail")).contains("Disk is warning: 91 % full (delete old logs)");
     }
 
     @Test
     void overdueInstances() {
-        Waiting.until(() -> !root.serviceAdmin().report("mail").await().overdue().isEmpty());
+        Waiting.until(
+                () -> !root.serviceAdmin().report("mail").await().overdue().isEmpty());
 
         var report = root.serviceAdmin().report("mail").await();
 
-        assertThat(report.instances()).containsAll(report.overdue()).anyMatch(each -> each.id().equals("mail-web"));
+        assertThat(report.instances())
+                .containsAll(report.overdue())
+                .anyMatch(each -> each.id().equals("mail-web"));
         assertThat(report.overdue()).noneMatch(each -> each.id().equals("mail-web"));
         assertThat(ctl("services show mail")).contains(" is overdue").doesNotContain("mail-web is overdue");
     }
 
     private static String ctl(String command) {
-        return CliRunner.of(cluster).with("ALTHING_PASSWORD", FieldTrace.PASSWORD).as("root").run(command.split(" ")).out();
+        return CliRunner.of(cluster)
+                .with("ALTHING_PASSWORD", FieldTrace.PASSWORD)
+                .as("root")
+                .run(command.split(" "))
+                .out();
     }
 
     // Clients of ZooKeeper may be interrupted while they close; then the test fails.
@@ -170,8 +196,12 @@ class EveryForeignFieldTest {
             var sessions = trace(ZnodesGrpc.getListSessionsMethod())
                     .read(sdk -> sdk.znodes().sessions().toList(), "zk sessions");
 
-            assertThat(sessions).singleElement().extracting("id", "ephemerals").containsExactly(client.getSessionId(), List.of("/owned"));
-            assertThat(root.znodes().get("/owned").await().stat().ephemeralOwner()).isEqualTo(client.getSessionId());
+            assertThat(sessions)
+                    .singleElement()
+                    .extracting("id", "ephemerals")
+                    .containsExactly(client.getSessionId(), List.of("/owned"));
+            assertThat(root.znodes().get("/owned").await().stat().ephemeralOwner())
+                    .isEqualTo(client.getSessionId());
         }
     }
 }

@@ -82,7 +82,9 @@ class EveryStreamFieldTest {
     void configuration() throws IOException {
         var name = new ConfigName("acme", "shop", "test", "east", "limits");
         var file = new ConfigFile(ConfigFile.Format.JSON, "{\"port\": 1}", Map.of("team", "sales"));
-        long release = root.configAdmin().publish(List.of(new ConfigAdmin.Publication(name, file, 0)), "first").await();
+        long release = root.configAdmin()
+                .publish(List.of(new ConfigAdmin.Publication(name, file, 0)), "first")
+                .await();
         var options = ConfigOptions.defaults().client("shop-1").zone("south").labels("alpha");
 
         List<Object> found = trace(ConfigsGrpc.getWatchMethod())
@@ -102,10 +104,17 @@ class EveryStreamFieldTest {
 
     @Test
     void instances() throws IOException {
-        var options = InstanceOptions.of("orders", "10.0.0.2", 8080).tags(List.of("blue")).zone("north").weight(7);
-        root.serviceAdmin().register(options.id("starting").state(ServiceInstance.State.STARTING)).await();
+        var options = InstanceOptions.of("orders", "10.0.0.2", 8080)
+                .tags(List.of("blue"))
+                .zone("north")
+                .weight(7);
+        root.serviceAdmin()
+                .register(options.id("starting").state(ServiceInstance.State.STARTING))
+                .await();
         try (var registration = root.services().register(options.id("slow"))) {
-            registration.report(ServiceInstance.Health.WARNING, "the disk is slow").await();
+            registration
+                    .report(ServiceInstance.Health.WARNING, "the disk is slow")
+                    .await();
 
             List<ServiceInstance> found = trace(ServicesGrpc.getSubscribeMethod())
                     .unset("only a stream that continues another has them", "known_revision", "known_cluster")
@@ -116,16 +125,20 @@ class EveryStreamFieldTest {
                     .notInSdk("the next stream continues from it", "cluster")
                     .notInSdk("they count in times that grow by themselves", "stale_millis", "instances.age_millis")
                     .notInSdk("callers treat such instances like others", "instances.lease", "instances.overdue")
-                    .receive(sdk -> sdk.services().subscribe("orders").started().await().all());
+                    .receive(sdk ->
+                            sdk.services().subscribe("orders").started().await().all());
 
-            assertThat(found).hasSize(2).isEqualTo(root.serviceAdmin().report("orders").await().instances());
+            assertThat(found)
+                    .hasSize(2)
+                    .isEqualTo(root.serviceAdmin().report("orders").await().instances());
         }
     }
 
     @Test
     void deliveries() throws IOException {
         byte[] body = "body".getBytes(StandardCharsets.UTF_8);
-        var message = new NewMessage(body, "id", "order key", "tag", List.of("key"), Map.of("name", "value"), Instant.ofEpochMilli(1_234));
+        var message = new NewMessage(
+                body, "id", "order key", "tag", List.of("key"), Map.of("name", "value"), Instant.ofEpochMilli(1_234));
         root.messagingAdmin().create(TopicSettings.of("mails").queues(5)).await();
         // The offset of the first one is 0.
         root.topic("mails").publish(message).await();
@@ -134,14 +147,18 @@ class EveryStreamFieldTest {
 
         List<Object> found = trace(MessagingGrpc.getConsumeMethod())
                 .notInSdk("the SDK sends it with the acknowledgement", "messages.handle")
-                .receive(sdk -> first(next -> sdk.topic("mails").subscribe(options, each -> next.accept(EveryFieldTest.fields(each)))));
+                .receive(sdk -> first(next ->
+                        sdk.topic("mails").subscribe(options, each -> next.accept(EveryFieldTest.fields(each)))));
 
-        assertThat(found).startsWith("body", "id", "order key", "tag", message.keys(), message.properties(), message.sentAt());
+        assertThat(found)
+                .startsWith("body", "id", "order key", "tag", message.keys(), message.properties(), message.sentAt());
     }
 
     @Test
     void callsOfParticipants() throws IOException {
-        var pay = Branch.of("pay", new Target("worker:bank", "debit", ofSeconds(30))).undoneBy(Target.worker("bank", "refund")).input("17 EUR");
+        var pay = Branch.of("pay", new Target("worker:bank", "debit", ofSeconds(30)))
+                .undoneBy(Target.worker("bank", "refund"))
+                .input("17 EUR");
         var ship = Branch.of("ship", Target.worker("bank", "send"));
         root.transactions().start(Saga.of("saga").step(pay).step(ship)).await();
         try (var tcc = root.transactions().tcc("tcc")) {
@@ -167,7 +184,13 @@ class EveryStreamFieldTest {
 
         Optional<LockState.Holder> found = trace(LocksGrpc.getObserveMethod())
                 .unset("the SDK takes the default", "limit")
-                .unset("the election has one candidate, whose session has no label", "permits", "holders.shared", "holders.label", "waiting_total", "waiting")
+                .unset(
+                        "the election has one candidate, whose session has no label",
+                        "permits",
+                        "holders.shared",
+                        "holders.label",
+                        "waiting_total",
+                        "waiting")
                 .unset("the member measures it coarsely", "holders.since_millis")
                 .notInSdk("observers get only the leader", "permits", "holders_total", "waiting_total", "waiting")
                 .notInSdk("a leader is always alone", "holders.alone", "holders.shared")
@@ -183,13 +206,18 @@ class EveryStreamFieldTest {
 
         List<Object> changed = trace(CountersGrpc.getChangeMethod()).receive(sdk -> {
             var seats = sdk.numbers().number("seats");
-            return List.of(seats.compareAndSet(5, 7).await(), seats.set(11).await(), seats.add(2).await());
+            return List.of(
+                    seats.compareAndSet(5, 7).await(),
+                    seats.set(11).await(),
+                    seats.add(2).await());
         });
-        long number = trace(CountersGrpc.getGetMethod()).receive(sdk -> sdk.numbers().number("seats").get().await());
+        long number = trace(CountersGrpc.getGetMethod())
+                .receive(sdk -> sdk.numbers().number("seats").get().await());
         boolean isOpen = trace(CountersGrpc.getAwaitMethod())
                 .unset("a latch opens at 0", "at_most", "number")
                 .notInSdk("a latch is open or closed", "number")
-                .receive(sdk -> sdk.numbers().latch("ready").opened(ofSeconds(1)).await());
+                .receive(
+                        sdk -> sdk.numbers().latch("ready").opened(ofSeconds(1)).await());
 
         assertThat(changed).containsExactly(true, 7L, 13L);
         assertThat(number).isEqualTo(13);
@@ -199,8 +227,10 @@ class EveryStreamFieldTest {
     /// A changed number would belong to another client, so this test compares the responses itself.
     @Test
     void workerNumbers() throws IOException {
-        try (var _ = root.numbers().workerNumber("taken", 8).await(); var _ = root.numbers().workerNumber("reserved", 8).await()) {
-            long number = trace(WorkerNumbersGrpc.getTakeMethod()).send(sdk -> sdk.numbers().workerNumber("taken", 8).await().number());
+        try (var _ = root.numbers().workerNumber("taken", 8).await();
+                var _ = root.numbers().workerNumber("reserved", 8).await()) {
+            long number = trace(WorkerNumbersGrpc.getTakeMethod())
+                    .send(sdk -> sdk.numbers().workerNumber("taken", 8).await().number());
             long nowMillis = System.currentTimeMillis();
             long endMillis = trace(WorkerNumbersGrpc.getReserveMethod()).send(sdk -> {
                 try (var worker = sdk.numbers().workerNumber("reserved", 8).await()) {
@@ -221,7 +251,9 @@ class EveryStreamFieldTest {
         List<Boolean> granted = trace(RateLimitsGrpc.getTakeMethod()).send(sdk -> {
             try (var limiter = sdk.numbers().rateLimiter("mails", rate)) {
                 // The second call ends at once only if the SDK learns that the next permit takes longer.
-                return List.of(limiter.tryAcquire(4).await(), limiter.tryAcquire(1, ofHours(1)).await());
+                return List.of(
+                        limiter.tryAcquire(4).await(),
+                        limiter.tryAcquire(1, ofHours(1)).await());
             }
         });
 

@@ -30,7 +30,8 @@ class FieldCoverageTest {
     @Test
     void everyNativeCallIsTracedOrListedWithAReason() throws Exception {
         Set<String> traced = new TreeSet<>();
-        matches(Path.of("src/test/java/io/althing/cli"), "FieldTest.java", TRACE).forEach(each -> traced.add(each.group(1) + "." + each.group(2)));
+        matches(Path.of("src/test/java/io/althing/cli"), "FieldTest.java", TRACE)
+                .forEach(each -> traced.add(each.group(1) + "." + each.group(2)));
         List<String> named = new ArrayList<>(traced);
         for (String entry : entries("untraced-calls.txt")) {
             assertThat(entry).as("an entry with a reason").contains(" - ");
@@ -88,7 +89,9 @@ class FieldCoverageTest {
     private static List<String> schemas() throws IOException {
         List<String> lines = new ArrayList<>();
         try (Stream<Path> features = Files.list(Path.of("../../features"))) {
-            for (Path file : features.map(each -> each.resolve("schema.txt")).filter(Files::exists).toList()) {
+            for (Path file : features.map(each -> each.resolve("schema.txt"))
+                    .filter(Files::exists)
+                    .toList()) {
                 lines.addAll(Files.readAllLines(file));
             }
         }
@@ -98,8 +101,12 @@ class FieldCoverageTest {
     private static List<MethodDescriptor> calls() throws IOException, ReflectiveOperationException {
         List<MethodDescriptor> calls = new ArrayList<>();
         for (MatchResult name : matches(Path.of("../../api/src/main/proto/althing/v1"), ".proto", SERVICE)) {
-            var service = (ServiceDescriptor) Class.forName("io.althing.api.v1." + name.group(1) + "Grpc").getMethod("getServiceDescriptor").invoke(null);
-            calls.addAll(((ProtoServiceDescriptorSupplier) service.getSchemaDescriptor()).getServiceDescriptor().getMethods());
+            var service = (ServiceDescriptor) Class.forName("io.althing.api.v1." + name.group(1) + "Grpc")
+                    .getMethod("getServiceDescriptor")
+                    .invoke(null);
+            calls.addAll(((ProtoServiceDescriptorSupplier) service.getSchemaDescriptor())
+                    .getServiceDescriptor()
+                    .getMethods());
         }
         return calls;
     }
@@ -107,7 +114,8 @@ class FieldCoverageTest {
     private static List<MatchResult> matches(Path folder, String suffix, Pattern pattern) throws IOException {
         List<MatchResult> found = new ArrayList<>();
         try (Stream<Path> files = Files.list(folder)) {
-            for (Path file : files.filter(each -> each.toString().endsWith(suffix)).toList()) {
+            for (Path file :
+                    files.filter(each -> each.toString().endsWith(suffix)).toList()) {
                 pattern.matcher(Files.readString(file)).results().forEach(found::add);
             }
         }
@@ -116,6 +124,10 @@ class FieldCoverageTest {
 
     /// Returns the lines of a list without its comments. An indented line continues the one before.
     private static List<String> entries(String name) throws IOException {
-        return Files.readString(LISTS.resolve(name)).replaceAll("\\R +", " ").lines().filter(line -> !line.isBlank() && !line.startsWith("#")).toList();
+        return Files.readString(LISTS.resolve(name))
+                .replaceAll("\\R +", " ")
+                .lines()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .toList();
     }
 }

@@ -123,7 +123,10 @@ final class FieldTrace {
                 awaitAllSet(proxy.responses, "the member");
             }
             List<String> fields = paths(proxy.responses);
-            Message first = proxy.responses.stream().filter(each -> each.getSerializedSize() > 0).findFirst().orElseThrow();
+            Message first = proxy.responses.stream()
+                    .filter(each -> each.getSerializedSize() > 0)
+                    .findFirst()
+                    .orElseThrow();
             // A proxy of its own keeps late messages of the real stream out of the comparison.
             try (var replaying = new GrpcProxy(member, method)) {
                 replaying.replay(first);
@@ -132,7 +135,9 @@ final class FieldTrace {
                         return call.apply(althing);
                     }
                 });
-                assertThat(differences(lost, notInSdk, fields)).as("fields of %s in the SDK", method.getFullMethodName()).isEmpty();
+                assertThat(differences(lost, notInSdk, fields))
+                        .as("fields of %s in the SDK", method.getFullMethodName())
+                        .isEmpty();
             }
             return result;
         }
@@ -142,7 +147,10 @@ final class FieldTrace {
         try {
             Waiting.until(() -> unsetFields(messages).isEmpty());
         } catch (AssertionError e) {
-            throw new AssertionError("fields of %s that %s does not set: %s".formatted(method.getFullMethodName(), sender, unsetFields(messages)), e);
+            throw new AssertionError(
+                    "fields of %s that %s does not set: %s"
+                            .formatted(method.getFullMethodName(), sender, unsetFields(messages)),
+                    e);
         }
     }
 
@@ -205,7 +213,8 @@ final class FieldTrace {
     }
 
     private static Althing connect(MessageProxy proxy, AlthingOptions options) {
-        return Althing.connect(List.of(proxy.endpoint()), options.login("root", PASSWORD).lazily());
+        return Althing.connect(
+                List.of(proxy.endpoint()), options.login("root", PASSWORD).lazily());
     }
 
     private static String run(ChangingProxy proxy, String command) {

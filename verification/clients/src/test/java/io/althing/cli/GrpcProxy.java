@@ -34,7 +34,8 @@ final class GrpcProxy extends MessageProxy {
 
     GrpcProxy(URI member, MethodDescriptor<? extends Message, ? extends Message> method) throws IOException {
         this.method = method;
-        this.member = Grpc.newChannelBuilder(member.getAuthority(), InsecureChannelCredentials.create()).build();
+        this.member = Grpc.newChannelBuilder(member.getAuthority(), InsecureChannelCredentials.create())
+                .build();
         server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                 .fallbackHandlerRegistry(new HandlerRegistry() {
                     @Override
@@ -81,7 +82,8 @@ final class GrpcProxy extends MessageProxy {
                     @Override
                     public void onMessage(Empty response) {
                         if (isTraced) {
-                            responses.add(method.parseResponse(response.toByteString().newInput()));
+                            responses.add(
+                                    method.parseResponse(response.toByteString().newInput()));
                         }
                         call.sendMessage(response);
                     }

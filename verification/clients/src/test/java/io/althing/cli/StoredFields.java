@@ -42,7 +42,8 @@ final class StoredFields {
                 parts.computeIfAbsent(member.group(1), _ -> new ArrayList<>()).addAll(words(member.group(3)));
                 // The other members are alternatives and constants.
                 if (Character.isLowerCase(member.group(2).charAt(0))) {
-                    fields.computeIfAbsent(member.group(1), _ -> new TreeSet<>()).add(member.group(2));
+                    fields.computeIfAbsent(member.group(1), _ -> new TreeSet<>())
+                            .add(member.group(2));
                 }
             }
         }

@@ -23,6 +23,8 @@ final class TracedCluster {
     }
 
     static Althing connect(TestCluster cluster, String user) {
-        return Althing.connect(List.of(cluster.endpoint(0).toString()), AlthingOptions.defaults().login(user, FieldTrace.PASSWORD));
+        return Althing.connect(
+                List.of(cluster.endpoint(0).toString()),
+                AlthingOptions.defaults().login(user, FieldTrace.PASSWORD));
     }
 }
