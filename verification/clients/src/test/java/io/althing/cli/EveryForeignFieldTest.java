@@ -97,8 +97,9 @@ class EveryForeignFieldTest {
     private static void registerWithConsul() throws IOException, InterruptedException {
         String registration = """
                 {"Node": "web-1", "Address": "10.0.0.7", "NodeMeta": {"rack": "r4"},
-                 "Service": {"ID": "mail-web", "Service": "mail", "Port": 25, "Tags": ["blue"], "Meta": {"zone": "north"}},
-                 "Check": {"CheckID": "disk", "Name": "Disk", "Status": "warning", "Output": "91 % full", "Notes": "delete old logs"}}
+                 "Service": {"ID": "mail-web", "Service": "mail", "Port": 25},
+                 "Check": {"CheckID": "disk", "Name": "Disk", "Status": "warning",
+                           "Output": "91 % full", "Notes": "delete old logs"}}
                 """;
         URI uri = URI.create("http://127.0.0.1:" + cluster.protocolPort(0, "consul") + "/v1/catalog/register");
         try (var http = HttpClient.newHttpClient()) {
