@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
 import io.althing.api.v1.ConfigsGrpc;
+import io.althing.api.v1.LimitsGrpc;
 import io.althing.api.v1.LocksGrpc;
 import io.althing.api.v1.MessagingGrpc;
 import io.althing.api.v1.ServicesGrpc;
@@ -30,6 +31,8 @@ import io.althing.client.discovery.InstanceOptions;
 import io.althing.client.discovery.ServiceAdmin;
 import io.althing.client.discovery.ServiceInstance;
 import io.althing.client.kv.Bytes;
+import io.althing.client.limits.LimitKind;
+import io.althing.client.limits.Limits;
 import io.althing.client.messaging.ConsumerOptions;
 import io.althing.client.messaging.GroupSettings;
 import io.althing.client.messaging.MessagingAdmin;
@@ -473,6 +476,27 @@ class EveryFieldTest {
                         Call.Tried.UNKNOWN,
                         SHIP.input(),
                         new TreeMap<>(Map.of("pay", Bytes.of("receipt")))));
+    }
+
+    @Test
+    void limitsOfUsersAndRoles() throws IOException {
+        Map<LimitKind, Long> ofRole = Map.of(LimitKind.WATCHES, 5L);
+        Map<LimitKind, Long> ofUser = Map.of(LimitKind.CONNECTIONS, 7L);
+        root.access().addRole("apps").await();
+        root.access().addUser("bob", FieldTrace.PASSWORD).await();
+        root.access().grantRole("bob", "apps").await();
+        trace(LimitsGrpc.getSetMethod())
+                .write(sdk -> List.of(
+                        sdk.limits().setForRole("apps", ofRole).await(),
+                        sdk.limits().setForUser("bob", ofUser).await()));
+
+        var listed = trace(LimitsGrpc.getListMethod())
+                .unset("only users have it", "roles.in_force")
+                .notInSdk("only users have it", "roles.in_force")
+                .read(sdk -> sdk.limits().list().await(), "limit show");
+
+        assertThat(listed).extracting(Limits.Entry::own).containsExactly(ofRole, ofUser);
+        assertThat(listed.getLast().inForce()).containsAllEntriesOf(ofRole).containsAllEntriesOf(ofUser);
     }
 
     @Test
