@@ -25,7 +25,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
-/// A member with all protocols in a process of its own, which ends if its small heap does not suffice.
+/// A member with all protocols in a process of its own, which
+/// ends if its small heap does not suffice.
 final class FuzzedMember implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final String LOGIN = "{\"name\":\"root\",\"password\":\"secret\"}";

@@ -26,8 +26,10 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Sends damaged requests to every port of a running member, beside clients that do not read or do not
-/// finish. The member must log no exception, stay within its memory, and serve a well-behaved client.
+/// Sends damaged requests to every port of a running member,
+/// beside clients that do not read or do not
+/// finish. The member must log no exception, stay within its
+/// memory, and serve a well-behaved client.
 class PortsFuzzTest {
     /// What valid requests store would fill the small heap in the end.
     private static final int SEEDS_FOR_A_MEMBER = 40;
@@ -163,7 +165,8 @@ class PortsFuzzTest {
         }
     }
 
-    /// Each of these requests has 4 KB, and 100 KB when it is parsed. Others get no window for their responses.
+    /// Each of these requests has 4 KB, and 100 KB when it is parsed.
+    /// Others get no window for their responses.
     private void neverEndCalls() throws IOException, InterruptedException {
         member.call("/v3/kv/put", "{\"key\":\"Ymln\",\"value\":\"" + "A".repeat(400_000) + "\"}");
         var unfinished = new ByteArrayOutputStream();
@@ -195,7 +198,8 @@ class PortsFuzzTest {
         }
     }
 
-    /// Opens a connection that stays open and is never read from. Returns whether all bytes were taken.
+    /// Opens a connection that stays open and is never read from.
+    /// Returns whether all bytes were taken.
     private boolean connect(Port port, byte[] bytes) throws IOException {
         SocketChannel channel = SocketChannel.open(port.address());
         hostile.add(channel);

@@ -17,7 +17,8 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 
-/// Valid requests for each port. A port that has none here gets those of all others, and the methods of gRPC
+/// Valid requests for each port. A port that has none here gets
+/// those of all others, and the methods of gRPC
 /// are those that the member reports.
 final class Requests {
     private static final Pattern METHOD = Pattern.compile("grpc_method=\"(\\w+)\",grpc_service=\"([\\w.]+)\"");
