@@ -92,7 +92,7 @@ final class Mutations {
     static byte[] protobuf(RandomGenerator random, int depth) {
         byte[] message = {};
         for (int number = 1; number <= 8; number++) {
-            byte[] field = switch (random.nextInt(number <= 2 ? 4 : 8)) {
+            byte[] field = switch (random.nextInt(number <= 2 ? 6 : 16)) {
                 case 0 -> Wire.field(number, random.nextInt(4) == 0 ? any(random, TOKENS) : "a");
                 case 1 -> Wire.field(number, depth == 0 ? Wire.bytes("a") : protobuf(random, depth - 1));
                 case 2 -> Wire.bytes((byte) (number << 3), Wire.varint(any(random, LENGTHS)));

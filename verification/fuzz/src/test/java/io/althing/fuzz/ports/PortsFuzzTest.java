@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.fuzz.Campaign;
 import io.althing.fuzz.ports.FuzzedMember.Port;
 import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
@@ -38,7 +40,7 @@ class PortsFuzzTest {
     private static final int RESPONSE_MILLIS = 25;
     private static final String HELD = "althing_budget_held_bytes{budget=\"%s\"}";
 
-    private final List<SocketChannel> hostile = new ArrayList<>();
+    private final List<Closeable> hostile = Collections.synchronizedList(new ArrayList<>());
     private FuzzedMember member;
     private Requests requests;
 
@@ -95,20 +97,15 @@ class PortsFuzzTest {
         for (Port port : member.ports()) {
             SplittableRandom random = seeded.split();
             clients.add(() -> {
-                // They stay open for a while: a busy member drops the requests of a client that has left.
-                List<Socket> sockets = new ArrayList<>();
                 for (int i = 0; i < REQUESTS_FOR_A_PORT; i++) {
                     Requests.Request request = requests.forPort(random, port.name());
                     exchange(
-                            sockets,
                             port,
                             random.nextInt(4) == 0
                                     ? Mutations.of(random, request.build(random, UnaryOperator.identity()))
                                     : request.build(random, part -> Mutations.of(random, part)));
                 }
-                for (Socket socket : sockets) {
-                    socket.close();
-                }
+
                 return port;
             });
         }
@@ -120,7 +117,7 @@ class PortsFuzzTest {
     }
 
     /// Only the connection must succeed: the member may close it at any time, or wait for more.
-    private static void exchange(List<Socket> sockets, Port port, byte[] request) throws IOException {
+    private void exchange(Port port, byte[] request) throws IOException {
         if (port.isUdp()) {
             try (var socket = new DatagramSocket()) {
                 socket.send(new DatagramPacket(request, Math.min(request.length, 8_000), port.address()));
@@ -128,7 +125,8 @@ class PortsFuzzTest {
             return;
         }
         var socket = new Socket(port.address().getAddress(), port.address().getPort());
-        sockets.add(socket);
+        // It stays open: a busy member drops the request of a client that has left.
+        hostile.add(socket);
         socket.setSoTimeout(RESPONSE_MILLIS);
         try {
             socket.getOutputStream().write(request, 0, Math.min(request.length, 1 << 20));
@@ -219,7 +217,7 @@ class PortsFuzzTest {
     }
 
     private void disconnect() throws IOException {
-        for (SocketChannel channel : hostile) {
+        for (Closeable channel : hostile) {
             channel.close();
         }
         hostile.clear();
