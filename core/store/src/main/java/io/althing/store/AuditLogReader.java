@@ -3,6 +3,7 @@ package io.althing.store;
 import io.althing.store.cluster.AuditRecord;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.data.Limit;
 import io.althing.store.encoding.MetaRows;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
@@ -10,6 +11,7 @@ import io.althing.store.engine.Engine;
 /// Reads the audit log: changes of the cluster itself, with user and time. Safe from any thread.
 public final class AuditLogReader {
     /// So many records are kept; the oldest is deleted first.
+    @Limit(of = "records in the audit log", beyond = "the oldest one is deleted")
     public static final int RECORDS_MAX = 10_000;
 
     /// A caller needs permission to read these keys. No key in this range need exist.

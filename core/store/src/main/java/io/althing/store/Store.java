@@ -382,12 +382,8 @@ public final class Store implements StoreView, AutoCloseable {
 
     /// @param owner the user who granted it; empty if that is not known
     public record Lease(long id, Duration ttl, String owner) {
-        public Lease(long id, Duration ttl) {
-            this(id, ttl, "");
-        }
-
         public static Lease ofSeconds(long id, long ttlSeconds) {
-            return new Lease(id, Duration.ofSeconds(ttlSeconds));
+            return new Lease(id, Duration.ofSeconds(ttlSeconds), "");
         }
 
         /// Rounded up, as clients of etcd's API see it.

@@ -147,7 +147,7 @@ class ModuleKeyspaceTest {
         apply(ON_DISK.request("attach a 1 5; put b 2"));
         apply(RESIDENT.request("attach c 3 5"));
         restart();
-        assertThat(store.lease(5)).isEqualTo(new Store.Lease(5, Duration.ofMillis(1_500)));
+        assertThat(store.lease(5)).isEqualTo(new Store.Lease(5, Duration.ofMillis(1_500), ""));
         assertThat(store.keys(ON_DISK.number()).leaseKeys(5)).containsExactly(Bytes.utf8("a"));
         long before = store.revision();
 
@@ -184,7 +184,7 @@ class ModuleKeyspaceTest {
     void aModuleEndsALeaseThatOthersUse() {
         apply(RESIDENT.request("timer mine 2500"));
         long timer = store.takeModuleLeases().getFirst();
-        assertThat(store.lease(timer)).isEqualTo(new Store.Lease(timer, Duration.ofMillis(2_500)));
+        assertThat(store.lease(timer)).isEqualTo(new Store.Lease(timer, Duration.ofMillis(2_500), ""));
         apply(ON_DISK.request("attach a 1 " + timer));
 
         apply(RESIDENT.request("end " + timer));

@@ -1,8 +1,8 @@
 package io.althing.platform.endpoint;
 
 import io.althing.platform.permission.RouteAccess;
-/// The requests that a route of an [HttpRouter] serves. Each protocol adds its kind of handler.
 
+/// The requests that a route of an [HttpRouter] serves. Each protocol adds its kind of handler.
 public interface RoutePattern {
     /// Stands for all methods.
     String ANY_METHOD = "*";

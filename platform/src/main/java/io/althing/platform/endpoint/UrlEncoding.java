@@ -1,5 +1,6 @@
 package io.althing.platform.endpoint;
 
+import io.althing.store.data.Limit;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -16,6 +17,7 @@ import java.util.Map;
 /// replaces what is not UTF-8, reads bytes that are not escaped as Latin-1, and drops parameters
 /// beyond its limit.
 public final class UrlEncoding {
+    @Limit(of = "parameters in a URL")
     private static final int PARAMETERS_MAX = 1_024;
 
     private UrlEncoding() {}

@@ -5,6 +5,7 @@ import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import io.althing.platform.expansion.Expansion;
+import io.althing.store.data.Limit;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.StringReader;
@@ -15,6 +16,7 @@ import java.util.Set;
 /// names in an object, as parsers differ in which value they take, and nesting that is deeper than
 /// any message needs.
 final class StrictJson {
+    @Limit(of = "nesting of a JSON request")
     private static final int DEPTH_MAX = 64;
 
     private StrictJson() {}

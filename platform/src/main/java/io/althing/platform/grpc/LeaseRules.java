@@ -2,10 +2,12 @@ package io.althing.platform.grpc;
 
 import io.althing.node.Member;
 import io.althing.store.command.Command;
+import io.althing.store.data.Limit;
 import io.grpc.StatusRuntimeException;
 
 /// Rules for the leases of all protocols: their TTL and their number.
 public final class LeaseRules {
+    @Limit(of = "time to live of a lease", unit = Limit.Unit.SECONDS)
     private static final long TTL_SECONDS_MAX = 9_000_000_000L;
 
     /// All members keep all leases in memory, and the leader their timers: a third of the heap.

@@ -4,6 +4,7 @@ import io.althing.node.transport.NettyChannels;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.usage.ClientMeter;
 import io.althing.server.tls.ClientTls;
+import io.althing.store.data.Limit;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Begins a connection of a protocol: installs the protocol's handlers once the client can be talked
 /// to, and closes the connection if the client then sends nothing.
 final class ConnectionStart extends ChannelInboundHandlerAdapter {
+    @Limit(of = "time until the first byte of a connection", unit = Limit.Unit.SECONDS, beyond = "it is closed")
     static final long SILENCE_SECONDS_MAX = 10;
 
     private final Function<ClientConnection, List<ChannelHandler>> handlers;

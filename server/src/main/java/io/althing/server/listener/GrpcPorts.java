@@ -11,6 +11,7 @@ import io.althing.server.limit.InboundBudget;
 import io.althing.server.telemetry.GrpcMetrics;
 import io.althing.server.telemetry.Tracing;
 import io.althing.server.tls.ClientTls;
+import io.althing.store.data.Limit;
 import io.grpc.Codec;
 import io.grpc.DecompressorRegistry;
 import io.grpc.Server;
@@ -34,7 +35,9 @@ final class GrpcPorts {
     /// etcd accepts messages of the longest request plus this.
     private static final int MESSAGE_OVERHEAD_BYTES = 512 << 10;
 
+    @Limit(of = "headers of a gRPC call", unit = Limit.Unit.BYTES)
     private static final int METADATA_BYTES_MAX = 8 << 10;
+
     private static final int FLOW_WINDOW_BYTES = 1 << 20;
 
     /// A connection that resets more calls than this within [#RESETS_SECONDS] is closed: opening a

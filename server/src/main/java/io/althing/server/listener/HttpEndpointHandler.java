@@ -4,6 +4,7 @@ import io.althing.platform.endpoint.BrowserRules;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpEndpoint;
 import io.althing.platform.endpoint.HttpExchange;
+import io.althing.store.data.Limit;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -17,9 +18,12 @@ import org.jspecify.annotations.Nullable;
 /// Serves one HTTP/1.1 connection on a port that a protocol has for itself.
 final class HttpEndpointHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     /// Clients of some protocols send long names and filters in the URL.
+    @Limit(of = "URL", unit = Limit.Unit.BYTES)
     private static final int URL_BYTES_MAX = 32 << 10;
 
+    @Limit(of = "headers of an HTTP request", unit = Limit.Unit.BYTES)
     private static final int HEADER_BYTES_MAX = 16 << 10;
+
     private static final int CHUNK_BYTES_MAX = 8 << 10;
 
     private final Consumer<HttpExchange> handler;

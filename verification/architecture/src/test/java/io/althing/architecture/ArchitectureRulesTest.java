@@ -434,6 +434,17 @@ class ArchitectureRulesTest {
                 .because("such names say nothing about the purpose of a class"));
     }
 
+    /// The SDK has its own classes for the server's records, under the same names.
+    @Test
+    void noTwoClassesOutsideTheSdkHaveOneName() {
+        assertThat(CLASSES.stream()
+                        .filter(type ->
+                                type.isTopLevelClass() && !type.getName().matches("io.althing.(client|api)\\..*"))
+                        .map(type -> type.getSimpleName())
+                        .filter(name -> !Set.of("package-info", "Main").contains(name)))
+                .doesNotHaveDuplicates();
+    }
+
     @Test
     void theServerCompilesOnlyItsOwnExpressionsWithTheEngineOfTheJdk() {
         check(noClasses()

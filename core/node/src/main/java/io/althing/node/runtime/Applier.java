@@ -212,7 +212,7 @@ final class Applier {
         switch (command) {
             case Command.GrantLease grant ->
                 notifications.add(
-                        () -> listener.leaseGranted(new Store.Lease(grant.id(), grant.ttl()), logEntry.index()));
+                        () -> listener.leaseGranted(new Store.Lease(grant.id(), grant.ttl(), ""), logEntry.index()));
             case Command.RevokeLease revoke -> notifications.add(() -> notifyIfRevoked(revoke.id()));
             case Command.ExpireLeases expire ->
                 notifications.add(() -> expire.ids().forEach(this::notifyIfRevoked));

@@ -38,7 +38,7 @@ class LeaseTimersTest {
     @Test
     void aLeaseMayLastForMilliseconds() {
         clock.promote(2, -SECOND);
-        clock.granted(new Lease(1, Duration.ofMillis(1_500)), 0);
+        clock.granted(new Lease(1, Duration.ofMillis(1_500), ""), 0);
         assertThat(clock.takeExpired(1_500 * 1_000_000L - 1)).isNull();
         assertThat(clock.renew(1, SECOND)).as("seconds, rounded up").isEqualTo(2);
         assertThat(clock.takeExpired(2_500 * 1_000_000L)).containsExactly(1L);

@@ -10,6 +10,7 @@ import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.usage.ClientMeter;
 import io.althing.protocol.dns.answer.DnsResponder;
 import io.althing.protocol.dns.answer.SourceLimits;
+import io.althing.store.data.Limit;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.codec.LengthFieldPrepender;
 import io.netty.handler.timeout.ReadTimeoutHandler;
@@ -22,9 +23,13 @@ import java.util.concurrent.TimeUnit;
 /// Responds to DNS queries on a thread of its own: anyone can send them, and a flood must not delay
 /// the clients of other protocols.
 final class DnsProtocol implements Protocol {
+    @Limit(of = "queries that wait at one member", beyond = "further queries fail")
     private static final int WAITING_QUERIES_MAX = 1024;
+
     private static final int MESSAGE_BYTES_MAX = 65_535;
     private static final int LENGTH_BYTES = 2;
+
+    @Limit(of = "idle TCP connection", unit = Limit.Unit.SECONDS, beyond = "it is closed")
     private static final int IDLE_SECONDS_MAX = 30;
 
     /// Less than the 5 s after which resolvers give up.

@@ -6,6 +6,7 @@ import io.althing.node.Outcome;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.protocol.etcd.message.EtcdErrors;
 import io.althing.store.StoreSnapshot;
+import io.althing.store.data.Limit;
 import io.althing.store.engine.EngineClosedException;
 import io.etcd.jetcd.api.SnapshotResponse;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -31,6 +32,7 @@ final class SnapshotService implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SnapshotService.class.getName());
 
     /// Snapshots in progress. Each takes as much disk space as the data.
+    @Limit(of = "snapshots that one member sends at the same time", beyond = "refused for now")
     private static final int OPEN_MAX = 4;
 
     private final Member member;

@@ -9,6 +9,7 @@ import io.althing.protocol.etcd.message.NewerFields;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.data.KeyRange;
+import io.althing.store.data.Limit;
 import io.althing.store.watch.StoreWatcher;
 import io.althing.store.watch.StoreWatcher.PollResult;
 import io.etcd.jetcd.api.WatchCancelRequest;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// Watchers are polled only while the call can take responses, so those of a slow client fall
 /// behind and catch up later. They are polled in rotation, so that a busy one cannot starve others.
 final class StreamWatchers implements AutoCloseable {
+    @Limit(of = "watchers of one stream")
     private static final int WATCHERS_MAX = 100_000;
 
     /// Limit for all streams together. Their watchers use a third of the heap at most.

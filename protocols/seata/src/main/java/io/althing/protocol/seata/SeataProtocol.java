@@ -14,6 +14,7 @@ import io.althing.protocol.seata.connection.SeataEnvironment;
 import io.althing.protocol.seata.transaction.BranchTarget;
 import io.althing.protocol.seata.wire.PartialFrames;
 import io.althing.protocol.seata.wire.SeataFrameDecoder;
+import io.althing.store.data.Limit;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
@@ -24,6 +25,7 @@ import java.util.Map;
 /// Serves Seata's clients.
 final class SeataProtocol implements Protocol {
     /// Clients send a heartbeat after 5 s without a request.
+    @Limit(of = "idle connection", unit = Limit.Unit.SECONDS, beyond = "it is closed")
     private static final int IDLE_SECONDS_MAX = 60;
 
     private final SeataEnvironment environment;

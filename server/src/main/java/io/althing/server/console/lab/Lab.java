@@ -1,5 +1,6 @@
 package io.althing.server.console.lab;
 
+import io.althing.store.data.Limit;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.FullHttpRequest;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The simulated clusters of the console's pages at this member, one per connection.
 public final class Lab {
+    @Limit(of = "simulated clusters of the console's Lab", beyond = "refused for now")
     static final int CLUSTERS_MAX = 16;
 
     /// A script with the maximum number of moves, and a token, need half of it.

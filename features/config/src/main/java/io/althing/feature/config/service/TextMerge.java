@@ -5,6 +5,7 @@ import com.github.difflib.algorithm.myers.MyersDiffWithLinearSpace;
 import com.github.difflib.patch.AbstractDelta;
 import io.althing.feature.config.state.PropertiesText;
 import io.althing.feature.config.state.model.FileFormat;
+import io.althing.store.data.Limit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -23,6 +24,7 @@ public record TextMerge(String text, int conflicts) {
 
     /// Texts that differ in more lines are taken as different in all of them: the time to compare
     /// grows with the square.
+    @Limit(of = "changed lines of drafts that are merged", beyond = "the drafts are in conflict")
     private static final int LINES_MAX = 8_000;
 
     /// Lines of the original that a change replaces; none for an insertion before `from`.

@@ -11,11 +11,13 @@ import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.ReleaseKind;
 import io.althing.feature.config.state.model.ReportStatus;
+import io.althing.store.data.Limit;
 import io.althing.store.module.Workspace;
 import java.util.List;
 
 /// Starts and ends canaries, by request or by what clients report.
 final class CanaryWriter {
+    @Limit(of = "canaries of a namespace")
     static final int CANARIES_MAX = 20;
 
     private final Workspace keys;

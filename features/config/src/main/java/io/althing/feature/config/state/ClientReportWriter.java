@@ -9,12 +9,14 @@ import io.althing.feature.config.state.model.ClientReport;
 import io.althing.platform.state.Empty;
 import io.althing.platform.state.Row;
 import io.althing.platform.state.Slice;
+import io.althing.store.data.Limit;
 import io.althing.store.module.Workspace;
 import java.util.Comparator;
 
 /// Stores what clients report. A client that may read a namespace can report under any number of
 /// names, so new reports replace the oldest ones.
 final class ClientReportWriter {
+    @Limit(of = "clients whose reports a namespace keeps", beyond = "older reports are replaced")
     static final int CLIENTS_MAX = 10_000;
 
     /// So that the clients at one address cannot replace the reports of all others.

@@ -27,6 +27,7 @@ import io.althing.platform.state.Page;
 import io.althing.platform.state.Row;
 import io.althing.platform.state.Timer;
 import io.althing.store.data.KeyRange;
+import io.althing.store.data.Limit;
 import io.althing.store.module.KeyspaceView;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -43,6 +44,7 @@ public final class ConfigReader {
 
     /// How far a namespace inherits. Namespaces beyond, and those that inherit from themselves, are
     /// ignored.
+    @Limit(of = "levels of inheritance", beyond = "further parents are not read")
     private static final int LEVELS_MAX = 8;
 
     private static final int NAMES = 5;

@@ -1,6 +1,7 @@
 package io.althing.feature.config.state;
 
 import io.althing.platform.encoding.Validated;
+import io.althing.store.data.Limit;
 import java.util.List;
 
 /// A request to [ConfigModule]: all of its operations take effect, in this order and in one
@@ -13,8 +14,10 @@ import java.util.List;
 public record ConfigRequest(String user, String reason, long number, List<ConfigOperation> operations)
         implements Validated {
     /// A request with more is refused: all members stand still while they apply it.
+    @Limit(of = "changes in one request")
     public static final int OPERATIONS_MAX = 100;
 
+    @Limit(of = "reason for a change", unit = Limit.Unit.CHARACTERS)
     private static final int REASON_LENGTH_MAX = 4_096;
 
     public ConfigRequest {

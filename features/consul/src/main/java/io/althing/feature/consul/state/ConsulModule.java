@@ -18,6 +18,7 @@ import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.data.Limit;
 import io.althing.store.module.AsciiCase;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.WorkClass;
@@ -34,6 +35,7 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
     public static final int NUMBER = 4;
     public static final ConsulModule MACHINE = new ConsulModule();
 
+    @Limit(of = "events that are kept", beyond = "the oldest one is deleted")
     private static final int EVENTS_MAX = 256;
 
     private ConsulModule() {

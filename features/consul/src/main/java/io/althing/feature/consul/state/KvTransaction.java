@@ -4,6 +4,7 @@ import io.althing.feature.consul.state.ConsulResponse.OperationError;
 import io.althing.feature.consul.state.ConsulResponse.Reason;
 import io.althing.feature.consul.state.ConsulTables.Content;
 import io.althing.platform.state.RefusalException;
+import io.althing.store.data.Limit;
 import io.althing.store.module.KeyspaceView;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// learns all errors. The texts of refusals are those that Consul's clients know.
 final class KvTransaction {
     /// Every member reads the results, only one sends them.
+    @Limit(of = "results of a transaction", unit = Limit.Unit.BYTES)
     private static final long RESULT_BYTES_MAX = 32L << 20;
 
     private static final int ENTRY_OVERHEAD_BYTES = 100;

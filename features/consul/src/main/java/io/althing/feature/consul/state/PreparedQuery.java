@@ -1,5 +1,6 @@
 package io.althing.feature.consul.state;
 
+import io.althing.store.data.Limit;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.UUID;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record PreparedQuery(
         UUID id, String name, @Nullable UUID session, String token, Template template, Target target, String dnsTtl) {
     /// The most characters in the name of a query, and in a name that a template answers for.
+    @Limit(of = "name of a prepared query", unit = Limit.Unit.CHARACTERS)
     public static final int NAME_LENGTH_MAX = 512;
 
     /// Whether the query answers for all names that begin with its own. Its other fields may then refer

@@ -35,6 +35,7 @@ import io.althing.platform.read.StateAccess;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.data.Limit;
 import io.althing.store.module.KeyspaceView;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -45,6 +46,8 @@ import java.util.function.Supplier;
 /// althing.v1.Sessions. A session is a lease with a label, a lock delay and the user who opened it.
 public final class SessionsService extends SessionsGrpc.SessionsImplBase {
     private static final long DEFAULT_TTL_SECONDS = 30;
+
+    @Limit(of = "claims in one review")
     private static final int CLAIMS_MAX = 1000;
 
     private final ProtocolContext context;

@@ -4,6 +4,7 @@ import static io.althing.feature.coordination.state.CoordinationReason.require;
 
 import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.Limit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
@@ -186,6 +187,7 @@ public sealed interface CoordinationRequest extends Validated {
     ///
     /// @param limit worker numbers are below this
     record AcquireWorkerNumber(OwnerId ownerId, Bytes pool, int limit) implements CoordinationRequest {
+        @Limit(of = "permits of a semaphore")
         public static final int LIMIT_MAX = 1 << 16;
 
         @Override

@@ -3,6 +3,7 @@ package io.althing.feature.coordination.state;
 import static io.althing.feature.coordination.state.CoordinationReason.require;
 
 import io.althing.platform.encoding.Validated;
+import io.althing.store.data.Limit;
 import java.nio.charset.StandardCharsets;
 
 /// The owner of a hold or a waiting request: a part of a session, such as a thread of a client. It
@@ -11,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 /// @param session the id of its lease
 /// @param owner chosen by the client, unique within the session
 public record OwnerId(long session, String owner) implements Validated {
+    @Limit(of = "name of an owner", unit = Limit.Unit.BYTES)
     static final int OWNER_BYTES_MAX = 256;
 
     @Override

@@ -4,10 +4,12 @@ import static io.althing.feature.coordination.state.CoordinationReason.require;
 
 import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.Limit;
 
 /// Identifies a resource.
 public record ResourceId(ResourceType resourceType, Bytes name) implements Validated {
     /// Longer names are refused.
+    @Limit(of = "name of a lock, semaphore, election or barrier", unit = Limit.Unit.BYTES)
     public static final int NAME_BYTES_MAX = 1024;
 
     @Override

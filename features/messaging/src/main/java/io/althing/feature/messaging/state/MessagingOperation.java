@@ -6,6 +6,7 @@ import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.MessagingNames;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.platform.encoding.Validated;
+import io.althing.store.data.Limit;
 import java.util.List;
 
 /// One change of topics, messages or groups.
@@ -58,11 +59,14 @@ public sealed interface MessagingOperation extends Validated {
     record Publish(String topic, List<Message> messages, String producer, long sequence, long deliverAtMillis)
             implements MessagingOperation {
         /// A year.
+        @Limit(of = "delay of a message", unit = Limit.Unit.MILLISECONDS)
         public static final long DELAY_MILLIS_MAX = 31_536_000_000L;
 
+        @Limit(of = "messages in one request")
         public static final int MESSAGES_MAX = 1_000;
 
         /// Fits the names of a transaction and a branch.
+        @Limit(of = "name of a producer", unit = Limit.Unit.CHARACTERS)
         public static final int PRODUCER_LENGTH_MAX = 300;
 
         public Publish {

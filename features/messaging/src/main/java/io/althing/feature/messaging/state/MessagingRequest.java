@@ -2,12 +2,14 @@ package io.althing.feature.messaging.state;
 
 import io.althing.feature.messaging.state.MessagingOperation.Publish;
 import io.althing.platform.encoding.Validated;
+import io.althing.store.data.Limit;
 import java.util.List;
 
 /// A request to [MessagingModule]: all of its operations take effect, in this order and in one
 /// revision, or none. The result is a [MessagingResponse].
 public record MessagingRequest(List<MessagingOperation> operations) implements Validated {
     /// All members stand still while they apply a request.
+    @Limit(of = "operations in one request")
     public static final int OPERATIONS_MAX = 100;
 
     /// The most messages in all operations together: sent, requested, acknowledged and so on.

@@ -6,6 +6,7 @@ import io.althing.feature.messaging.state.entry.DueTask;
 import io.althing.feature.messaging.state.entry.PreparedEntry;
 import io.althing.feature.messaging.state.entry.PreparedEntry.Open;
 import io.althing.platform.state.RefusalException;
+import io.althing.store.data.Limit;
 import io.althing.store.module.Workspace;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ final class PreparedWriter {
     private static final long CHECK_MILLIS = 30_000;
 
     /// After so many questions without an answer a message is rolled back.
+    @Limit(of = "questions about a prepared message", beyond = "it is rolled back")
     private static final int CHECKS_MAX = 15;
 
     /// How long an outcome is known, and a message waits whose sender cannot be asked.

@@ -1,6 +1,7 @@
 package io.althing.feature.registry.state;
 
 import io.althing.store.command.Command;
+import io.althing.store.data.Limit;
 import java.util.List;
 
 /// A request to [RegistryModule]: all of its operations take effect, in this order, or none. The
@@ -11,9 +12,11 @@ import java.util.List;
 /// node, it needs that key in lower case, too.
 public record RegistryRequest(List<RegistryOperation> operations) {
     /// A request with more is refused: all members stand still while they apply it.
+    @Limit(of = "changes in one request")
     public static final int OPERATIONS_MAX = 1_000;
 
     /// The most services whose names differ only in case.
+    @Limit(of = "services whose names differ only in case")
     public static final int SPELLINGS_MAX = 16;
 
     public RegistryRequest {

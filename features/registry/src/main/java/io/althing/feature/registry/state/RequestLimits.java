@@ -9,12 +9,17 @@ import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.TaggedAddress;
 import io.althing.platform.encoding.ValueCodec;
+import io.althing.store.data.Limit;
 
 /// Refuses operations with names and sizes that could not be stored. All members must refuse the same:
 /// change a limit only together with a new feature level.
 final class RequestLimits {
+    @Limit(of = "name of a node, service, instance or check", unit = Limit.Unit.BYTES)
     private static final int NAME_LENGTH_MAX = 512;
+
+    @Limit(of = "node, instance or check", unit = Limit.Unit.BYTES)
     private static final int RECORD_BYTES_MAX = 64 << 10;
+
     private static final int PORT_MAX = 0xFFFF;
     private static final int WEIGHT_MAX = 0xFFFF;
 

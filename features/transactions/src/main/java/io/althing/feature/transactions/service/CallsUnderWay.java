@@ -2,6 +2,7 @@ package io.althing.feature.transactions.service;
 
 import io.althing.feature.transactions.state.model.CallKey;
 import io.althing.feature.transactions.state.model.DueCall;
+import io.althing.store.data.Limit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -11,11 +12,13 @@ import java.util.function.BiPredicate;
 /// work is not undone while it is being done. For one thread.
 final class CallsUnderWay {
     /// Participants that do not respond must not keep the others from being called.
+    @Limit(of = "calls to one participant at the same time", beyond = "the others wait")
     static final int OF_PARTICIPANT_MAX = 64;
 
     /// How many calls are read at once.
     static final int READ_MAX = 128;
 
+    @Limit(of = "calls to all participants at the same time", beyond = "the others wait")
     private static final int ALL_MAX = 1_024;
 
     /// Of inputs, and of results of earlier steps.

@@ -10,6 +10,7 @@ import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.Limit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,7 @@ public sealed interface TransactionOperation extends Validated {
             boolean isSubmitted)
             implements TransactionOperation {
         /// Ten years.
+        @Limit(of = "timeout of a transaction", unit = Limit.Unit.MILLISECONDS)
         public static final long TIMEOUT_MILLIS_MAX = 315_360_000_000L;
 
         public Begin {

@@ -1,6 +1,7 @@
 package io.althing.feature.transactions.state;
 
 import io.althing.store.command.ModuleResponse;
+import io.althing.store.data.Limit;
 import java.util.List;
 
 /// A request to [TransactionsModule]: all of its operations take effect, in this order and in one
@@ -12,6 +13,7 @@ import java.util.List;
 public record TransactionRequest(String user, boolean isByHand, List<TransactionOperation> operations) {
     /// A request with more is refused: all members stand still while they apply it. As many branches
     /// can be added by one request.
+    @Limit(of = "operations in one request")
     public static final int OPERATIONS_MAX = 100;
 
     /// All operations took effect, now or before.

@@ -9,6 +9,7 @@ import io.althing.store.cluster.AuditAction;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.data.Limit;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.List;
@@ -22,13 +23,16 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionsModule extends TypedStateMachine<TransactionRequest> {
     public static final int NUMBER = 7;
 
+    @Limit(of = "branches of a transaction")
     public static final int BRANCHES_MAX = 1_000;
 
     /// How many transactions that are over are kept; the oldest ones are deleted.
+    @Limit(of = "finished transactions that are kept", beyond = "the oldest ones are deleted")
     public static final int OVER_MAX = 20_000;
 
     /// Row locks stay until their transaction is deleted. With more of them, those that are over are
     /// deleted at once, the oldest first: members have all keys in memory.
+    @Limit(of = "row locks of all transactions")
     public static final int LOCKS_MAX = 200_000;
 
     public static final TransactionsModule MACHINE = new TransactionsModule();

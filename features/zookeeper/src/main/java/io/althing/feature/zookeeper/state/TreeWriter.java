@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// Changes the tree within one request. Each operation makes all its checks, in ZooKeeper's order,
 /// before it changes anything.
 final class TreeWriter {
+    @Limit(of = "time to live of a node", unit = Limit.Unit.MILLISECONDS)
     private static final long TTL_MILLIS_MAX = (1L << 40) - 1;
 
     /// Limits what one request writes. Each change writes the node again with its ACL and its data,

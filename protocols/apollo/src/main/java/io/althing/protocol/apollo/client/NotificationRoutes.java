@@ -16,6 +16,7 @@ import io.althing.protocol.apollo.http.ApolloResponse;
 import io.althing.protocol.apollo.http.ApolloRoute;
 import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.store.auth.Caller;
+import io.althing.store.data.Limit;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -25,7 +26,9 @@ import java.util.concurrent.CompletableFuture;
 
 /// Tells programs which of their namespaces have changed. They wait with a request for all of them.
 public final class NotificationRoutes {
+    @Limit(of = "namespaces in one long poll")
     private static final int NAMESPACES_MAX = 200;
+
     private static final TypeToken<List<ApolloConfigNotification>> LIST = new TypeToken<>() {};
 
     private final ProtocolContext context;

@@ -6,15 +6,18 @@ import com.google.gson.JsonPrimitive;
 import io.althing.platform.program.Regex;
 import io.althing.platform.program.Steps;
 import io.althing.protocol.consul.http.ApiException;
+import io.althing.store.data.Limit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
 
 /// Reads a filter expression. `not` binds closer than `and`, and `and` closer than `or`.
 final class ExpressionParser {
+    @Limit(of = "filter", unit = Limit.Unit.CHARACTERS)
     private static final int LENGTH_MAX = 8_192;
 
     /// Parentheses and `not` within each other.
+    @Limit(of = "nesting of a filter")
     private static final int DEPTH_MAX = 100;
 
     private static final int COMPARISON_STEPS = 10;

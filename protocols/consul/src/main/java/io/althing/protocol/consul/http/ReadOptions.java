@@ -1,6 +1,7 @@
 package io.althing.protocol.consul.http;
 
 import io.althing.platform.settings.GoDuration;
+import io.althing.store.data.Limit;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -13,6 +14,8 @@ import java.util.concurrent.ThreadLocalRandom;
 /// @param isCached whether a result of an agent's cache is enough; it gets a current one
 public record ReadOptions(long index, String hash, Duration timeout, boolean isStale, boolean isCached) {
     private static final Duration WAIT_DEFAULT = Duration.ofMinutes(5);
+
+    @Limit(of = "wait of a blocking query", beyond = "the query returns earlier")
     private static final Duration WAIT_MAX = Duration.ofMinutes(10);
 
     /// A part of the time is added to the waits of each client, so that those that began together do

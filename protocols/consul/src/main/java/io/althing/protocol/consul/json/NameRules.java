@@ -1,9 +1,11 @@
 package io.althing.protocol.consul.json;
 
 import io.althing.protocol.consul.http.ApiException;
+import io.althing.store.data.Limit;
 
 /// Checks the names that clients choose.
 public final class NameRules {
+    @Limit(of = "name or ID", unit = Limit.Unit.CHARACTERS)
     private static final int CHARACTERS_MAX = 255;
 
     private NameRules() {}

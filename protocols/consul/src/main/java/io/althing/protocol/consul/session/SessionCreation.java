@@ -20,6 +20,7 @@ import io.althing.protocol.consul.json.BodySchema;
 import io.althing.protocol.consul.kv.ConsulCommands;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.data.Limit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,8 +30,13 @@ import java.util.function.UnaryOperator;
 /// Creates a session, and links its lease to its node and health checks in the same change.
 final class SessionCreation {
     private static final Duration LOCK_DELAY_DEFAULT = Duration.ofSeconds(15);
+
+    @Limit(of = "lock delay of a session", beyond = "it is shortened, as in Consul")
     private static final Duration LOCK_DELAY_MAX = Duration.ofSeconds(60);
+
     private static final Duration TTL_MIN = Duration.ofSeconds(10);
+
+    @Limit(of = "time to live of a session")
     private static final Duration TTL_MAX = Duration.ofHours(24);
 
     /// Lower numbers are seconds, others nanoseconds.

@@ -4,6 +4,7 @@ import com.alibaba.nacos.api.remote.request.ClientDetectionRequest;
 import com.alibaba.nacos.api.remote.request.ServerRequest;
 import io.althing.protocol.nacos.wire.Messages;
 import io.althing.protocol.nacos.wire.Payload;
+import io.althing.store.data.Limit;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// Its lock guards the fields that change, and the stream, which takes one message at a time.
 public final class Connection {
     /// A client that takes longer is stuck, or has lost the request: it connects again.
+    @Limit(of = "time to acknowledge a push", unit = Limit.Unit.SECONDS, beyond = "the connection is closed")
     private static final long ACKNOWLEDGE_SECONDS_MAX = 30;
 
     private final String id;

@@ -1,5 +1,6 @@
 package io.althing.protocol.nacos.connection;
 
+import io.althing.store.data.Limit;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.HashMap;
@@ -13,6 +14,7 @@ import java.util.function.Supplier;
 /// @param <K> identifies a subscription of a connection
 public final class Subscriptions<K> {
     /// Of one connection. Clients use another connection for each 3,000 files.
+    @Limit(of = "subscriptions of a connection")
     public static final int MAX = 10_000;
 
     private final Map<Connection, Map<K, Runnable>> all = new HashMap<>();

@@ -12,6 +12,7 @@ import io.althing.feature.messaging.state.model.Message;
 import io.althing.protocol.rocketmq.wire.ResourceNames;
 import io.althing.protocol.rocketmq.wire.StatusException;
 import io.althing.protocol.rocketmq.wire.WireTimes;
+import io.althing.store.data.Limit;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -25,6 +26,7 @@ public final class ServerSettings {
     public static final int POLLING_MILLIS = 20_000;
 
     /// The longest time for which a consumer can hide a message from others: 12 hours.
+    @Limit(of = "time for which a consumer hides a message", unit = Limit.Unit.MILLISECONDS)
     public static final long INVISIBLE_MILLIS_MAX = 43_200_000;
 
     /// RocketMQ retries 16 times within 106 minutes. Delays that double up to this one take 107.

@@ -22,6 +22,7 @@ import io.althing.protocol.rocketmq.wire.ResourceNames;
 import io.althing.protocol.rocketmq.wire.StatusException;
 import io.althing.protocol.rocketmq.wire.Statuses;
 import io.althing.protocol.rocketmq.wire.WireTimes;
+import io.althing.store.data.Limit;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.time.Duration;
@@ -38,11 +39,13 @@ public final class ReceiveRequests {
     private static final int BYTES_MAX = 2 << 20;
 
     /// As in RocketMQ.
+    @Limit(of = "messages in one response", beyond = "the response is shorter")
     private static final int MESSAGES_MAX = 32;
 
     /// How long a push consumer can keep a message while it is connected.
     private static final long PUSH_MILLIS_MAX = Duration.ofHours(3).toMillis();
 
+    @Limit(of = "wait for messages in one call", unit = Limit.Unit.MILLISECONDS, beyond = "the call returns earlier")
     private static final long POLLING_MILLIS_MAX = Duration.ofMinutes(1).toMillis();
 
     /// The response has to arrive before the deadline of the request.

@@ -6,6 +6,7 @@ import io.althing.platform.endpoint.ClientConnection;
 import io.althing.protocol.seata.transaction.Client;
 import io.althing.protocol.seata.wire.Frame;
 import io.althing.store.auth.Caller;
+import io.althing.store.data.Limit;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -39,9 +40,11 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
     private static final LogThrottle LOG_THROTTLE = new LogThrottle();
 
     /// With more requests under way, nothing more is read from the client.
+    @Limit(of = "requests of a connection under way", beyond = "the connection is not read")
     private static final int REQUESTS_MAX = 1_000;
 
     /// Names of resources are kept in memory until the client disconnects.
+    @Limit(of = "resources of a connection", beyond = "the connection is closed")
     private static final int RESOURCES_MAX = 10_000;
 
     private final SeataEnvironment environment;

@@ -1,5 +1,6 @@
 package io.althing.protocol.seata.wire;
 
+import io.althing.store.data.Limit;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -9,6 +10,7 @@ import java.util.List;
 /// Reads frames. An exception, whose message says what the client can do, ends the connection.
 public final class SeataFrameDecoder extends ByteToMessageDecoder {
     /// The limit of Seata, too.
+    @Limit(of = "request", unit = Limit.Unit.BYTES, beyond = "the connection is closed")
     static final int FRAME_BYTES_MAX = 8 << 20;
 
     private static final Frame.Type[] TYPES = Frame.Type.values();

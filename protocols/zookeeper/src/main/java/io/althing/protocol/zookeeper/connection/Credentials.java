@@ -8,6 +8,7 @@ import io.althing.platform.authentication.ClientAuthentication;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.Command;
+import io.althing.store.data.Limit;
 import io.netty.handler.ssl.SslHandler;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Who the client of a connection is: its identities for the ACLs of nodes, and its users of the
 /// cluster. Both must allow a request.
 final class Credentials {
+    @Limit(of = "identities of a connection", unit = Limit.Unit.BYTES, beyond = "the login fails")
     private static final int BYTES_MAX = 8 << 10;
 
     private final Member member;

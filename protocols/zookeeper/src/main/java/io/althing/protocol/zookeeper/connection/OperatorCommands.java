@@ -2,8 +2,8 @@ package io.althing.protocol.zookeeper.connection;
 
 import io.althing.platform.permission.RouteAccess;
 import java.util.function.Predicate;
-/// Responds to words of four letters, on the event loop of the connections.
 
+/// Responds to words of four letters, on the event loop of the connections.
 @FunctionalInterface
 public interface OperatorCommands {
     /// @param asking the connection that sent the word; it has no session

@@ -14,6 +14,7 @@ import io.althing.protocol.zookeeper.wire.Request;
 import io.althing.protocol.zookeeper.wire.Request.Operation;
 import io.althing.protocol.zookeeper.wire.Response;
 import io.althing.protocol.zookeeper.wire.Response.Part;
+import io.althing.store.data.Limit;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.jute.Record;
@@ -58,6 +59,7 @@ final class ReadRequests {
     }
 
     /// Most bytes of nodes in the response to one request for several.
+    @Limit(of = "nodes in the response to one `multiRead`", unit = Limit.Unit.BYTES)
     private static final long TOGETHER_BYTES_MAX = 16 << 20;
 
     private final ConnectionEnvironment environment;

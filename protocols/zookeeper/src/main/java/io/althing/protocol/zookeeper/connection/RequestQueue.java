@@ -2,6 +2,7 @@ package io.althing.protocol.zookeeper.connection;
 
 import io.althing.protocol.zookeeper.wire.OpCode;
 import io.althing.protocol.zookeeper.wire.Request;
+import io.althing.store.data.Limit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.List;
 /// Requests of one connection that are not processed yet, in order.
 final class RequestQueue {
     /// With more requests or bytes waiting, nothing more is read from the client.
+    @Limit(of = "requests of a connection under way", beyond = "the connection is not read")
     private static final int COUNT_MAX = 1_000;
 
     private static final long BYTES_MAX = 4 << 20;

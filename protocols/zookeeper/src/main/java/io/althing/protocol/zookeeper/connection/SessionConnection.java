@@ -11,6 +11,7 @@ import io.althing.protocol.zookeeper.wire.Request;
 import io.althing.protocol.zookeeper.wire.Response;
 import io.althing.store.StoreView;
 import io.althing.store.command.CommandResult;
+import io.althing.store.data.Limit;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -29,11 +30,13 @@ import org.apache.zookeeper.proto.GetSASLRequest;
 /// consecutive writes together, a read once all earlier writes are applied here.
 final class SessionConnection extends SimpleChannelInboundHandler<Object> {
     /// A client that does not read its events is disconnected when so many bytes wait for it.
+    @Limit(of = "events that a client has not read", unit = Limit.Unit.BYTES, beyond = "the connection is closed")
     private static final long UNREAD_BYTES_MAX = 16 << 20;
 
     private static final long RETRY_MILLIS = 20;
 
     /// A client must have a session after this time.
+    @Limit(of = "time until a connection has a session", unit = Limit.Unit.SECONDS, beyond = "the connection is closed")
     private static final long CONNECT_SECONDS_MAX = 10;
 
     /// Time to read the last responses before the connection is closed.

@@ -12,6 +12,7 @@ import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.read.Subscription;
 import io.althing.store.auth.Caller;
+import io.althing.store.data.Limit;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.LinkedHashMap;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// one at a time, and only when the client can take it, so a slow client holds no memory and gets
 /// the newest state when it reads again.
 final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
+    @Limit(of = "namespaces in one watch")
     private static final int NAMESPACES_MAX = 100;
 
     private final ConfigAccess access;

@@ -17,6 +17,7 @@ import io.althing.platform.grpc.HttpStatus;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.program.Steps;
 import io.althing.store.auth.Caller;
+import io.althing.store.data.Limit;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -37,6 +38,8 @@ public final class SpringCloudConfig {
     private static final String SHARED = "application";
 
     private static final String NO_FILES = "files are not served here: use `ctl config render`";
+
+    @Limit(of = "namespaces in one request of Spring Cloud Config")
     private static final int NAMESPACES_MAX = 50;
 
     private final ConfigAccess access;

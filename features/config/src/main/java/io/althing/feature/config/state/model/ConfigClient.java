@@ -1,6 +1,7 @@
 package io.althing.feature.config.state.model;
 
 import io.althing.platform.encoding.Validated;
+import io.althing.store.data.Limit;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -16,6 +17,7 @@ public record ConfigClient(String id, String ip, String zone, SortedSet<String> 
     public static final ConfigClient NONE = new ConfigClient("", "", "", Collections.emptySortedSet());
 
     /// Descriptions are replicated with each report, and a client that may read a file can send them.
+    @Limit(of = "description of a client", unit = Limit.Unit.CHARACTERS)
     public static final int LENGTH_MAX = 2_048;
 
     public ConfigClient {

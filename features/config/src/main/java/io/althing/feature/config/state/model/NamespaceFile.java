@@ -1,6 +1,7 @@
 package io.althing.feature.config.state.model;
 
 import io.althing.platform.encoding.Validated;
+import io.althing.store.data.Limit;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -10,6 +11,7 @@ import java.util.TreeMap;
 /// @param labels what protocols keep beside the text, such as Nacos' `encryptedDataKey`
 public record NamespaceFile(FileFormat format, String text, SortedMap<String, String> labels) implements Validated {
     /// A request must fit into one log entry.
+    @Limit(of = "configuration file", unit = Limit.Unit.CHARACTERS)
     public static final int TEXT_LENGTH_MAX = 1 << 20;
 
     public NamespaceFile {

@@ -1,6 +1,7 @@
 package io.althing.feature.config.state.model;
 
 import io.althing.platform.encoding.Validated;
+import io.althing.store.data.Limit;
 import java.util.List;
 
 /// Names a namespace: one file of configuration, which is released and read as a whole. All
@@ -18,6 +19,7 @@ public record NamespaceId(String organisation, String application, String enviro
     /// The organisation, environment and cluster of requests that name none.
     public static final String DEFAULT = "default";
 
+    @Limit(of = "each part of the name of a namespace", unit = Limit.Unit.CHARACTERS)
     private static final int NAME_LENGTH_MAX = 256;
 
     /// Returns the namespace that a request names.

@@ -1,6 +1,7 @@
 package io.althing.feature.config.state.model;
 
 import io.althing.platform.encoding.Validated;
+import io.althing.store.data.Limit;
 import org.jspecify.annotations.Nullable;
 
 /// Rules of a namespace. They apply to it in all clusters.
@@ -22,6 +23,7 @@ public record NamespaceSettings(
         implements Validated {
     public static final NamespaceSettings DEFAULT = new NamespaceSettings("", false, null, 0, 0, "");
 
+    @Limit(of = "JSON Schema of a namespace", unit = Limit.Unit.CHARACTERS)
     private static final int TEXT_LENGTH_MAX = 64 << 10;
 
     @Override

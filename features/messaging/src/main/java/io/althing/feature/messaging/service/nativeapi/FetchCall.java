@@ -8,14 +8,21 @@ import io.althing.feature.messaging.state.model.StoredMessage;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.store.auth.Caller;
+import io.althing.store.data.Limit;
 import java.util.List;
 
 /// One call of `Messaging.Fetch`. It changes nothing, so it waits only at this member.
 final class FetchCall {
     private static final int MESSAGES = 500;
+
+    @Limit(of = "messages in one fetch", beyond = "the response is shorter")
     private static final int MESSAGES_MAX = 1_000;
+
     private static final int BYTES = 1 << 20;
+
+    @Limit(of = "messages in one fetch", unit = Limit.Unit.BYTES, beyond = "the response is shorter")
     private static final int BYTES_MAX = 4 << 20;
+
     private static final int WAIT_MILLIS_MAX = 60_000;
 
     private final MessagingAccess access;

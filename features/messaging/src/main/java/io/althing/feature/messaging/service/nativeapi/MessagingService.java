@@ -49,6 +49,7 @@ import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.read.ReadPermission;
 import io.althing.store.auth.Caller;
+import io.althing.store.data.Limit;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -67,7 +68,10 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
     private static final int MESSAGES = 32;
     private static final int BYTES = 4 << 20;
     private static final long EXPIRES_MILLIS = 30_000;
+
+    @Limit(of = "wait for messages in one call", unit = Limit.Unit.MILLISECONDS, beyond = "the call returns earlier")
     private static final int WAIT_MILLIS_MAX = 60_000;
+
     private static final int REPLAYED = 100;
 
     private final ProtocolContext context;

@@ -1,5 +1,6 @@
 package io.althing.feature.messaging.state.entry;
 
+import io.althing.store.data.Limit;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -16,6 +17,7 @@ public record ProducerWindow(long seenMillis, long floor, SortedSet<Long> above)
     }
 
     /// How far a request may be behind the latest one.
+    @Limit(of = "requests of a producer that are remembered", beyond = "an older request is refused")
     public static final int SIZE_MAX = 1_000;
 
     public static final ProducerWindow NEW = new ProducerWindow(0, -1, new TreeSet<>());

@@ -2,6 +2,7 @@ package io.althing.feature.messaging.state.filter;
 
 import io.althing.feature.messaging.state.filter.SqlTokens.Token;
 import io.althing.feature.messaging.state.model.Message;
+import io.althing.store.data.Limit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -10,6 +11,7 @@ import java.util.Locale;
 /// `IN` and `IS NULL`, connected with `AND`, `OR`, `NOT` and parentheses.
 final class SqlCondition {
     /// Each level is a call on the thread that applies the log.
+    @Limit(of = "nesting of an SQL filter")
     private static final int DEPTH_MAX = 50;
 
     private static final List<String> KEYWORDS =

@@ -1,10 +1,12 @@
 package io.althing.feature.messaging.state.model;
 
 import io.althing.store.data.Bytes;
+import io.althing.store.data.Limit;
 import java.util.regex.Pattern;
 
 /// Names of topics and consumer groups, and the keys that stand for them in permissions.
 public final class MessagingNames {
+    @Limit(of = "name of a topic or group", unit = Limit.Unit.CHARACTERS)
     public static final int LENGTH_MAX = 200;
 
     private static final Pattern ALLOWED = Pattern.compile("[A-Za-z0-9._%|-]{1," + LENGTH_MAX + "}");

@@ -1,6 +1,7 @@
 package io.althing.feature.messaging.state.model;
 
 import io.althing.platform.encoding.Validated;
+import io.althing.store.data.Limit;
 
 /// A topic as its operator defines it.
 ///
@@ -18,7 +19,9 @@ public record Topic(
         long quotaMessages,
         long quotaBytes)
         implements Validated {
+    @Limit(of = "queues of a topic")
     public static final int QUEUES_MAX = 64;
+
     public static final long RETENTION_MILLIS_DEFAULT = 3 * 86_400_000L;
     public static final long RETENTION_BYTES_DEFAULT = 1L << 30;
 

@@ -11,6 +11,7 @@ import io.althing.node.Member;
 import io.althing.platform.controller.Controller;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.controller.ControllerSpec;
+import io.althing.store.data.Limit;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,6 +26,7 @@ public final class MemberChecks implements Controller, CheckSchedule.Timers {
     public static final ControllerSpec SPEC = ControllerSpec.atEveryMember("health-checks", MemberChecks::new);
 
     /// The most checks that a member runs, or reports as not run, at the same time.
+    @Limit(of = "health checks that a member runs at the same time", beyond = "the others wait")
     public static final int RUNS_MAX = 1_000;
 
     /// No watch reports a change of the members, or of their health.

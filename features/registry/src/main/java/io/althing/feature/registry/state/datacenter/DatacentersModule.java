@@ -9,6 +9,7 @@ import io.althing.platform.state.Subspace;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
+import io.althing.store.data.Limit;
 import io.althing.store.module.KeyspaceOptions;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
@@ -20,6 +21,7 @@ public final class DatacentersModule extends TypedStateMachine<DatacenterRequest
     public static final int NUMBER = 6;
 
     /// Each takes a connection and memory of all members.
+    @Limit(of = "other data centres")
     public static final int DATACENTERS_MAX = 64;
 
     static final Table<String, Datacenter> DATACENTERS = Table.of(1, "datacenters", String.class, Datacenter.class);

@@ -1,5 +1,6 @@
 package io.althing.feature.registry.state.model;
 
+import io.althing.store.data.Limit;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -31,6 +32,7 @@ public record CheckDefinition(
         Duration deregisterAfter,
         String agent) {
     /// The longest output of any check.
+    @Limit(of = "output of a health check", unit = Limit.Unit.BYTES, beyond = "it is cut")
     public static final int OUTPUT_BYTES_MAX = 4_096;
 
     /// Changes only when it is reported.

@@ -1,6 +1,8 @@
 package io.althing.feature.transactions.state.model;
 
 import io.althing.platform.encoding.Validated;
+import io.althing.store.data.Limit;
+
 /// A call that the coordinator makes. It can arrive several times, so participants need a barrier.
 ///
 /// @param target the participant, at most 1,024 characters: `http://` or `https://` and a URL,
@@ -11,10 +13,11 @@ import io.althing.platform.encoding.Validated;
 /// @param timeoutMillis after which the call counts as failed, 1 to 600,000
 /// @param orderKey of the message that a topic gets, at most 128 characters; empty for none, and for
 ///     other targets
-
 public record BranchCall(String target, String action, int timeoutMillis, String orderKey) implements Validated {
+    @Limit(of = "timeout of a call to a participant", unit = Limit.Unit.MILLISECONDS)
     public static final int TIMEOUT_MILLIS_MAX = 600_000;
 
+    @Limit(of = "address of a participant", unit = Limit.Unit.CHARACTERS)
     public static final int TARGET_LENGTH_MAX = 1_024;
 
     /// The beginning of targets that are programs which are connected with the SDK.

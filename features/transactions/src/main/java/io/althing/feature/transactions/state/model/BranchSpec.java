@@ -2,6 +2,7 @@ package io.althing.feature.transactions.state.model;
 
 import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.Limit;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -27,11 +28,14 @@ public record BranchSpec(
         Bytes input,
         List<String> locks)
         implements Validated {
+    @Limit(of = "input of a branch", unit = Limit.Unit.BYTES)
     public static final int INPUT_BYTES_MAX = 65_536;
 
     /// How many steps a step can directly follow, and how many can directly follow it.
+    @Limit(of = "steps directly before or after a step")
     public static final int LINKS_MAX = 100;
 
+    @Limit(of = "row locks of a branch")
     public static final int LOCKS_MAX = 1_000;
 
     public static final int LOCK_LENGTH_MAX = 1_024;

@@ -1,7 +1,10 @@
 package io.althing.feature.transactions.state.model;
 
+import io.althing.store.data.Limit;
+
 /// Names that keys consist of: of transactions, applications and branches.
 public final class Names {
+    @Limit(of = "name of a transaction, application or branch", unit = Limit.Unit.CHARACTERS)
     public static final int LENGTH_MAX = 128;
 
     private static final int REMARK_LENGTH_MAX = 1_024;

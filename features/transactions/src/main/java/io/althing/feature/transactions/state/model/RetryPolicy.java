@@ -1,6 +1,7 @@
 package io.althing.feature.transactions.state.model;
 
 import io.althing.platform.encoding.Validated;
+
 /// When a failed call is made again: first after `firstDelayMillis`, then after twice the time of
 /// the last, up to `maxDelayMillis`. Calls are repeated until they succeed.
 ///
@@ -9,7 +10,6 @@ import io.althing.platform.encoding.Validated;
 /// @param stuckAfter a branch counts as stuck after this many failed calls, at least 1; operators see
 ///     it first
 /// @param forwardAttempts after this many failed calls of a step, a saga is rolled back; 0 for never
-
 public record RetryPolicy(int firstDelayMillis, int maxDelayMillis, int stuckAfter, int forwardAttempts)
         implements Validated {
     public static final int DELAY_MILLIS_MAX = 86_400_000;

@@ -5,6 +5,7 @@ import io.althing.feature.registry.state.model.CheckKind;
 import io.althing.feature.registry.state.model.Loopback;
 import io.althing.platform.OutboundThreads;
 import io.althing.platform.TargetNetworks;
+import io.althing.store.data.Limit;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpResponse;
@@ -35,9 +36,11 @@ public final class CheckRunner {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
     /// Longer timeouts count as this one: targets that never respond would keep other checks waiting.
+    @Limit(of = "timeout of a health check", beyond = "the check fails after this time")
     static final Duration TIMEOUT_MAX = Duration.ofMinutes(1);
 
     /// As in Go's client, which Consul uses.
+    @Limit(of = "redirects of an HTTP check", beyond = "the check fails")
     private static final int REDIRECTS_MAX = 10;
 
     /// For the first line and for the headers of a response.
