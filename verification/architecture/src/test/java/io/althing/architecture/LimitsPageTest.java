@@ -27,8 +27,8 @@ class LimitsPageTest {
 
         <!-- Written by `%s`. Do not edit. -->
 
-        The table has what a client can meet at any cluster. A refused request has no effect, and its error names the limit.
-        An operator can change a value that has a flag, and add [limits for a user](access.md#limit-what-a-user-may-use).
+        The table has what a client can meet at any cluster. A refused request has no effect. An operator can change
+        a value that has a flag, and add [limits for a user](access.md#limit-what-a-user-may-use).
 
         | area | limit of | value | beyond it |
         |---|---|--:|---|

@@ -82,8 +82,8 @@ class NarrowUserTest {
     }
 
     private static String namespace(String cluster, String name) {
-        return "'namespace': {'organisation': 'o', 'application': 'a', 'environment': 'e', 'cluster': '%s', 'name': '%s'}"
-                .formatted(cluster, name);
+        return "'namespace': {'organisation': 'o', 'application': 'a', 'environment': 'e', "
+                + "'cluster': '%s', 'name': '%s'}".formatted(cluster, name);
     }
 
     @Test

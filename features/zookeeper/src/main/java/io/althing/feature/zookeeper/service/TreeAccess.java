@@ -17,7 +17,7 @@ record TreeAccess(Authorizer authorizer, Caller caller, List<Identity> identitie
     private static final List<Identity> SUPER = List.of(new Identity("super", ""));
 
     static TreeAccess of(StoreView store, Caller caller) {
-        Authorizer authorizer = store.authorizer();
+        Authorizer authorizer = Authorizer.forReads(store.auth());
         if (authorizer.checkRoot(caller) == null) {
             return new TreeAccess(authorizer, caller, SUPER);
         }

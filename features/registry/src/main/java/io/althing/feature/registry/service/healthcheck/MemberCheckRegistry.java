@@ -1,5 +1,6 @@
 package io.althing.feature.registry.service.healthcheck;
 
+import io.althing.store.command.Authorizer;
 import io.althing.feature.registry.service.healthcheck.probe.CheckResult;
 import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.RegistryModule;
@@ -46,7 +47,7 @@ record MemberCheckRegistry(ControllerContext context) implements CheckRegistry {
         String node = slash <= 0 ? check.id().node() : target.substring(0, slash);
         String instance = target.substring(slash + 1);
         String user = check.definition().options().getOrDefault(Check.USER_OPTION, User.ROOT);
-        var authorizer = context.member().store().authorizer();
+        var authorizer = Authorizer.forReads(context.member().store().auth());
         Predicate<Bytes> mayRead = name -> authorizer.checkRead(Caller.of(user), KeyRange.single(name)) == null;
         Health health = instance.isEmpty()
                 ? nodeHealth(view, node, mayRead)
