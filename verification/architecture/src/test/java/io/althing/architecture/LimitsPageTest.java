@@ -88,7 +88,7 @@ class LimitsPageTest {
     }
 
     private static void addSetting(List<String> rows, String area, String flag, String value, String help) {
-        if (help.matches("(most|maximum|longest) .*")) {
+        if (help.matches("(most|maximum|longest) .*") && !help.contains("per second")) {
             rows.add(row(
                     area, help + " (`--" + flag + "`)", value, help.startsWith("longest") ? "shortened" : "refused"));
         }

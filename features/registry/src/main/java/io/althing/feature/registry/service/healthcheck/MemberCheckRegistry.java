@@ -1,6 +1,5 @@
 package io.althing.feature.registry.service.healthcheck;
 
-import io.althing.store.command.Authorizer;
 import io.althing.feature.registry.service.healthcheck.probe.CheckResult;
 import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.RegistryModule;
@@ -15,6 +14,7 @@ import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
+import io.althing.store.command.Authorizer;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import java.util.Optional;
