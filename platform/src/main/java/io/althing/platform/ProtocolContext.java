@@ -21,6 +21,7 @@ import io.althing.platform.grpc.LearnerInterceptor;
 import io.althing.platform.grpc.ResponseBudget;
 import io.althing.platform.grpc.WriteSourceInterceptor;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.read.Revocations;
 import io.althing.platform.read.StateAccess;
 import io.althing.platform.read.StateReaders;
 import io.althing.platform.state.TypedStateMachine;
@@ -225,6 +226,11 @@ public final class ProtocolContext implements AutoCloseable {
         authentications.forEach((name, each) -> out.sample(1, "protocol", name, "access", each.anonymousAccess()));
     }
 
+    /// Ends what outlasts its request when its caller loses a permission.
+    public Revocations revocations() {
+        return stateReaders.revocations();
+    }
+
     public TokenProvider tokenProvider() {
         return tokenProvider;
     }
@@ -267,7 +273,7 @@ public final class ProtocolContext implements AutoCloseable {
     public List<ServerServiceDefinition> intercept(
             String protocol, List<ServerServiceDefinition> services, GrpcMethodPolicy policy) {
         var activity = new ActivityInterceptor(policy, slowRequests, hotKeys, InstantSource.system());
-        var access = new AccessInterceptor(policy, member);
+        var access = new AccessInterceptor(policy, member, revocations());
         var authentication =
                 new AuthenticationInterceptor(policy, member, authentication(protocol), member.majorityClock());
         var learner = new LearnerInterceptor(policy, member);

@@ -16,6 +16,7 @@ import io.althing.node.runtime.MemberStartup;
 import io.althing.node.runtime.RunningMember;
 import io.althing.platform.ProtocolOptions;
 import io.althing.platform.feature.Features;
+import io.althing.platform.permission.DeclaredRoute;
 import io.althing.server.bootstrap.AutoRepair;
 import io.althing.server.bootstrap.ClusterBootstrap;
 import io.althing.server.bootstrap.ForcedNewCluster;
@@ -201,6 +202,11 @@ public final class AlthingServer implements AutoCloseable {
     /// The addresses that serve only metrics and health.
     public List<InetSocketAddress> metricsAddresses() {
         return clients.metricsAddresses();
+    }
+
+    /// Returns all kinds of requests that this member serves, and who may send them.
+    public List<DeclaredRoute> routes() {
+        return clients.routes();
     }
 
     /// The addresses of a protocol's own ports; empty if it has none or is off.

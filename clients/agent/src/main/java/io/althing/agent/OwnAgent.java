@@ -5,11 +5,16 @@ import com.google.gson.JsonObject;
 import io.althing.gossip.message.Agent;
 import io.althing.gossip.message.AgentStatus;
 import io.althing.gossip.packet.PacketError;
+import io.althing.platform.endpoint.HttpRouter;
+import io.althing.platform.endpoint.RoutePattern;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.consul.filter.Filter;
 import java.io.IOException;
 import java.net.URI;
+import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The requests that are about this agent and the others it gossips with.
@@ -20,6 +25,26 @@ final class OwnAgent {
     private static final int ALIVE = 1;
     private static final int LEFT = 3;
     private static final int FAILED = 4;
+
+    /// An agent knows no users, so its own routes are for all clients that reach its port.
+    private record Route(String method, String pattern, Function<ApiQuery, ServerResponse> handler)
+            implements RoutePattern {
+        @Override
+        public RouteAccess access() {
+            return RouteAccess.PUBLIC;
+        }
+    }
+
+    private final HttpRouter<Route> router = new HttpRouter<>(List.of(
+            new Route("GET", "/v1/agent/members", this::members),
+            new Route("GET", "/v1/agent/self", _ -> ServerResponse.json(self().toString())),
+            new Route("GET", "/metrics", _ -> ServerResponse.text(200, metrics())),
+            new Route(RoutePattern.ANY_METHOD, "/v1/agent/host", OwnAgent::refuse),
+            new Route(RoutePattern.ANY_METHOD, "/v1/agent/metrics", OwnAgent::refuse),
+            new Route(
+                    "PUT",
+                    "/v1/agent/join/{}",
+                    request -> join(URI.create(request.path()).getPath().substring("/v1/agent/join/".length())))));
 
     private final AgentOptions options;
     private final GossipLoop gossip;
@@ -36,27 +61,21 @@ final class OwnAgent {
     /// Returns null for a request that a member answers.
     @Nullable
     ServerResponse respond(String method, ApiQuery request) {
-        String path = request.path();
-        if (method.equals("GET") && path.equals("/v1/agent/members")) {
-            var members = new JsonArray();
-            gossip.agents().forEach(agent -> members.add(member(agent)));
-            return ServerResponse.json(
-                    Filter.parse(request.value("filter")).apply(members).toString());
-        }
-        if (method.equals("GET") && path.equals("/v1/agent/self")) {
-            return ServerResponse.json(self().toString());
-        }
-        if (method.equals("GET") && path.equals("/metrics")) {
-            return ServerResponse.text(200, metrics());
-        }
-        if (path.equals("/v1/agent/host") || path.equals("/v1/agent/metrics")) {
-            // A member would describe its own machine.
-            return ServerResponse.text(501, "an agent does not serve " + path + ": scrape /metrics on this port");
-        }
-        if (method.equals("PUT") && path.startsWith("/v1/agent/join/")) {
-            return join(URI.create(path).getPath().substring("/v1/agent/join/".length()));
-        }
-        return null;
+        return router.find(method, request.path()) instanceof HttpRouter.Found<Route> found
+                ? found.route().handler.apply(request)
+                : null;
+    }
+
+    private ServerResponse members(ApiQuery request) {
+        var members = new JsonArray();
+        gossip.agents().forEach(agent -> members.add(member(agent)));
+        return ServerResponse.json(
+                Filter.parse(request.value("filter")).apply(members).toString());
+    }
+
+    /// A member would describe its own machine.
+    private static ServerResponse refuse(ApiQuery request) {
+        return ServerResponse.text(501, "an agent does not serve " + request.path() + ": scrape /metrics on this port");
     }
 
     private ServerResponse join(String address) {

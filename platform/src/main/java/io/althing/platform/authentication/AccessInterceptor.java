@@ -2,24 +2,29 @@ package io.althing.platform.authentication;
 
 import io.althing.node.Member;
 import io.althing.platform.grpc.DeferredCall;
+import io.althing.platform.grpc.EndableCall;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.GrpcMethodPolicy;
 import io.althing.platform.permission.RouteAccess;
+import io.althing.platform.read.Revocations;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.CommandResult.Failure;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
 /// Enforces the part of a method's declared permission that does not depend on the request: a login,
-/// or the role root.
+/// or the role root. A stream ends when its caller loses that.
 public final class AccessInterceptor implements ServerInterceptor {
     private final GrpcMethodPolicy policy;
     private final Member member;
+    private final Revocations revocations;
 
-    public AccessInterceptor(GrpcMethodPolicy policy, Member member) {
+    public AccessInterceptor(GrpcMethodPolicy policy, Member member, Revocations revocations) {
+        this.revocations = revocations;
         this.policy = policy;
         this.member = member;
     }
@@ -30,10 +35,15 @@ public final class AccessInterceptor implements ServerInterceptor {
         String method = call.getMethodDescriptor().getFullMethodName();
         RouteAccess access = policy.accessOf(method);
         Caller caller = AuthenticationInterceptor.currentCaller();
-        if (policy.reportsTokenError(method) || check(access, caller) == null) {
+        ServerCallHandler<Q, A> admitted =
+                call.getMethodDescriptor().getType() == MethodType.UNARY ? next : guarded(next, access, caller);
+        if (check(access, caller) == null) {
+            return admitted.startCall(call, headers);
+        }
+        if (policy.reportsTokenError(method)) {
             return next.startCall(call, headers);
         }
-        var deferred = new DeferredCall<>(call, headers, next);
+        var deferred = new DeferredCall<>(call, headers, admitted);
         Runnable decide = () -> {
             Failure failure = check(access, caller);
             if (failure == null) {
@@ -49,6 +59,19 @@ public final class AccessInterceptor implements ServerInterceptor {
             member.awaitLinearizable(_ -> decide.run());
         }
         return deferred;
+    }
+
+    private <Q, A> ServerCallHandler<Q, A> guarded(ServerCallHandler<Q, A> next, RouteAccess access, Caller caller) {
+        return (call, headers) -> {
+            var endable = new EndableCall<>(call);
+            ServerCall.Listener<Q> listener = next.startCall(endable, headers);
+            return EndableCall.releasing(
+                    listener,
+                    revocations.guard(
+                            caller,
+                            (_, _) -> check(access, caller),
+                            failure -> endable.close(GrpcErrors.revoked(failure).getStatus(), new Metadata())));
+        };
     }
 
     private @Nullable Failure check(RouteAccess access, Caller caller) {

@@ -1,5 +1,6 @@
 package io.althing.platform.endpoint;
 
+import io.althing.platform.permission.DeclaredRoute;
 import io.althing.platform.permission.RouteAccess;
 
 /// The requests that a route of an [HttpRouter] serves. Each protocol adds its kind of handler.
@@ -16,4 +17,8 @@ public interface RoutePattern {
 
     /// Returns who may send such requests.
     RouteAccess access();
+
+    default DeclaredRoute declaredBy(String protocol) {
+        return new DeclaredRoute(protocol, method() + " " + pattern(), access());
+    }
 }

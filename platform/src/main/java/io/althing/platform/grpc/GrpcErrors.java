@@ -277,4 +277,14 @@ public final class GrpcErrors {
     private static StatusRuntimeException error(Status status, String text) {
         return status.withDescription(text).asRuntimeException();
     }
+
+    /// Returns the error that ends a call whose caller has lost a permission. A call from before authentication
+    /// was enabled has no user: its client repeats it, and is then admitted or asked to log in.
+    public static StatusRuntimeException revoked(Failure failure) {
+        return failure == Failure.UNAUTHENTICATED
+                ? Status.UNAVAILABLE
+                        .withDescription("althing: authentication was enabled: repeat the call")
+                        .asRuntimeException()
+                : of(failure);
+    }
 }

@@ -1,7 +1,5 @@
 package io.althing.platform.grpc;
 
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
-import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
@@ -36,65 +34,13 @@ public final class LeaderRequiredInterceptor implements ServerInterceptor {
             return next.startCall(call, headers);
         }
         EndableCall<Q, A> endable = new EndableCall<>(call);
-        return new Guarded<>(endable, next.startCall(endable, headers));
+        ServerCall.Listener<Q> listener = next.startCall(endable, headers);
+        Runnable end = () -> endable.close(noLeader(), new Metadata());
+        leaderLossMonitor.addListener(end);
+        return EndableCall.releasing(listener, () -> leaderLossMonitor.removeListener(end));
     }
 
     private static Status noLeader() {
         return GrpcErrors.noLeader().getStatus();
-    }
-
-    /// A call that can end while its handler writes to it: later messages of the handler are
-    /// dropped. The lock guards the end against a write in progress.
-    private static final class EndableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
-        private boolean isClosed;
-
-        EndableCall(ServerCall<Q, A> call) {
-            super(call);
-        }
-
-        @Override
-        public synchronized void sendHeaders(Metadata headers) {
-            if (!isClosed) {
-                super.sendHeaders(headers);
-            }
-        }
-
-        @Override
-        public synchronized void sendMessage(A message) {
-            if (!isClosed) {
-                super.sendMessage(message);
-            }
-        }
-
-        @Override
-        public synchronized void close(Status status, Metadata trailers) {
-            if (!isClosed) {
-                isClosed = true;
-                super.close(status, trailers);
-            }
-        }
-    }
-
-    /// Removed at the end of the call, whatever ended it.
-    private final class Guarded<Q> extends SimpleForwardingServerCallListener<Q> {
-        private final Runnable end;
-
-        Guarded(EndableCall<?, ?> call, ServerCall.Listener<Q> listener) {
-            super(listener);
-            this.end = () -> call.close(noLeader(), new Metadata());
-            leaderLossMonitor.addListener(end);
-        }
-
-        @Override
-        public void onCancel() {
-            leaderLossMonitor.removeListener(end);
-            super.onCancel();
-        }
-
-        @Override
-        public void onComplete() {
-            leaderLossMonitor.removeListener(end);
-            super.onComplete();
-        }
     }
 }

@@ -16,7 +16,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// The threads that read the state of features at one member, and its open subscriptions. Any thread.
@@ -36,8 +35,7 @@ public final class StateReaders implements AutoCloseable {
     private final Executor watchExecutor;
     private volatile boolean isDrained;
 
-    /// Used by the timer only.
-    private long authRevision;
+    private final Revocations revocations;
 
     /// @param watchExecutor passes on the changes of subscriptions
     public StateReaders(
@@ -52,16 +50,13 @@ public final class StateReaders implements AutoCloseable {
         this.threads = Executors.newFixedThreadPool(
                 Math.max(THREADS_MIN, Runtime.getRuntime().availableProcessors()), threads);
         this.longReads = Executors.newSingleThreadExecutor(threads);
-        timers.scheduleWithFixedDelay(this::checkPermissions, 1, 1, TimeUnit.SECONDS);
+        this.revocations = new Revocations(member, watchExecutor, timers);
+        // Each delivery checks the permission. This also ends subscriptions that have nothing to deliver.
+        revocations.onChange(() -> execute(false, () -> subscriptions.forEach(Subscription::isAllowed), _ -> {}));
     }
 
-    /// Each delivery checks the permission. This also ends subscriptions that have nothing to deliver.
-    private void checkPermissions() {
-        long current = member.store().auth().revision();
-        if (current != authRevision) {
-            authRevision = current;
-            execute(false, () -> subscriptions.forEach(Subscription::isAllowed), _ -> {});
-        }
+    public Revocations revocations() {
+        return revocations;
     }
 
     long revision() {

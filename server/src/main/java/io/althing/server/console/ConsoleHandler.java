@@ -3,8 +3,13 @@ package io.althing.server.console;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.althing.node.transport.MemberInfoRequest;
+import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.endpoint.HttpRouter;
+import io.althing.platform.endpoint.RoutePattern;
 import io.althing.platform.gateway.JsonGateway;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.server.console.lab.Lab;
+import io.althing.server.telemetry.MetricsAccess;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -21,12 +26,13 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +43,6 @@ public final class ConsoleHandler {
     private static final String ROOT = "/ui";
     private static final String JSON = "application/json";
     private static final String TEXT = "text/plain; charset=utf-8";
-
-    private static final Set<String> QUESTIONS = Set.of("cluster", "metrics", "activity");
 
     private static final String LAB = "lab";
 
@@ -60,14 +64,45 @@ public final class ConsoleHandler {
             + "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
             + "require-trusted-types-for 'script'; trusted-types 'none'";
 
+    /// @param name the path below the console's root
+    private record Request(FullHttpRequest http, ClientConnection client, String name, RouteAccess access) {}
+
+    private record Route(String method, String pattern, RouteAccess access, BiConsumer<Exchange, Request> handler)
+            implements RoutePattern {}
+
+    private final HttpRouter<Route> router = new HttpRouter<>(List.of(
+            new Route(RoutePattern.ANY_METHOD, ROOT + "/cluster", RouteAccess.USER, this::ask),
+            new Route(RoutePattern.ANY_METHOD, ROOT + "/metrics", RouteAccess.USER, this::ask),
+            new Route(RoutePattern.ANY_METHOD, ROOT + "/activity", RouteAccess.ROOT, this::ask),
+            // Browsers send no token with an upgrade, so the Lab checks that of each message.
+            new Route(
+                    RoutePattern.ANY_METHOD,
+                    ROOT + "/" + LAB,
+                    RouteAccess.PUBLIC,
+                    (exchange, _) -> exchange.refuse(
+                            HttpResponseStatus.UPGRADE_REQUIRED, "this path is a WebSocket, version 13", "")),
+            new Route("GET", ROOT, RouteAccess.PUBLIC, (exchange, _) -> exchange.redirect(ROOT + "/")),
+            new Route(
+                    "GET",
+                    ROOT + "/{*}",
+                    RouteAccess.PUBLIC,
+                    (exchange, request) -> file(exchange, request.http, request.name))));
+
+    private final MetricsAccess metricsAccess;
     private final JsonGateway gateway;
     private final ClusterOverview overview;
     private final ConsoleAssets consoleAssets = new ConsoleAssets();
     private final Lab lab = new Lab(this::denial);
 
-    public ConsoleHandler(JsonGateway gateway, ClusterOverview clusterOverview) {
+    public ConsoleHandler(JsonGateway gateway, ClusterOverview clusterOverview, MetricsAccess metricsAccess) {
+        this.metricsAccess = metricsAccess;
         this.gateway = gateway;
         this.overview = clusterOverview;
+    }
+
+    /// Returns the paths of the console, with who may use them.
+    public List<? extends RoutePattern> routes() {
+        return router.routes();
     }
 
     /// Whether a path is the console's.
@@ -82,22 +117,16 @@ public final class ConsoleHandler {
     }
 
     /// Responds to a request, maybe later and from another thread.
-    public void answer(ChannelHandlerContext context, FullHttpRequest request, String path) {
+    public void answer(ChannelHandlerContext context, FullHttpRequest request, ClientConnection client, String path) {
         Exchange exchange = new Exchange(
                 context, HttpUtil.isKeepAlive(request), request.method().equals(HttpMethod.HEAD));
-        boolean isRead = request.method().equals(HttpMethod.GET) || exchange.isHead;
         String name = path.substring(Math.min(path.length(), ROOT.length() + 1));
-        if (QUESTIONS.contains(name)) {
-            ask(exchange, request, name);
-        } else if (name.equals(LAB)) {
-            exchange.refuse(HttpResponseStatus.UPGRADE_REQUIRED, "this path is a WebSocket, version 13", "");
-        } else if (!isRead) {
+        if (router.find(exchange.isHead ? "GET" : request.method().name(), path)
+                instanceof HttpRouter.Found<Route> found) {
+            found.route().handler.accept(exchange, new Request(request, client, name, found.route().access));
+        } else {
             exchange.refuse(
                     HttpResponseStatus.METHOD_NOT_ALLOWED, "the console's files are read with GET", "GET, HEAD");
-        } else if (path.equals(ROOT)) {
-            exchange.redirect(ROOT + "/");
-        } else {
-            file(exchange, request, name);
         }
     }
 
@@ -117,7 +146,8 @@ public final class ConsoleHandler {
         return type != null && JSON.contentEquals(type);
     }
 
-    private void ask(Exchange exchange, FullHttpRequest request, String name) {
+    private void ask(Exchange exchange, Request asked) {
+        FullHttpRequest request = asked.http;
         if (!request.method().equals(HttpMethod.POST)) {
             exchange.refuse(HttpResponseStatus.METHOD_NOT_ALLOWED, "use POST for this path", "POST");
             return;
@@ -128,13 +158,13 @@ public final class ConsoleHandler {
         }
         String body = request.content().toString(StandardCharsets.UTF_8);
         gateway.open(
-                name.equals("activity") ? ROOTS_GATE : GATE,
+                asked.access == RouteAccess.ROOT ? ROOTS_GATE : GATE,
                 request.headers().get(HttpHeaderNames.AUTHORIZATION),
                 "{}",
                 new PermissionCheck() {
                     @Override
                     void enter() {
-                        Thread.ofVirtual().name("console").start(() -> respond(exchange, name, body));
+                        Thread.ofVirtual().name("console").start(() -> respond(exchange, asked, body));
                     }
 
                     @Override
@@ -145,7 +175,8 @@ public final class ConsoleHandler {
                 });
     }
 
-    private void respond(Exchange exchange, String name, String body) {
+    private void respond(Exchange exchange, Request request, String body) {
+        String name = request.name;
         if (name.equals("cluster")) {
             exchange.send(HttpResponseStatus.OK, JSON, overview.current().getBytes(StandardCharsets.UTF_8));
             return;
@@ -160,6 +191,12 @@ public final class ConsoleHandler {
             MemberInfoRequest.Topic topic =
                     isActivity ? MemberInfoRequest.Topic.ACTIVITY : MemberInfoRequest.Topic.METRICS;
             String text = overview.fromMember(Long.parseUnsignedLong(asked.group(1), 16), topic);
+            if (!isActivity
+                    && !metricsAccess
+                            .showsAll(request.http.headers(), request.client)
+                            .join()) {
+                text = MetricsAccess.publicPart(text);
+            }
             exchange.send(HttpResponseStatus.OK, isActivity ? JSON : TEXT, text.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             exchange.refuse(HttpResponseStatus.BAD_GATEWAY, String.valueOf(e.getMessage()), "");

@@ -8,6 +8,7 @@ import io.althing.node.transport.NettyPeerNetwork;
 import io.althing.platform.endpoint.GrpcEndpoint;
 import io.althing.platform.gateway.JsonGateway;
 import io.althing.platform.metrics.MetricsSource;
+import io.althing.platform.permission.DeclaredRoute;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.protocol.etcd.EtcdOptions;
 import io.althing.server.config.PlaintextListener;
@@ -20,6 +21,7 @@ import io.althing.server.telemetry.AlthingMetrics;
 import io.althing.server.telemetry.BackupMetrics;
 import io.althing.server.telemetry.EtcdMetrics;
 import io.althing.server.telemetry.GrpcMetrics;
+import io.althing.server.telemetry.MetricsAccess;
 import io.althing.server.telemetry.MetricsPage;
 import io.althing.server.telemetry.ProcessMetrics;
 import io.althing.server.telemetry.Tracing;
@@ -62,6 +64,7 @@ public final class ClientListener implements AutoCloseable {
     private final ProtocolListener protocolListener;
     private final @Nullable Tracing tracing;
     private @Nullable ClusterOverview clusterOverview;
+    private Supplier<List<DeclaredRoute>> routes = List::of;
 
     /// Whether a port accepts clients with and without TLS.
     private boolean detectsTls;
@@ -119,7 +122,8 @@ public final class ClientListener implements AutoCloseable {
                 listener.protocolListener));
         sources.addAll(protocols.metrics());
         MetricsPage page = new MetricsPage(sources);
-        HttpPages pages = new HttpPages(member, version, page, etcdMetrics);
+        var metricsAccess = new MetricsAccess(protocols.context());
+        HttpPages pages = new HttpPages(member, version, page, metricsAccess, etcdMetrics);
         ClusterOverview clusterOverview =
                 ClusterOverview.of(member, network, page::text, protocols::activityJson, InstantSource.system());
         listener.clusterOverview = clusterOverview;
@@ -128,7 +132,7 @@ public final class ClientListener implements AutoCloseable {
                 pages,
                 gateway,
                 protocols.gateway()::isResponsibleFor,
-                gateway == null ? null : new ConsoleHandler(gateway, clusterOverview),
+                gateway == null ? null : new ConsoleHandler(gateway, clusterOverview, metricsAccess),
                 protocols.httpRouter(),
                 member::isCaughtUp,
                 protocols.userMeters());
@@ -145,7 +149,8 @@ public final class ClientListener implements AutoCloseable {
     private void listen(
             ServerConfig config, Member member, RunningProtocols protocols, GrpcMetrics calls, HttpServices http)
             throws IOException {
-        GrpcPorts ports = new GrpcPorts(config, loops, tls, connectionLimits, tracing, calls, protocols.userMeters());
+routes = () -> Stream.concat(protocols.declaredRoutes().stream(), http.ownRoutes()).toList();
+GrpcPorts ports = new GrpcPorts(config, loops, tls, connectionLimits, tracing, calls, protocols.userMeters());
         member.metrics()
                 .budget("inbound", ports.budget()::heldBytes, ports.budget().bytesMax());
         ConnectionMemory memory = connectionLimits.memory();
@@ -209,6 +214,11 @@ public final class ClientListener implements AutoCloseable {
         return isAnyEncrypted || isProtocolEncrypted
                 ? ClientTls.open(Objects.requireNonNull(config.tls().clients()), config.name())
                 : null;
+    }
+
+    /// Returns all that the ports serve, and who may use it.
+    public List<DeclaredRoute> routes() {
+        return routes.get();
     }
 
     /// The addresses of the client port that are not Unix sockets.

@@ -96,12 +96,11 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             context.pipeline().remove(HttpAccessFilter.class);
             context.pipeline().remove(this);
         } else if (console != null && ConsoleHandler.isConsolePath(path)) {
-            console.answer(context, request, path);
+            console.answer(context, request, client(context), path);
         } else if (route != null && !services.isCaughtUp().getAsBoolean()) {
             send(context, isKept, isHead, text(HttpResponseStatus.SERVICE_UNAVAILABLE, NOT_READY));
         } else if (route != null) {
-            RouteExchange exchange =
-                    new RouteExchange(context, request, new ClientConnection(address(context), certificateUser, meter));
+RouteExchange exchange = new RouteExchange(context, request, client(context));
             open = exchange;
             route.handler().accept(exchange);
         } else if (found instanceof HttpRouter.Missing<HttpRoute>(var allowed) && !allowed.isEmpty()) {
@@ -114,7 +113,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         } else if (!request.method().equals(HttpMethod.GET) && !isHead) {
             send(context, isKept, false, WRONG_METHOD, "GET, HEAD");
         } else {
-            services.pages().get(request.uri(), page -> send(context, isKept, isHead, page));
+            services.pages().get(request, client(context), page -> send(context, isKept, isHead, page));
         }
     }
 
@@ -155,6 +154,10 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     private static boolean isGrpcWeb(FullHttpRequest request) {
         return request.headers().get(HttpHeaderNames.CONTENT_TYPE, "").startsWith("application/grpc-web");
+    }
+
+    private ClientConnection client(ChannelHandlerContext context) {
+        return new ClientConnection(address(context), certificateUser, meter);
     }
 
     private static String address(ChannelHandlerContext context) {

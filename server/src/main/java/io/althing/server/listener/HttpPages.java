@@ -2,19 +2,27 @@ package io.althing.server.listener;
 
 import io.althing.node.Member;
 import io.althing.node.Outcome;
+import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.endpoint.HttpRouter;
+import io.althing.platform.endpoint.RoutePattern;
 import io.althing.platform.gateway.JsonGateway;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.server.telemetry.DebugVars;
 import io.althing.server.telemetry.EtcdMetrics;
+import io.althing.server.telemetry.MetricsAccess;
 import io.althing.server.telemetry.MetricsPage;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// another thread.
 final class HttpPages {
     private static final String LIVE = "/livez";
+    private static final List<String> READY_CHECKS =
+            List.of("data_corruption", "serializable_read", "linearizable_read", "non_learner");
     private static final RangeQuery PROBE = RangeQuery.of(KeyRange.single(Bytes.utf8("health")));
     private static final String JSON = "application/json";
     private static final String TEXT = "text/plain; charset=utf-8";
@@ -35,47 +45,78 @@ final class HttpPages {
         }
     }
 
+    private record Request(QueryStringDecoder url, HttpHeaders headers, ClientConnection client) {}
+
+    private record Route(String method, String pattern, RouteAccess access, BiConsumer<Request, Consumer<Page>> handler)
+            implements RoutePattern {}
+
+    private final HttpRouter<Route> router = new HttpRouter<>(List.of(
+            ofPublic("/version", this::version),
+            new Route("GET", "/metrics", RouteAccess.FILTERED, this::metrics),
+            ofPublic("/debug/vars", this::variables),
+            ofPublic("/health", this::health),
+            ofPublic(LIVE + "/{*}", (url, reply) -> probe(url, LIVE, List.of("serializable_read"), reply)),
+            ofPublic("/readyz/{*}", (url, reply) -> probe(url, "/readyz", READY_CHECKS, reply))));
+
+    private final MetricsAccess metricsAccess;
     private final Member member;
     private final String version;
     private final MetricsPage metrics;
     private final EtcdMetrics etcdMetrics;
 
     /// @param etcdMetrics counts requests for the member's health
-    HttpPages(Member member, String version, MetricsPage metrics, EtcdMetrics etcdMetrics) {
+    HttpPages(
+            Member member, String version, MetricsPage metrics, MetricsAccess metricsAccess, EtcdMetrics etcdMetrics) {
+        this.metricsAccess = metricsAccess;
         this.etcdMetrics = etcdMetrics;
         this.member = member;
         this.version = version;
         this.metrics = metrics;
     }
 
-    void get(String uri, Consumer<Page> reply) {
-        QueryStringDecoder request =
-                QueryStringDecoder.builder().semicolonIsNormalChar(true).build(uri);
-        String path = request.path();
-        if (path.equals("/version")) {
-            String cluster = version.replaceAll("^(\\d+\\.\\d+)\\..*$", "$1.0");
-            reply.accept(new Page(
-                    HttpResponseStatus.OK,
-                    JSON,
-                    "{\"etcdserver\":\"" + version + "\",\"etcdcluster\":\"" + cluster + "\",\"storage\":\"" + cluster
-                            + "\"}"));
-        } else if (path.equals("/metrics")) {
-            reply.accept(new Page(HttpResponseStatus.OK, "text/plain; version=0.0.4; charset=utf-8", metrics.text()));
-        } else if (path.equals("/debug/vars")) {
-            reply.accept(new Page(HttpResponseStatus.OK, JSON, DebugVars.of(member.status())));
-        } else if (path.equals("/health")) {
-            health(request, reply);
-        } else if (path.equals(LIVE) || path.startsWith(LIVE + "/")) {
-            probe(request, LIVE, List.of("serializable_read"), reply);
-        } else if (path.equals("/readyz") || path.startsWith("/readyz/")) {
-            probe(
-                    request,
-                    "/readyz",
-                    List.of("data_corruption", "serializable_read", "linearizable_read", "non_learner"),
-                    reply);
+    /// Returns the pages, with who may read them.
+    List<? extends RoutePattern> routes() {
+        return router.routes();
+    }
+
+    void get(HttpRequest http, ClientConnection client, Consumer<Page> reply) {
+        QueryStringDecoder url =
+                QueryStringDecoder.builder().semicolonIsNormalChar(true).build(http.uri());
+        if (router.find("GET", url.path()) instanceof HttpRouter.Found<Route> found) {
+            found.route().handler.accept(new Request(url, http.headers(), client), reply);
         } else {
             reply.accept(notFound());
         }
+    }
+
+    private static Route ofPublic(String pattern, BiConsumer<QueryStringDecoder, Consumer<Page>> handler) {
+        return new Route("GET", pattern, RouteAccess.PUBLIC, (request, reply) -> handler.accept(request.url, reply));
+    }
+
+    private void version(QueryStringDecoder request, Consumer<Page> reply) {
+        String cluster = version.replaceAll("^(\\d+\\.\\d+)\\..*$", "$1.0");
+        reply.accept(new Page(
+                HttpResponseStatus.OK,
+                JSON,
+                "{\"etcdserver\":\"" + version + "\",\"etcdcluster\":\"" + cluster + "\",\"storage\":\"" + cluster
+                        + "\"}"));
+    }
+
+    private void metrics(Request request, Consumer<Page> reply) {
+        metricsAccess
+                .showsAll(request.headers, request.client)
+                .thenApply(showsAll -> showsAll ? metrics.text() : MetricsAccess.publicPart(metrics.text()))
+                .whenComplete((text, failure) -> reply.accept(
+                        failure == null
+                                ? new Page(HttpResponseStatus.OK, "text/plain; version=0.0.4; charset=utf-8", text)
+                                : new Page(
+                                        HttpResponseStatus.INTERNAL_SERVER_ERROR,
+                                        TEXT,
+                                        "the metrics cannot be read\n")));
+    }
+
+    private void variables(QueryStringDecoder request, Consumer<Page> reply) {
+        reply.accept(new Page(HttpResponseStatus.OK, JSON, DebugVars.of(member.status())));
     }
 
     /// The response of etcd's gateway, unless this one can name the nearest call.

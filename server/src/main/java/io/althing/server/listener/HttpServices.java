@@ -2,12 +2,15 @@ package io.althing.server.listener;
 
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.endpoint.HttpRouter;
+import io.althing.platform.endpoint.RoutePattern;
 import io.althing.platform.gateway.JsonGateway;
 import io.althing.platform.usage.UserMeters;
+import io.althing.platform.permission.DeclaredRoute;
 import io.althing.server.console.ConsoleHandler;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What a port serves over HTTP/1.1.
@@ -29,5 +32,11 @@ record HttpServices(
     /// For a port of monitoring: the same pages, and no access to data.
     HttpServices onlyPages() {
         return new HttpServices(pages, null, isGatewayPath, null, new HttpRouter<>(List.of()), () -> false, userMeters);
+    }
+
+    /// Returns the routes that belong to no protocol.
+    Stream<DeclaredRoute> ownRoutes() {
+        Stream<? extends RoutePattern> ofConsole = console == null ? Stream.of() : console.routes().stream();
+        return Stream.concat(pages.routes().stream(), ofConsole).map(route -> route.declaredBy("server"));
     }
 }

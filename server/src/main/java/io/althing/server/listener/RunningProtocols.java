@@ -14,6 +14,7 @@ import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.usage.UsageInterceptor;
 import io.althing.platform.usage.UserMeters;
 import io.althing.platform.usage.UserMetrics;
+import io.althing.platform.permission.DeclaredRoute;
 import io.althing.server.config.EnabledProtocol;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -160,6 +161,24 @@ public final class RunningProtocols implements AutoCloseable {
                 .sorted(Comparator.comparingInt(
                         (HttpRoute route) -> -route.path().length()))
                 .toList());
+    }
+
+    ProtocolContext context() {
+        return context;
+    }
+
+    /// Returns the routes of all protocols, those of HTTP in the order in which they match.
+    List<DeclaredRoute> declaredRoutes() {
+        List<DeclaredRoute> routes = new ArrayList<>();
+        for (RunningProtocol each : all) {
+            Protocol protocol = each.protocol();
+            protocol.requestAccess()
+                    .forEach((name, access) -> routes.add(new DeclaredRoute(each.name(), name, access)));
+            protocol.httpEndpoints()
+                    .forEach(endpoint -> endpoint.routes().forEach(route -> routes.add(route.declaredBy(each.name()))));
+            protocol.httpRoutes().forEach(route -> routes.add(route.declaredBy(each.name())));
+        }
+        return routes;
     }
 
     List<MetricsSource> metrics() {

@@ -5,6 +5,7 @@ import io.althing.client.AlthingOptions;
 import io.althing.node.Member;
 import io.althing.node.MemberStartException;
 import io.althing.node.environment.FatalErrorHandler;
+import io.althing.platform.permission.DeclaredRoute;
 import io.althing.raft.membership.MemberId;
 import io.althing.server.AlthingServer;
 import io.althing.server.config.ServerConfig;
@@ -176,6 +177,11 @@ public final class TestCluster implements AutoCloseable {
     /// @throws IllegalStateException if the member is stopped
     public int protocolPort(int member, String protocol) {
         return server(member).protocolAddresses(protocol).getFirst().getPort();
+    }
+
+    /// Returns all kinds of requests that a running member serves, and who may send them.
+    public List<DeclaredRoute> routes(int member) {
+        return server(member).routes();
     }
 
     public boolean isRunning(int member) {

@@ -37,11 +37,11 @@ public final class EtcdProtocol implements Protocol {
     @Override
     public List<ServerServiceDefinition> services() {
         Member member = context.member();
-        EtcdLockQueues lockQueues = new EtcdLockQueues(member, context.waitingCalls());
+        EtcdLockQueues lockQueues = new EtcdLockQueues(member, context.waitingCalls(), context.revocations());
         List<ServerServiceDefinition> services = List.of(
                 new KvService(member, options, context.responseBudget(), context.timers()).definition(),
                 new EtcdLeaseService(member).definition(),
-                new WatchService(member, context.userMeters(), options, context.watchExecutor(), context.timers())
+new WatchService(member, context.userMeters(), options, context.watchExecutor(), context.timers(), context.revocations())
                         .definition(),
                 new ClusterService(member, options, InstantSource.system()).bindService(),
                 new MaintenanceService(member, options, context.timers(), context.backgroundExecutor(), snapshots)

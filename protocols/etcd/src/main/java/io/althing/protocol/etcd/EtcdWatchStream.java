@@ -3,6 +3,7 @@ package io.althing.protocol.etcd;
 import io.althing.protocol.etcd.message.EtcdErrors;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
@@ -95,7 +96,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, StreamWatch
             }
         } catch (RuntimeException | Error e) {
             LOG.log(System.Logger.Level.ERROR, "a watch stream failed and was closed", e);
-            fail();
+            fail(EtcdErrors.watchFailed());
         }
         if (pending.addAndGet(hasMore ? 1 - covered : -covered) > 0) {
             schedule();
@@ -134,7 +135,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, StreamWatch
     }
 
     private void sendUnsent() {
-        if (!unsent.isEmpty()) {
+        if (!unsent.isEmpty() && !isOver) {
             out.onNext(unsent);
             unsent = new ArrayList<>();
             unsentBytes = 0;
@@ -148,10 +149,11 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, StreamWatch
         }
     }
 
-    private void fail() {
+    @Override
+    public void fail(StatusRuntimeException error) {
         if (!isOver) {
             end();
-            out.onError(EtcdErrors.watchFailed());
+            out.onError(error);
         }
     }
 }

@@ -4,9 +4,12 @@ import io.althing.node.Member;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.usage.WatchCounter;
+import io.althing.platform.read.Revocations;
 import io.althing.protocol.etcd.message.EtcdErrors;
 import io.althing.protocol.etcd.message.NewerFields;
+import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
+import io.althing.store.command.Authorizer;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.Limit;
@@ -19,6 +22,7 @@ import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -47,6 +51,9 @@ final class StreamWatchers implements AutoCloseable {
 
         void send(WatchResponse response);
 
+        /// Ends the stream and closes the watchers.
+        void fail(StatusRuntimeException error);
+
         /// Executes an action in a later run of the stream. Thread-safe.
         void enqueue(Runnable action);
     }
@@ -57,6 +64,7 @@ final class StreamWatchers implements AutoCloseable {
 
     private static final class Watch {
         final long id;
+        final KeyRange range;
         final long startRevision;
         final boolean wantsProgress;
         final boolean isFragmented;
@@ -74,6 +82,7 @@ final class StreamWatchers implements AutoCloseable {
 
         Watch(long id, WatchCreateRequest request) {
             this.id = id;
+            this.range = WatchResponses.range(request);
             this.startRevision = request.getStartRevision();
             this.wantsProgress = request.getProgressNotify();
             this.isFragmented = NewerFields.isFragmented(request);
@@ -94,6 +103,9 @@ final class StreamWatchers implements AutoCloseable {
     private final TreeMap<Long, Watch> watches = new TreeMap<>();
     private final ArrayDeque<Watch> pollQueue = new ArrayDeque<>();
     private @Nullable ScheduledFuture<?> progressTimer;
+    /// The users and roles that allow all open watchers.
+    private AuthState checkedAuth;
+    private final Runnable endChecks;
     private long nextId;
     private boolean isProgressRequested;
 
@@ -103,6 +115,7 @@ final class StreamWatchers implements AutoCloseable {
             WatchResponses responses,
             ScheduledExecutorService timers,
             long progressMillis,
+            Revocations revocations,
             WatchOutput call) {
         this.caller = AuthenticationInterceptor.currentCaller();
         this.tokenError = AuthenticationInterceptor.tokenError();
@@ -112,6 +125,8 @@ final class StreamWatchers implements AutoCloseable {
         this.timers = timers;
         this.progressMillis = progressMillis;
         this.call = call;
+        this.checkedAuth = member.store().auth();
+        this.endChecks = revocations.onChange(() -> call.enqueue(this::cancelRevoked));
         member.metrics().watchStreams.incrementAndGet();
     }
 
@@ -154,8 +169,7 @@ final class StreamWatchers implements AutoCloseable {
         }
     }
 
-    /// Returns why the caller may not watch these keys; null if it may. As in etcd, permissions are
-    /// checked only when a watcher is created.
+    /// Returns why the caller may not watch these keys; null if it may.
     private @Nullable String permissionError(KeyRange range) {
         if (tokenError != null) {
             return EtcdErrors.goErrorText(tokenError);
@@ -192,6 +206,29 @@ final class StreamWatchers implements AutoCloseable {
             return null;
         } catch (StatusRuntimeException e) {
             return e.getStatus().getDescription();
+        }
+    }
+
+    /// Cancels the watchers whose keys the caller may not read any more. etcd lets them go on.
+    private void cancelRevoked() {
+        AuthState auth = member.store().auth();
+        if (auth.equals(checkedAuth)) {
+            return;
+        }
+        checkedAuth = auth;
+        for (Watch watch : List.copyOf(watches.values())) {
+            if (Authorizer.forReads(auth).checkRead(caller, watch.range) instanceof Failure failure) {
+                if (failure == Failure.UNAUTHENTICATED) {
+                    // Clients continue all watchers on a new stream, which then has a user.
+                    call.fail(GrpcErrors.revoked(failure));
+                    return;
+                }
+                watches.remove(watch.id);
+                close(watch);
+                call.send(responses.canceled(watch.id, member.watches().revision()).toBuilder()
+                        .setCancelReason(EtcdErrors.goErrorText(GrpcErrors.of(failure)))
+                        .build());
+            }
         }
     }
 
@@ -279,7 +316,13 @@ final class StreamWatchers implements AutoCloseable {
     }
 
     private void poll(Watch watch, StoreWatcher watcher) {
-        switch (watcher.poll(POLL_BYTES_MAX)) {
+        PollResult polled = watcher.poll(POLL_BYTES_MAX);
+        // After the poll, so that no event of a later state is sent.
+        cancelRevoked();
+        if (!watch.isOpen) {
+            return;
+        }
+        switch (polled) {
             case PollResult.Events events -> {
                 watch.isIdle = false;
                 member.metrics().sentEvents.add(events.keyEvents().size());
@@ -299,6 +342,7 @@ final class StreamWatchers implements AutoCloseable {
 
     @Override
     public void close() {
+        endChecks.run();
         member.metrics().watchStreams.decrementAndGet();
         if (progressTimer != null) {
             progressTimer.cancel(false);

@@ -4,6 +4,7 @@ import io.althing.node.Member;
 import io.althing.platform.grpc.CoalescingBufferAllocator;
 import io.althing.platform.grpc.CoalescingMarshaller;
 import io.althing.platform.usage.UserMeters;
+import io.althing.platform.read.Revocations;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
@@ -29,14 +30,13 @@ final class WatchService {
     private final ScheduledExecutorService timers;
     private final WatchResponses responses;
     private final long progressMillis;
+    private final Revocations revocations;
 
     /// @param executor runs the streams, each on one thread at a time
     WatchService(
             Member member,
-            UserMeters userMeters,
-            EtcdOptions options,
-            Executor executor,
-            ScheduledExecutorService timers) {
+UserMeters userMeters, EtcdOptions options, Executor executor, ScheduledExecutorService timers, Revocations revocations) {
+this.revocations = revocations;
         this.member = member;
         this.userMeters = userMeters;
         this.executor = executor;
@@ -62,8 +62,7 @@ final class WatchService {
                         (ServerCallStreamObserver<List<WatchResponse>>) out,
                         joinedBytes,
                         executor,
-                        stream -> new StreamWatchers(
-                                member, userMeters.watchCounter(), responses, timers, progressMillis, stream)))
+stream -> new StreamWatchers(member, userMeters.watchCounter(), responses, timers, progressMillis, revocations, stream)))
                 .startCall(call, headers);
     }
 }

@@ -61,6 +61,9 @@ final class RocketMqProtocol implements Protocol {
                 service,
                 RocketMqAuthenticator.interceptor(),
                 new CatchUpInterceptor(new GrpcMethodPolicy() {}, context.member(), context.modulesReady()));
+        context.revocations()
+                .onChange(() -> sessions.endUnless(
+                        caller -> context.authentication("rocketmq").admits(RocketMqAuthenticator.ACCESS, caller)));
         this.accessKeys = new AccessKeyPage(context);
         access.producers().findIn(sessions::producers);
         this.checks = context.timers()

@@ -12,16 +12,23 @@ import io.althing.feature.coordination.state.CoordinationResponse;
 import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.controller.ControllerContext;
+import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.ModuleRequests;
 import io.althing.platform.grpc.UnaryResponses;
+import io.althing.platform.read.Revocations;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.store.auth.Caller;
+import io.althing.store.command.Authorizer;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
 import io.grpc.stub.StreamObserver;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// An Acquire call, which may have to wait in a queue. It watches only the row that is deleted when
 /// its own claimant stops waiting, so that a release wakes only the next claimant.
@@ -34,6 +41,7 @@ final class AcquireCall {
 
     private final Member member;
     private final StateWaits waits;
+    private final Revocations revocations;
     private final Caller caller = AuthenticationInterceptor.currentCaller();
     private final CoordinationRequest.Acquire acquire;
     private final WaitingCall<AcquireResponse> call;
@@ -43,6 +51,7 @@ final class AcquireCall {
 
     AcquireCall(ProtocolContext context, AcquireRequest request, StreamObserver<AcquireResponse> call) {
         this.member = context.member();
+        this.revocations = context.revocations();
         this.waits = new StateWaits(context);
         this.acquire = ResourceMessages.acquire(request);
         this.waitMillis = request.getWaitMillis();
@@ -67,7 +76,12 @@ final class AcquireCall {
         }
         KeyspaceView keys = member.store().keys(CoordinationModule.NUMBER);
         if (checkOutcome(keys)) {
-            waits.follow(call, KeyRange.single(WAITS.bytesOf(acquire.ownerId())), keys.revision(), this::checkOutcome);
+            waits.follow(
+                    call,
+                    KeyRange.single(WAITS.bytesOf(acquire.ownerId())),
+                    keys.revision(),
+                    () -> revocations.guard(caller, this::checkPermission, this::revoke),
+                    this::checkOutcome);
             call.setTimeout(waitMillis, this::onTimeout);
         }
     }
@@ -78,8 +92,31 @@ final class AcquireCall {
         if (outcome instanceof CoordinationResponse.Waiting) {
             return true;
         }
-        respond(outcome, keys.revision());
+        if (checkPermission(member.store().authorizer(), caller) instanceof Failure failure) {
+            revoke(failure);
+        } else {
+            respond(outcome, keys.revision());
+        }
         return false;
+    }
+
+    private @Nullable Failure checkPermission(Authorizer authorizer, Caller user) {
+        return acquire.names().stream()
+                .map(name -> authorizer.checkWrite(user, KeyRange.single(name)))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// The caller may not cancel its request any more, which would block the queue. A call from before
+    /// authentication was enabled keeps its place for its repetition.
+    private void revoke(Failure failure) {
+        if (failure != Failure.UNAUTHENTICATED) {
+            var cancel =
+                    new CoordinationRequest.Cancel(acquire.ownerId(), acquire.request(), acquire.resources(), true);
+            member.write(CoordinationModule.MACHINE.command(ControllerContext.MEMBER, cancel), _ -> {});
+        }
+        call.onError(GrpcErrors.revoked(failure));
     }
 
     private void onTimeout() {

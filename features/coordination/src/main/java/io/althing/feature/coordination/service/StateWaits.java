@@ -19,6 +19,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /// Lets unary calls wait for the state. They look at it on the thread that applies the log, because
 /// another thread would take longer to wake up, and could miss a state that does not last.
@@ -34,20 +35,30 @@ final class StateWaits {
     /// Passes the latest state to `check` whenever a range may have changed, until the call ends.
     ///
     /// @param after the revision up to which the range is known
-    void follow(WaitingCall<?> call, KeyRange range, long after, Consumer<KeyspaceView> check) {
-        call.hold(() -> feed(range, after, check)::close);
+    /// @param guard begins to guard the caller's permission, and returns what ends that
+    void follow(WaitingCall<?> call, KeyRange range, long after, Supplier<Runnable> guard, Consumer<KeyspaceView> check) {
+        call.hold(() -> {
+            var feed = feed(range, after, check);
+            Runnable endGuard = guard.get();
+            return () -> {
+                endGuard.run();
+                feed.close();
+            };
+        });
     }
 
     /// As [#follow], for a call that counts as a watch of its user.
-    private void watch(Caller caller, WaitingCall<?> call, KeyRange range, long after, Consumer<KeyspaceView> check) {
+    private void watch(Caller caller, WaitingCall<?> call, KeyRange range, long after, Supplier<Runnable> guard, Consumer<KeyspaceView> check) {
         UnaryResponses.checked(
                 call,
                 () -> call.hold(() -> {
                     var counter = context.userMeters().watchCounter();
                     counter.add(caller);
                     var feed = feed(range, after, check);
-                    return () -> {
-                        feed.close();
+Runnable endGuard = guard.get();
+return () -> {
+endGuard.run();
+feed.close();
                         counter.close();
                     };
                 }));
@@ -79,6 +90,8 @@ final class StateWaits {
         Caller caller = AuthenticationInterceptor.currentCaller();
         var permission = ReadPermission.of(name);
         var call = context.waitingCalls().movable(observer, context.member().metrics().conditionWaits);
+        Supplier<Runnable> guard = () ->
+                context.revocations().guard(caller, permission, failure -> call.onError(GrpcErrors.revoked(failure)));
         Consumer<A> respond = last -> UnaryResponses.checked(call, () -> {
             access.require(caller, permission);
             call.onNext(last);
@@ -90,7 +103,7 @@ final class StateWaits {
                     } else if (waitMillis == 0 || isReached.test(first.response)) {
                         call.onNext(first.response);
                     } else {
-                        watch(caller, call, range, first.revision, keys -> {
+watch(caller, call, range, first.revision, guard, keys -> {
                             A now = response.apply(keys);
                             if (isReached.test(now)) {
                                 respond.accept(now);

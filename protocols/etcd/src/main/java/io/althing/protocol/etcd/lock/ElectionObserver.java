@@ -1,12 +1,15 @@
 package io.althing.protocol.etcd.lock;
 
 import io.althing.node.Member;
+import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.UnaryResponses;
+import io.althing.platform.read.Revocations;
 import io.althing.platform.waiting.CallbackExecutor;
 import io.althing.platform.waiting.WatchSubscription;
 import io.althing.protocol.etcd.message.EtcdResponses;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
@@ -31,6 +34,7 @@ final class ElectionObserver {
     private final LockQueueOrder order = new LockQueueOrder();
     private @Nullable WatchSubscription subscription;
     private @Nullable KeyValue lastSent;
+    private Runnable endGuard = () -> {};
     private long revision;
     private boolean isOver;
 
@@ -48,9 +52,11 @@ final class ElectionObserver {
         this.responses = new EtcdResponses(member);
     }
 
-    void start() {
+    synchronized void start(Revocations revocations) {
         out.setOnCancelHandler(this::stop);
+        out.setOnCloseHandler(this::stop);
         out.setOnReadyHandler(this::sendLeader);
+        endGuard = revocations.onChange(this::sendLeader);
         reload();
     }
 
@@ -100,6 +106,13 @@ final class ElectionObserver {
     }
 
     private synchronized void sendLeader() {
+        // The first read has checked the permission, and has a revision.
+        if (!isOver
+                && revision != 0
+                && member.store().authorizer().checkRead(caller, queueKeys) instanceof Failure failure) {
+            stop();
+            out.onError(GrpcErrors.revoked(failure));
+        }
         KeyValue head = order.head();
         if (isOver || head == null || head.equals(lastSent) || !out.isReady()) {
             return;
@@ -113,6 +126,7 @@ final class ElectionObserver {
 
     private synchronized void stop() {
         isOver = true;
+        endGuard.run();
         unsubscribe();
     }
 

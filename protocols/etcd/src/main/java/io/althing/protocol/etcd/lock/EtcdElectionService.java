@@ -133,7 +133,7 @@ public final class EtcdElectionService extends ElectionGrpc.ElectionImplBase {
                         executor,
                         EtcdLockQueues.queueRange(request.getName()),
                         (ServerCallStreamObserver<LeaderResponse>) call)
-                .start();
+                .start(queues.revocations);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.althing.protocol.etcd.lock;
 import com.google.protobuf.ByteString;
 import io.althing.node.Member;
 import io.althing.platform.grpc.ByteStrings;
+import io.althing.platform.read.Revocations;
 import io.althing.platform.waiting.WaitingCalls;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Bytes;
@@ -28,11 +29,13 @@ public final class EtcdLockQueues {
 
     private final Member member;
     private final WaitingCalls waitingCalls;
+    final Revocations revocations;
 
     /// By first key. Guarded by the lock of `this`, which is taken before that of a queue.
     private final Map<Bytes, Entry> queues = new HashMap<>();
 
-    public EtcdLockQueues(Member member, WaitingCalls waitingCalls) {
+    public EtcdLockQueues(Member member, WaitingCalls waitingCalls, Revocations revocations) {
+        this.revocations = revocations;
         this.member = member;
         this.waitingCalls = waitingCalls;
     }

@@ -2,15 +2,18 @@ package io.althing.protocol.etcd.lock;
 
 import com.google.protobuf.ByteString;
 import io.althing.node.Member;
+import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.UnaryResponses;
+import io.althing.platform.read.ReadPermission;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.platform.waiting.WaitingCalls;
 import io.althing.protocol.etcd.message.EtcdErrors;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.command.KeyCondition;
 import io.althing.store.command.KeyOperation;
 import io.althing.store.command.RangeQuery;
@@ -125,7 +128,7 @@ final class LockQueueCall<A> implements EtcdLockQueue.Waiter {
         synchronized (this) {
             entry = newEntry;
             if (isCancelled) {
-                leave(newEntry);
+                leave(newEntry, caller);
                 return;
             }
         }
@@ -139,10 +142,32 @@ final class LockQueueCall<A> implements EtcdLockQueue.Waiter {
     /// Joins on another thread than the one that applies log entries: the queue can be long.
     private void await() {
         try {
-            waitingCalls.callbackExecutor().executor().execute(() -> call.hold(() -> queues.join(queueKeys, this)));
+            waitingCalls.callbackExecutor().executor().execute(() -> call.hold(this::join));
         } catch (RejectedExecutionException _) {
             call.onError(GrpcErrors.serverStopped());
         }
+    }
+
+    private Runnable join() {
+        Runnable leave = queues.join(queueKeys, this);
+        Runnable endGuard = queues.revocations.guard(caller, permission(), this::revoke);
+        return () -> {
+            endGuard.run();
+            leave.run();
+        };
+    }
+
+    private ReadPermission permission() {
+        return ReadPermission.of(queueKeys).and(ReadPermission.toWrite(key()));
+    }
+
+    /// The caller may not delete its key any more, which would block the queue. A call from before
+    /// authentication was enabled keeps its place for its repetition.
+    private void revoke(Failure failure) {
+        if (failure != Failure.UNAUTHENTICATED) {
+            leave(entry(), ControllerContext.MEMBER);
+        }
+        call.onError(GrpcErrors.revoked(failure));
     }
 
     private synchronized QueueEntry entry() {
@@ -164,10 +189,11 @@ final class LockQueueCall<A> implements EtcdLockQueue.Waiter {
 
     @Override
     public void onHead(long revision) {
-        UnaryResponses.checked(call, () -> {
-            GrpcErrors.throwIfFailed(member.store().authorizer().checkRead(caller, queueKeys));
-            call.onNext(headResponse.build(entry(), revision));
-        });
+        if (permission().check(member.store().authorizer(), caller) instanceof Failure failure) {
+            revoke(failure);
+        } else {
+            UnaryResponses.checked(call, () -> call.onNext(headResponse.build(entry(), revision)));
+        }
     }
 
     @Override
@@ -179,17 +205,17 @@ final class LockQueueCall<A> implements EtcdLockQueue.Waiter {
     private synchronized void cancel() {
         isCancelled = true;
         if (entry != null) {
-            leave(entry);
+            leave(entry, caller);
         }
     }
 
     /// Deletes the key, unless it was deleted and created again.
-    private void leave(QueueEntry entry) {
+    private void leave(QueueEntry entry, Caller by) {
         KeyRange ownKey = KeyRange.single(entry.key());
         KeyCondition isSameKey = new KeyCondition(
                 ownKey, KeyCondition.Target.CREATE, KeyCondition.Relation.EQUAL, entry.createRevision(), Bytes.EMPTY);
         Command.DeleteRange delete = new Command.DeleteRange(ownKey, false);
         Command.Transaction transaction = new Command.Transaction(List.of(isSameKey), List.of(delete), List.of());
-        member.write(transaction.onBehalfOf(caller), outcome -> {});
+        member.write(transaction.onBehalfOf(by), outcome -> {});
     }
 }

@@ -3,13 +3,16 @@ package io.althing.protocol.nacos.naming;
 import com.alibaba.nacos.api.naming.pojo.Instance;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
+import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.LeaseRules;
+import io.althing.platform.read.ReadPermission;
 import io.althing.protocol.nacos.connection.Connection;
+import io.althing.protocol.nacos.connection.Subscriptions;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -53,6 +56,9 @@ final class Registrations implements AutoCloseable {
     private final Member member;
     private final RegistryWrites writes;
     private final Map<Connection, Registrant> registrants = new ConcurrentHashMap<>();
+    /// Ends the connection of a client that may not register its instances any more, and so ends them.
+    private final Subscriptions<ServiceId> guards = new Subscriptions<>();
+
     private final Future<?> renewals;
 
     Registrations(ProtocolContext context, RegistryWrites writes) {
@@ -124,7 +130,22 @@ final class Registrations implements AutoCloseable {
             return CompletableFuture.completedFuture(null);
         }
         Registrant registrant = known == null ? begin(connection) : known;
-        return lease(registrant, caller).thenCompose(lease -> replace(registrant, lease, caller, service, instances));
+        return lease(registrant, caller)
+                .thenCompose(lease -> replace(registrant, lease, caller, service, instances))
+                .thenRun(() -> {
+                    guards.remove(connection, service);
+                    if (!instances.isEmpty()) {
+                        var permission = ReadPermission.toWrite(RegistryView.serviceName(service.registryName()));
+                        guards.add(
+                                connection,
+                                service,
+                                () -> context.revocations()
+                                        .guard(
+                                                caller,
+                                                permission,
+                                                _ -> context.watchExecutor().execute(connection::reset)));
+                    }
+                });
     }
 
     private CompletableFuture<Void> replace(

@@ -5,6 +5,7 @@ import apache.rocketmq.v2.TelemetryCommand;
 import io.althing.feature.messaging.service.ConnectedProducers;
 import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.protocol.rocketmq.wire.Statuses;
+import io.althing.store.auth.Caller;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The clients that are connected to this member. Any thread.
@@ -145,6 +147,16 @@ public final class ClientSessions {
         long now = System.nanoTime();
         open.forEach((client, session) -> {
             if (session.isSilentSince(now - SILENCE_NANOS_MAX)) {
+                end(client, session, false);
+                session.complete();
+            }
+        });
+    }
+
+    /// Ends the sessions of clients whose user is not admitted any more. Others get their messages.
+    public void endUnless(Predicate<Caller> isAdmitted) {
+        open.forEach((client, session) -> {
+            if (!isAdmitted.test(client.caller())) {
                 end(client, session, false);
                 session.complete();
             }

@@ -213,6 +213,11 @@ final class ClientSession {
             connection.abort();
             return false;
         }
+        if (connection.credentials().hasLostUser()) {
+            // Its watches end, and the client learns of it when it logs in again.
+            connection.close();
+            return false;
+        }
         if (acceptsReadOnly && isReadOnly != environment.readOnlyMode().isOn()) {
             // The client connects again: there is a majority now, or none any more.
             connection.close();
@@ -236,12 +241,21 @@ final class ClientSession {
             connection.close();
             return false;
         }
+        if (!mayRenew()) {
+            return false;
+        }
         isRenewing = true;
         if (!isOverdue) {
             isOverdue = true;
             overdueNanos = now;
         }
         return true;
+    }
+
+    /// A client without a login must not keep the ephemeral nodes, and so the locks, of a deleted user.
+    private boolean mayRenew() {
+        return connection.credentials().isLoggedIn()
+                || environment.tree().latest().tree().ephemerals(id()).isEmpty();
     }
 
     /// @param isRenewed whether the leader responded
@@ -256,7 +270,7 @@ final class ClientSession {
     void disconnected() {
         if (attachment != null) {
             environment.connections().remove(attachment.session(), connection);
-            if (!isEnding && !isReadOnly && heardNanos - renewedNanos > 0) {
+            if (!isEnding && !isReadOnly && heardNanos - renewedNanos > 0 && mayRenew()) {
                 // The last renewal can be a third of the timeout older than the last request.
                 environment.member().keepAlive(attachment.session(), _ -> {});
             }

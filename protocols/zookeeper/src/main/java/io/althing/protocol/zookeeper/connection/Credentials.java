@@ -28,6 +28,7 @@ final class Credentials {
     private final ClientAuthentication authentication;
     private List<Identity> identities;
     private int sizeBytes;
+    private List<String> existingUsers = List.of();
 
     /// In the order of their logins.
     private final Set<String> users = new LinkedHashSet<>();
@@ -120,6 +121,10 @@ final class Credentials {
     void logIn(String user) {
         if (users.add(user)) {
             sizeBytes += user.length();
+            existingUsers = Stream.concat(
+                            existingUsers.stream(),
+                            Stream.of(user).filter(name -> member.store().auth().user(name) != null))
+                    .toList();
         }
     }
 
@@ -134,6 +139,14 @@ final class Credentials {
     /// True for all clients while authentication is off.
     boolean isLoggedIn() {
         return isAdmitted(RouteAccess.USER);
+    }
+
+    /// Returns whether a user of this connection was deleted since the last call.
+    boolean hasLostUser() {
+        var auth = member.store().auth();
+        var before = existingUsers;
+        existingUsers = users().filter(user -> auth.user(user) != null).toList();
+        return auth.isEnabled() && !existingUsers.containsAll(before);
     }
 
     boolean isAdmitted(RouteAccess access) {

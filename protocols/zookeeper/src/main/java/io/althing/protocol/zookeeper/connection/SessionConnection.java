@@ -246,6 +246,10 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         }
     }
 
+    Credentials credentials() {
+        return credentials;
+    }
+
     ClientSession session() {
         return session;
     }

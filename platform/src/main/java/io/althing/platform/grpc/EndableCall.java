@@ -1,0 +1,56 @@
+package io.althing.platform.grpc;
+
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+
+/// A call that can end while its handler writes to it: later messages of the handler are
+/// dropped. The lock guards the end against a write in progress.
+public final class EndableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+    private boolean isClosed;
+
+    public EndableCall(ServerCall<Q, A> call) {
+        super(call);
+    }
+
+    @Override
+    public synchronized void sendHeaders(Metadata headers) {
+        if (!isClosed) {
+            super.sendHeaders(headers);
+        }
+    }
+
+    @Override
+    public synchronized void sendMessage(A message) {
+        if (!isClosed) {
+            super.sendMessage(message);
+        }
+    }
+
+    @Override
+    public synchronized void close(Status status, Metadata trailers) {
+        if (!isClosed) {
+            isClosed = true;
+            super.close(status, trailers);
+        }
+    }
+
+    /// Returns the listener of a handler, which also runs a task at the end of the call, whatever ended it.
+    public static <Q> ServerCall.Listener<Q> releasing(ServerCall.Listener<Q> listener, Runnable release) {
+        return new SimpleForwardingServerCallListener<>(listener) {
+            @Override
+            public void onCancel() {
+                release.run();
+                super.onCancel();
+            }
+
+            @Override
+            public void onComplete() {
+                release.run();
+                super.onComplete();
+            }
+        };
+    }
+}

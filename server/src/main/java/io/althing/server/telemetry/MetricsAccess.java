@@ -1,0 +1,69 @@
+package io.althing.server.telemetry;
+
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.authentication.TokenCallers;
+import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.permission.RouteAccess;
+import io.althing.store.auth.Caller;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import io.netty.handler.codec.http.HttpHeaders;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// Decides which metrics a client sees while authentication is on. Samples with a label that is not
+/// listed here can name what belongs to a user, such as a topic, and need a permission. Any thread.
+public final class MetricsAccess {
+    /// The key that a user must be allowed to read to see all samples.
+    private static final KeyRange PERMISSION = KeyRange.single(Bytes.utf8("althing/metrics"));
+
+    /// Labels whose values come from the code or the settings, or name members.
+    private static final Set<String> PUBLIC_LABELS = Set.of(
+            ("From Local Reason Remote To access alarm api budget class client_api_version cluster_version code controller"
+                            + " datacenter directory etcd_server_id etcd_server_version gc grpc_code grpc_method grpc_service grpc_type hash"
+                            + " kind lane le name op outcome phase protocol queue reason role server_id server_version side stage state status"
+                            + " success type url version")
+                    .split(" ", -1));
+
+    private static final Pattern LABEL = Pattern.compile("[{,](\\w+)=\"");
+    private static final String NOTE =
+            "# Samples that name topics, groups or users need a login with READ on althing/metrics.\n";
+
+    /// A member without a leader cannot check a password, and its metrics are needed most.
+    private static final long LOGIN_SECONDS_MAX = 2;
+
+    private final ProtocolContext context;
+    private final TokenCallers callers;
+
+    public MetricsAccess(ProtocolContext context) {
+        this.context = context;
+        this.callers = new TokenCallers(context.member(), context.authentication("metrics"));
+    }
+
+    /// Returns whether a client sees all samples. A token that is not valid counts as none: monitoring
+    /// systems send one token to all their targets.
+    public CompletableFuture<Boolean> showsAll(HttpHeaders headers, ClientConnection client) {
+        Caller anonymous = context.authentication("metrics").anonymous();
+        if (mayRead(anonymous)) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return callers.find(RouteAccess.USER, TokenCallers.token(headers), client.address(), client.certificateUser())
+                .handle((caller, failure) -> failure == null && mayRead(caller))
+                .completeOnTimeout(false, LOGIN_SECONDS_MAX, TimeUnit.SECONDS);
+    }
+
+    private boolean mayRead(Caller caller) {
+        return context.member().store().authorizer().checkRead(caller, PERMISSION) == null;
+    }
+
+    /// Returns a page of metrics with only the samples that need no permission.
+    public static String publicPart(String page) {
+        return page.lines()
+                .filter(line -> line.startsWith("#")
+                        || LABEL.matcher(line).results().allMatch(label -> PUBLIC_LABELS.contains(label.group(1))))
+                .collect(Collectors.joining("\n", NOTE, "\n"));
+    }
+}
