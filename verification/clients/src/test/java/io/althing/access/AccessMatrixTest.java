@@ -1,0 +1,300 @@
+package io.althing.access;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.platform.permission.DeclaredRoute;
+import io.althing.platform.permission.RouteAccess;
+import io.althing.protocol.zookeeper.wire.OpCode;
+import io.althing.store.StoreSnapshot;
+import io.althing.store.encoding.KeyspaceId;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Sends a request to every route that a member declares: first as three callers without the right to it,
+/// who must read, change and learn nothing, and then as the victim, for whom it must work. The requests
+/// are in `access-matrix.txt`, which also describes their form.
+class AccessMatrixTest {
+    private static final Pattern MARKER = Pattern.compile("hidden[a-z]*");
+    private static final Pattern ENCODED = Pattern.compile("[A-Za-z0-9+/_-]{8,}");
+    private static final Pattern LINE = Pattern.compile("(?:\\((\\w+)(?: ([^)]+))?\\) )?(.*?)(?: => (\\w+)=(.*))?");
+    private static final List<String> PROTOCOLS =
+            List.of("etcd", "native", "spring", "consul", "dns", "apollo", "nacos", "rocketmq", "seata", "zookeeper");
+
+    private SecuredCluster cluster;
+    private GrpcWire grpc;
+    private GrpcWire rocketMq;
+    private NacosWire nacos;
+    private ZooKeeperWire zooKeeper;
+    private List<DeclaredRoute> routes;
+
+    private final Map<String, String> variables = new HashMap<>();
+    private final Set<DeclaredRoute> tried = new HashSet<>();
+    private final List<String> faults = new ArrayList<>();
+
+    /// @param kind empty, or the word in brackets
+    /// @param failure what the victim's response contains if the request cannot succeed
+    private record Step(String protocol, Wire wire, DeclaredRoute route, String kind, String failure, String request) {
+        boolean mayUse(Client client) {
+            return switch (route.access()) {
+                case PUBLIC, FILTERED -> !kind.equals("closed");
+                case USER ->
+                    client != Client.ANONYMOUS && Set.of("open", "lists", "own").contains(kind);
+                case ROOT -> false;
+            };
+        }
+
+        boolean mustNameMore() {
+            return kind.equals("lists") || kind.isEmpty() && route.access() == RouteAccess.FILTERED;
+        }
+    }
+
+    @BeforeEach
+    void start() throws IOException {
+        cluster = new SecuredCluster();
+        grpc = new GrpcWire(cluster, cluster.clientPort());
+        rocketMq = new GrpcWire(cluster, cluster.port("rocketmq"));
+        nacos = new NacosWire(cluster);
+        zooKeeper = new ZooKeeperWire(cluster.port("zookeeper"));
+        routes = cluster.members.routes(0);
+        variables.put(
+                "member",
+                Long.toUnsignedString(cluster.members.member(0).status().memberId()));
+        Instant later = Instant.now().plusSeconds(3_600).truncatedTo(ChronoUnit.SECONDS);
+        variables.put("later", Long.toString(later.toEpochMilli()));
+        variables.put("timestamp", later.toString());
+        variables.put(
+                "hexmember", Long.toHexString(cluster.members.member(0).status().memberId()));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        zooKeeper.close();
+        nacos.close();
+        rocketMq.close();
+        grpc.close();
+        cluster.close();
+    }
+
+    @Test
+    void noRouteReadsChangesOrNamesWhatBelongsToAnotherUser() throws Exception {
+        String protocol = "";
+        for (String line : lines()) {
+            if (line.startsWith("[")) {
+                protocol = line.substring(1, line.length() - 1);
+                admitAllBut(protocol);
+                System.out.println("TIME " + protocol + " " + Instant.now());
+            } else {
+                run(protocol, line);
+            }
+        }
+        NacosWire.OF_CONNECTION.forEach(name -> tried.add(Wire.named(name, routes)));
+        routes.stream()
+                .filter(route -> !tried.contains(route))
+                .forEach(route -> faults.add("access-matrix.txt has no request for " + route));
+        for (var opCode : OpCode.class.getFields()) {
+            Wire.named("opcode " + opCode.getInt(null), routes);
+        }
+        faults.forEach(System.out::println);
+        assertThat(faults.size()).as(String.join("\n", faults)).isZero();
+    }
+
+    private static List<String> lines() throws IOException {
+        try (var in = AccessMatrixTest.class.getResourceAsStream("/access-matrix.txt")) {
+            return new String(in.readAllBytes(), UTF_8)
+                    .lines()
+                    .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                    .toList();
+        }
+    }
+
+    /// A protocol must stay closed while all others are open. The server's own pages use several.
+    private void admitAllBut(String protocol) {
+        for (String each : PROTOCOLS) {
+            cluster.admit(each, each.equals(protocol) || protocol.equals("server") ? "" : "root");
+        }
+    }
+
+    private void run(String protocol, String line) throws Exception {
+        Matcher parts = LINE.matcher(line);
+        assertThat(parts.matches()).isTrue();
+        String request = expand(parts.group(3));
+        Wire wire = wire(protocol, request);
+        String kind = parts.group(1) == null ? "" : parts.group(1);
+        var step = new Step(protocol, wire, wire.route(request, routes), kind, parts.group(2), request);
+        tried.add(step.route);
+        attack(step);
+        Wire.Reply reply = send(step, Client.VICTIM);
+        if (step.failure == null ? !reply.isOk() : !reply.text().contains(step.failure)) {
+            fault(step, Client.VICTIM, "fails", reply.text());
+        } else if (step.mustNameMore() && named(step, reply).isEmpty()) {
+            fault(step, Client.VICTIM, "shows no marker, so it proves nothing", reply.text());
+        }
+        if (parts.group(4) != null) {
+            Matcher value = Pattern.compile(parts.group(5)).matcher(reply.text());
+            variables.put(parts.group(4), value.find() ? value.group(1) : "0");
+        }
+        if (kind.equals("admitted")) {
+            cluster.admit(protocol, "root");
+            Wire.Reply anonymous = wire.send(request, Client.ANONYMOUS);
+            if (!anonymous.isOk()) {
+                fault(step, Client.ANONYMOUS, "fails although the protocol admits it", anonymous.text());
+            }
+            cluster.admit(protocol, "");
+        }
+    }
+
+    private void attack(Step step) throws Exception {
+        for (Client client : List.of(Client.ANONYMOUS, Client.WITHOUT_RIGHTS, Client.OTHER_TEAM)) {
+            prepare(step, client);
+            long revision = cluster.store().revision();
+            String before = stateBesideRows(step);
+            Wire.Reply reply = reply(step, client);
+            if (reply.isOk() && !step.mayUse(client)) {
+                fault(step, client, "succeeds", reply.text());
+            }
+            if (!named(step, reply).isEmpty()) {
+                fault(step, client, "names " + named(step, reply), reply.text());
+            }
+            List<String> changes = changesAfter(revision, step.kind.equals("own"));
+            if (!changes.isEmpty() || !before.equals(stateBesideRows(step))) {
+                fault(step, client, "changes the state", changes.toString());
+            }
+        }
+    }
+
+    private Wire.Reply send(Step step, Client client) throws Exception {
+        prepare(step, client);
+        Wire.Reply reply = reply(step, client);
+        prepare(step, Client.ANONYMOUS);
+        return reply;
+    }
+
+    /// One broken request must not hide the faults of the others.
+    private Wire.Reply reply(Step step, Client client) {
+        try {
+            Wire.Reply reply = step.wire.send(step.request, client);
+            if (reply.text().equals(GrpcWire.NO_RESPONSE)) {
+                fault(step, client, "gets no response", "");
+            }
+            return reply;
+        } catch (Exception e) {
+            fault(step, client, "breaks", e.toString());
+            return new Wire.Reply(false, "");
+        }
+    }
+
+    private void prepare(Step step, Client client) throws IOException {
+        if (!step.wire.hasLogin()) {
+            cluster.admit(step.protocol, client.role());
+        } else if (step.wire.equals(zooKeeper)) {
+            zooKeeper.connect(client);
+        }
+    }
+
+    private Wire wire(String protocol, String request) {
+        if (request.matches("(GET|PUT|POST|DELETE) /(?!hidden).*")) {
+            boolean hasOwnPort = Set.of("consul", "apollo", "nacos").contains(protocol);
+            return new HttpWire(cluster, hasOwnPort ? cluster.port(protocol) : cluster.clientPort());
+        }
+        return switch (protocol) {
+            case "rocketmq" -> rocketMq;
+            case "nacos" -> nacos;
+            case "seata" -> new SeataWire(cluster.port("seata"));
+            case "dns" -> new DnsWire(cluster.dnsPort);
+            case "zookeeper" ->
+                request.matches("[a-z]{4}") ? new ZooKeeperWire.Words(cluster.port("zookeeper")) : zooKeeper;
+            default -> grpc;
+        };
+    }
+
+    private String expand(String request) {
+        String filled = Pattern.compile("\\$(\\w+)")
+                .matcher(request)
+                .replaceAll(name -> Matcher.quoteReplacement(variables.get(name.group(1))));
+        return Pattern.compile("<([^>]*)>")
+                .matcher(filled)
+                .replaceAll(text ->
+                        '"' + Base64.getEncoder().encodeToString(text.group(1).getBytes(UTF_8)) + '"');
+    }
+
+    /// Returns the markers of a reply that its request does not have.
+    private static Set<String> named(Step step, Wire.Reply reply) {
+        Set<String> sent = markers(step.request);
+        Set<String> received = markers(reply.text());
+        received.removeIf(marker -> sent.stream().anyMatch(marker::startsWith));
+        return received;
+    }
+
+    /// Also finds those in Base64, such as in bytes and page tokens.
+    private static Set<String> markers(String text) {
+        var all = new StringBuilder(text);
+        ENCODED.matcher(text).results().forEach(match -> {
+            String encoded = match.group().replace('-', '+').replace('_', '/');
+            String whole = encoded.substring(0, encoded.length() - (encoded.length() % 4 == 1 ? 1 : 0));
+            all.append(' ').append(new String(Base64.getDecoder().decode(whole), ISO_8859_1));
+        });
+        var found = new TreeSet<String>();
+        MARKER.matcher(all.toString().toLowerCase(Locale.ROOT)).results().forEach(match -> found.add(match.group()));
+        return found;
+    }
+
+    /// Users, roles, members, alarms, history and leases.
+    private String stateBesideRows(Step step) {
+        var store = cluster.store();
+        return List.of(
+                        store.auth().revision(),
+                        store.auth().isEnabled(),
+                        store.membership(),
+                        store.alarms(),
+                        store.compactedRevision(),
+                        step.kind.equals("own") ? 0 : store.leaseCount())
+                .toString();
+    }
+
+    /// Returns the rows of all keyspaces that were written or deleted after a revision.
+    ///
+    /// @param isOwnAllowed whether only rows with a marker count
+    private List<String> changesAfter(long revision, boolean isOwnAllowed) throws IOException {
+        List<String> changes = new ArrayList<>();
+        if (cluster.store().revision() == revision) {
+            return changes;
+        }
+        try (StoreSnapshot snapshot = cluster.store().snapshot()) {
+            for (int keyspace : Stream.concat(Stream.of(KeyspaceId.CLIENTS), snapshot.modules().stream())
+                    .toList()) {
+                snapshot.versions(keyspace, (pair, _) -> {
+                    String row = keyspace + " " + pair.key() + " = " + pair.value();
+                    if (pair.modRevision() > revision && (!isOwnAllowed || row.contains("hidden"))) {
+                        changes.add(row);
+                    }
+                });
+            }
+        }
+        return changes;
+    }
+
+    private void fault(Step step, Client client, String what, String detail) {
+        String shown =
+                detail.replaceFirst("^\\{.*null=\\[(HTTP[^\\]]*).*\n", "$1 ").replaceAll("\\p{Cntrl}", " ");
+        faults.add(
+                step.request + " as " + client + " " + what + ": " + shown.substring(0, Math.min(300, shown.length())));
+    }
+}

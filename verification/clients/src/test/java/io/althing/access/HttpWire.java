@@ -1,0 +1,49 @@
+package io.althing.access;
+
+import com.ctrip.framework.apollo.core.signature.Signature;
+import io.althing.platform.endpoint.HttpRouter;
+import io.althing.platform.endpoint.RoutePattern;
+import io.althing.platform.permission.DeclaredRoute;
+import io.althing.platform.permission.RouteAccess;
+import io.althing.protocol.apollo.client.AccessKeys;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/// Requests such as `PUT /v1/kv/key BODY`.
+record HttpWire(SecuredCluster cluster, int port) implements Wire {
+    private record Route(String method, String pattern, RouteAccess access, DeclaredRoute declared)
+            implements RoutePattern {}
+
+    @Override
+    public DeclaredRoute route(String request, List<DeclaredRoute> routes) {
+        String[] parts = request.split("[ ?]", 3);
+        var router = new HttpRouter<>(routes.stream()
+                .filter(route -> route.name().contains(" /"))
+                .map(route ->
+                        new Route(route.name().split(" ", 2)[0], route.name().split(" ", 2)[1], route.access(), route))
+                .toList());
+        if (router.find(parts[0], parts[1]) instanceof HttpRouter.Found<Route> found) {
+            return found.route().declared();
+        }
+        throw new AssertionError("no route is declared for " + request);
+    }
+
+    @Override
+    public Reply send(String request, Client client) throws IOException {
+        String[] parts = request.split(" ", 3);
+        return SecuredCluster.http(
+                port, parts[0], parts[1], credentials(parts[1], client), parts.length < 3 ? "" : parts[2]);
+    }
+
+    private Map<String, String> credentials(String target, Client client) throws IOException {
+        if (client == Client.ANONYMOUS) {
+            return Map.of();
+        }
+        if (target.matches("/(configs|configfiles|notifications)/.*")) {
+            return Signature.buildHttpHeaders(
+                    "http://localhost" + target, client.user, AccessKeys.of(cluster.user(client)));
+        }
+        return Map.of("Authorization", (target.startsWith("/openapi") ? "" : "Bearer ") + cluster.token(client));
+    }
+}

@@ -1,0 +1,81 @@
+package io.althing.access;
+
+import com.google.protobuf.ByteString;
+import io.althing.platform.permission.DeclaredRoute;
+import io.althing.protocol.nacos.wire.Payload;
+import io.althing.protocol.nacos.wire.PayloadMarshaller;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.ClientCalls;
+import java.io.IOException;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// Requests such as `ConfigQueryRequest JSON`, on one connection for each client.
+final class NacosWire implements Wire, AutoCloseable {
+    /// The routes that each connection uses.
+    static final List<String> OF_CONNECTION =
+            List.of("Request/request", "BiRequestStream/requestBiStream", "ConnectionSetupRequest");
+
+    private final SecuredCluster cluster;
+    private final Map<Client, ManagedChannel> channels = new EnumMap<>(Client.class);
+
+    NacosWire(SecuredCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    @Override
+    public DeclaredRoute route(String request, List<DeclaredRoute> routes) {
+        return Wire.named(request.split(" ", 2)[0], routes);
+    }
+
+    @Override
+    public Reply send(String request, Client client) throws IOException {
+        String[] parts = request.split(" ", 2);
+        var payload = new Payload(
+                parts[0], "", Map.of("accessToken", cluster.token(client)), ByteString.copyFromUtf8(parts[1]));
+        var call = call(channels.computeIfAbsent(client, _ -> connect()), OF_CONNECTION.getFirst());
+        String body = ClientCalls.blockingUnaryCall(call, payload).body().toStringUtf8();
+        return new Reply(body.contains("\"resultCode\":200"), body);
+    }
+
+    private ManagedChannel connect() {
+        ManagedChannel channel = GrpcWire.channel(cluster.nacosGrpcPort);
+        var acknowledged = new CompletableFuture<Payload>();
+        var stream = call(channel, OF_CONNECTION.get(1));
+        stream.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onMessage(Payload payload) {
+                        acknowledged.complete(payload);
+                    }
+                },
+                new Metadata());
+        stream.request(1);
+        stream.sendMessage(new Payload(
+                OF_CONNECTION.getLast(), "10.0.0.1", Map.of(), ByteString.copyFromUtf8("{\"abilityTable\":{}}")));
+        acknowledged.orTimeout(60, TimeUnit.SECONDS).join();
+        return channel;
+    }
+
+    private static ClientCall<Payload, Payload> call(ManagedChannel channel, String method) {
+        var marshaller = new PayloadMarshaller();
+        return channel.newCall(
+                MethodDescriptor.newBuilder(marshaller, marshaller)
+                        .setFullMethodName(method)
+                        .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+                        .build(),
+                CallOptions.DEFAULT);
+    }
+
+    @Override
+    public void close() {
+        channels.values().forEach(ManagedChannel::shutdownNow);
+    }
+}

@@ -1,0 +1,172 @@
+package io.althing.access;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonParser;
+import io.althing.node.Outcome;
+import io.althing.store.StoreView;
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.User;
+import io.althing.store.command.AuthChange;
+import io.althing.store.command.CommandResult;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import io.althing.testkit.FreePorts;
+import io.althing.testkit.TestCluster;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/// A member with all protocols, authentication, and a user for each [Client].
+final class SecuredCluster implements AutoCloseable {
+    /// What roles put in front of the names of each kind.
+    private static final List<String> KINDS = List.of(
+            "",
+            "/",
+            "service/",
+            "node/",
+            "key/",
+            "session/",
+            "event/",
+            "query/",
+            "config/default/",
+            "config-draft/default/",
+            "config-review/default/",
+            "config-settings/default/",
+            "topic/",
+            "topic-settings/",
+            "consumer-group/",
+            "transaction/",
+            "transaction-worker/");
+
+    final int nacosGrpcPort;
+    final int dnsPort;
+    final TestCluster members;
+    private final Map<Client, String> tokens = new EnumMap<>(Client.class);
+
+    SecuredCluster() throws IOException {
+        nacosGrpcPort = FreePorts.take(1).getFirst();
+        dnsPort = FreePorts.take(1).getFirst();
+        var ports = Stream.of("zookeeper", "consul", "apollo", "nacos", "seata", "rocketmq")
+                .map(protocol -> "--" + protocol + "-listen-urls=tcp://127.0.0.1:0");
+        var flags = Stream.of(
+                "--bcrypt-cost=4",
+                "--protocols=zookeeper,consul,dns,apollo,nacos,seata,rocketmq",
+                "--zookeeper-four-letter-words=*",
+                "--nacos-grpc-listen-urls=tcp://127.0.0.1:" + nacosGrpcPort,
+                "--dns-listen-udp=udp://127.0.0.1:0",
+                "--dns-listen-tcp=tcp://127.0.0.1:" + dnsPort);
+        members = TestCluster.start(1, Stream.concat(ports, flags).toArray(String[]::new));
+        try (var althing = members.connect()) {
+            for (String user : List.of("root", "idle", "other", Client.VICTIM.user)) {
+                althing.access().addUser(user, Client.PASSWORD).await();
+            }
+        }
+        for (String user : List.of("idle", "other")) {
+            change(new AuthChange.AddRole(user));
+            change(new AuthChange.GrantRole(user, user));
+        }
+        grantOtherTeam();
+        change(new AuthChange.GrantRole("root", "root"));
+        change(new AuthChange.GrantRole(Client.VICTIM.user, "root"));
+        change(new AuthChange.Enable(Bytes.utf8("the key of tokens")));
+    }
+
+    void grantOtherTeam() {
+        KINDS.forEach(kind -> change(new AuthChange.GrantPermission(
+                "other",
+                new RangePermission(RangePermission.Access.READ_WRITE, KeyRange.prefix(Bytes.utf8(kind + "other"))))));
+    }
+
+    void revokeOtherTeam() {
+        KINDS.forEach(
+                kind -> change(new AuthChange.RevokePermission("other", KeyRange.prefix(Bytes.utf8(kind + "other")))));
+    }
+
+    StoreView store() {
+        return members.member(0).store();
+    }
+
+    int port(String protocol) {
+        return members.protocolPort(0, protocol);
+    }
+
+    int clientPort() {
+        return members.endpoint(0).getPort();
+    }
+
+    User user(Client client) {
+        return store().auth().user(client.user);
+    }
+
+    void change(AuthChange change) {
+        var outcome = new CompletableFuture<Outcome<CommandResult>>();
+        members.member(0).write(change.onBehalfOf(Caller.of("root")), outcome::complete);
+        assertThat(outcome.join() instanceof Outcome.Answered<CommandResult>(CommandResult.Done _))
+                .as("%s", outcome.join())
+                .isTrue();
+    }
+
+    /// Gives the anonymous clients of a protocol a role, or none if it is empty.
+    void admit(String protocol, String role) {
+        String name = User.ANONYMOUS_PREFIX + protocol;
+        User user = store().auth().user(name);
+        if (user != null && user.roles().contains(role)) {
+            return;
+        }
+        if (user != null) {
+            change(new AuthChange.DeleteUser(name));
+        }
+        if (!role.isEmpty()) {
+            change(new AuthChange.AddUser(name, ""));
+            change(new AuthChange.GrantRole(name, role));
+        }
+    }
+
+    /// Returns the token of a login; empty for the anonymous client.
+    String token(Client client) throws IOException {
+        if (client != Client.ANONYMOUS && !tokens.containsKey(client)) {
+            String login = "{\"name\":\"" + client.user + "\",\"password\":\"" + Client.PASSWORD + "\"}";
+            String reply = http(clientPort(), "POST", "/v3/auth/authenticate", Map.of(), login)
+                    .text();
+            var body =
+                    JsonParser.parseString(reply.substring(reply.indexOf('\n'))).getAsJsonObject();
+            tokens.put(client, body.get("token").getAsString());
+        }
+        return tokens.getOrDefault(client, "");
+    }
+
+    /// @return its text has the headers in the first line
+    static Wire.Reply http(int port, String method, String target, Map<String, String> headers, String body)
+            throws IOException {
+        var http = (HttpURLConnection)
+                URI.create("http://127.0.0.1:" + port + target).toURL().openConnection();
+        http.setRequestMethod(method);
+        http.setReadTimeout(60_000);
+        http.setInstanceFollowRedirects(false);
+        http.setRequestProperty("Content-Type", "application/json");
+        headers.forEach(http::setRequestProperty);
+        if (!body.isEmpty()) {
+            http.setDoOutput(true);
+            http.getOutputStream().write(body.getBytes(UTF_8));
+        }
+        boolean isOk = http.getResponseCode() < 400;
+        try (InputStream in = isOk ? http.getInputStream() : http.getErrorStream()) {
+            return new Wire.Reply(
+                    isOk, http.getHeaderFields() + "\n" + (in == null ? "" : new String(in.readAllBytes(), UTF_8)));
+        }
+    }
+
+    @Override
+    public void close() {
+        members.close();
+    }
+}
