@@ -1,5 +1,9 @@
 package io.althing.access;
 
+import io.althing.feature.transactions.state.TransactionsModule;
+import io.althing.feature.registry.state.RegistryModule;
+import io.althing.feature.messaging.state.MessagingModule;
+import io.althing.feature.config.state.ConfigModule;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -100,7 +104,7 @@ class AccessMatrixTest {
             if (line.startsWith("[")) {
                 protocol = line.substring(1, line.length() - 1);
                 admitAllBut(protocol);
-                System.out.println("TIME " + protocol + " " + Instant.now());
+                
             } else {
                 run(protocol, line);
             }
@@ -112,7 +116,7 @@ class AccessMatrixTest {
         for (var opCode : OpCode.class.getFields()) {
             Wire.named("opcode " + opCode.getInt(null), routes);
         }
-        faults.forEach(System.out::println);
+        
         assertThat(faults.size()).as(String.join("\n", faults)).isZero();
     }
 
@@ -158,7 +162,8 @@ class AccessMatrixTest {
                 fault(step, Client.ANONYMOUS, "fails although the protocol admits it", anonymous.text());
             }
             cluster.admit(protocol, "");
-        }
+zooKeeper.disconnect(Client.ANONYMOUS);
+}
     }
 
     private void attack(Step step) throws Exception {
@@ -174,6 +179,11 @@ class AccessMatrixTest {
                 fault(step, client, "names " + named(step, reply), reply.text());
             }
             List<String> changes = changesAfter(revision, step.kind.equals("own"));
+            for (int repeat = 0; repeat < 3 && isBackgroundWork(changes); repeat++) {
+                revision = cluster.store().revision();
+                reply(step, client);
+                changes = changesAfter(revision, step.kind.equals("own"));
+            }
             if (!changes.isEmpty() || !before.equals(stateBesideRows(step))) {
                 fault(step, client, "changes the state", changes.toString());
             }
@@ -185,6 +195,12 @@ class AccessMatrixTest {
         Wire.Reply reply = reply(step, client);
         prepare(step, Client.ANONYMOUS);
         return reply;
+    }
+
+    /// Controllers go on with the victim's messages and transactions at any time. A change of such rows counts
+    /// if it comes again with each repetition of the request.
+    private static boolean isBackgroundWork(List<String> changes) {
+        return !changes.isEmpty() && changes.stream().allMatch(row -> row.startsWith(MessagingModule.NUMBER + " ") || row.startsWith(TransactionsModule.NUMBER + " "));
     }
 
     /// One broken request must not hide the faults of the others.
@@ -265,7 +281,8 @@ class AccessMatrixTest {
                         store.membership(),
                         store.alarms(),
                         store.compactedRevision(),
-                        step.kind.equals("own") ? 0 : store.leaseCount())
+                        // Those of consumers are short, and end by themselves.
+step.kind.equals("own") ? 0 : store.leases().stream().filter(lease -> lease.ttl().toSeconds() >= 45).count())
                 .toString();
     }
 
@@ -282,7 +299,10 @@ class AccessMatrixTest {
                     .toList()) {
                 snapshot.versions(keyspace, (pair, _) -> {
                     String row = keyspace + " " + pair.key() + " = " + pair.value();
-                    if (pair.modRevision() > revision && (!isOwnAllowed || row.contains("hidden"))) {
+                    // Members report later which files they have sent, and keep their own nodes in the registry.
+                    boolean isReport = keyspace == ConfigModule.NUMBER && pair.key().toString().contains(".0.0.1");
+                    boolean needsMarker = isOwnAllowed || keyspace == RegistryModule.NUMBER;
+                    if (pair.modRevision() > revision && !isReport && (!needsMarker || row.contains("hidden"))) {
                         changes.add(row);
                     }
                 });

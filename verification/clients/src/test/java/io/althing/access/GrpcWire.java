@@ -54,7 +54,7 @@ final class GrpcWire implements Wire, AutoCloseable {
     /// A call that may go on.
     record Call(ClientCall<?, ?> grpc, BlockingQueue<Reply> replies) implements AutoCloseable {
         Reply next() throws InterruptedException {
-            Reply reply = replies.poll(Integer.getInteger("wait", 30), TimeUnit.SECONDS);
+            Reply reply = replies.poll(30, TimeUnit.SECONDS);
             return reply == null ? new Reply(true, NO_RESPONSE) : reply;
         }
 
@@ -83,12 +83,19 @@ final class GrpcWire implements Wire, AutoCloseable {
 
     @Override
     public Reply send(String request, Client client) throws Exception {
+        if (request.contains("/Telemetry ")) {
+            // The session of the client lasts as long as this stream.
+            return open(request, client).next();
+        }
         try (Call call = open(request, client)) {
             if (client == Client.VICTIM && SILENT.stream().anyMatch(request::startsWith)) {
                 Reply reply = call.replies.poll(300, TimeUnit.MILLISECONDS);
                 return reply == null ? new Reply(true, "") : reply;
             }
-            return call.next();
+            Reply first = call.next();
+            // RocketMQ sends the status before the messages.
+            boolean hasMore = first.isOk() && request.matches(".*/(Receive|Pull)Message .*");
+            return hasMore ? new Reply(true, first.text() + call.next().text() + call.next().text()) : first;
         }
     }
 

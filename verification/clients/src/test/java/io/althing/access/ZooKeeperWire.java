@@ -72,13 +72,19 @@ final class ZooKeeperWire implements Wire, AutoCloseable {
                 && response.getInt(16) == OpCode.ERROR;
         // The member closes the connection after these.
         if (type == OpCode.CLOSE_SESSION || type == OpCode.SASL || error == ZooKeeperError.UNIMPLEMENTED.code()) {
-            sockets.remove(client).close();
-        }
-        return new Reply(
+            disconnect(client);
+}
+return new Reply(
                 error == 0 && !hasFailedPart, "error " + error + " " + text + new String(response.array(), ISO_8859_1));
     }
 
-    private static ByteBuffer exchange(Socket socket, String fields) throws IOException {
+    void disconnect(Client client) throws IOException {
+if (sockets.containsKey(client)) {
+sockets.remove(client).close();
+}
+}
+
+private static ByteBuffer exchange(Socket socket, String fields) throws IOException {
         var bytes = new ByteArrayOutputStream();
         var out = new DataOutputStream(bytes);
         for (String field : fields.replace("acl", OPEN_ACL).split(" ", -1)) {

@@ -1,5 +1,6 @@
 package io.althing.protocol.nacos.naming;
 
+import io.althing.store.command.CommandResult.Failure;
 import com.alibaba.nacos.api.naming.pojo.Instance;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
@@ -129,13 +130,18 @@ final class Registrations implements AutoCloseable {
         if (known == null && instances.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
+        // The member grants the lease itself, so it must not do that for a client that is refused then.
+        var permission = ReadPermission.toWrite(RegistryView.serviceName(service.registryName()));
+        if (permission.check(member.store().authorizer(), caller) instanceof Failure failure) {
+            return CompletableFuture.failedFuture(GrpcErrors.of(failure));
+        }
         Registrant registrant = known == null ? begin(connection) : known;
         return lease(registrant, caller)
                 .thenCompose(lease -> replace(registrant, lease, caller, service, instances))
                 .thenRun(() -> {
                     guards.remove(connection, service);
                     if (!instances.isEmpty()) {
-                        var permission = ReadPermission.toWrite(RegistryView.serviceName(service.registryName()));
+                        
                         guards.add(
                                 connection,
                                 service,

@@ -1,5 +1,9 @@
 package io.althing.protocol.rocketmq.client;
 
+import io.althing.feature.messaging.state.model.MessagingNames;
+import io.althing.store.command.CommandResult.Failure;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.read.ReadPermission;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.CustomizedBackoff;
 import apache.rocketmq.v2.ExponentialBackoff;
@@ -98,6 +102,10 @@ public final class ServerSettings {
 
     /// Returns a group; one that is new keeps the order of message groups.
     public CompletableFuture<ConsumerGroup> group(ClientCall client, String name) {
+        var key = MessagingNames.permissionOfGroup(name);
+        if (!access.may(client.caller(), ReadPermission.of(key).or(ReadPermission.toWrite(key)))) {
+            return CompletableFuture.failedFuture(GrpcErrors.of(Failure.PERMISSION_DENIED));
+        }
         return access.readOwnState(client.caller(), reader -> Optional.ofNullable(reader.group(name)))
                 .thenCompose(found -> found.map(CompletableFuture::completedFuture)
                         .orElseGet(() -> create(

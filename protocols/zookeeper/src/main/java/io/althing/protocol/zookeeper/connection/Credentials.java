@@ -146,7 +146,8 @@ final class Credentials {
         var auth = member.store().auth();
         var before = existingUsers;
         existingUsers = users().filter(user -> auth.user(user) != null).toList();
-        return auth.isEnabled() && !existingUsers.containsAll(before);
+        // A client with a login does not depend on the user for anonymous clients.
+        return auth.isEnabled() && before.stream().anyMatch(user -> auth.user(user) == null && (users.contains(user) || existingUsers.isEmpty()));
     }
 
     boolean isAdmitted(RouteAccess access) {
