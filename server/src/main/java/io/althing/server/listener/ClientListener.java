@@ -149,8 +149,9 @@ public final class ClientListener implements AutoCloseable {
     private void listen(
             ServerConfig config, Member member, RunningProtocols protocols, GrpcMetrics calls, HttpServices http)
             throws IOException {
-routes = () -> Stream.concat(protocols.declaredRoutes().stream(), http.ownRoutes()).toList();
-GrpcPorts ports = new GrpcPorts(config, loops, tls, connectionLimits, tracing, calls, protocols.userMeters());
+        routes = () -> Stream.concat(protocols.declaredRoutes().stream(), http.ownRoutes())
+                .toList();
+        GrpcPorts ports = new GrpcPorts(config, loops, tls, connectionLimits, tracing, calls, protocols.userMeters());
         member.metrics()
                 .budget("inbound", ports.budget()::heldBytes, ports.budget().bytesMax());
         ConnectionMemory memory = connectionLimits.memory();

@@ -52,7 +52,7 @@ public final class MetricsAccess {
         if (mayRead(anonymous)) {
             return CompletableFuture.completedFuture(true);
         }
-        return callers.find(RouteAccess.USER, TokenCallers.token(headers), client.address(), client.certificateUser())
+        return callers.find(RouteAccess.USER, TokenCallers.token(headers), client)
                 .handle((caller, failure) -> failure == null && mayRead(caller))
                 .completeOnTimeout(false, LOGIN_SECONDS_MAX, TimeUnit.SECONDS);
     }

@@ -1,13 +1,13 @@
 package io.althing.access;
 
-import io.althing.feature.transactions.state.TransactionsModule;
-import io.althing.feature.registry.state.RegistryModule;
-import io.althing.feature.messaging.state.MessagingModule;
-import io.althing.feature.config.state.ConfigModule;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.feature.config.state.ConfigModule;
+import io.althing.feature.messaging.state.MessagingModule;
+import io.althing.feature.registry.state.RegistryModule;
+import io.althing.feature.transactions.state.TransactionsModule;
 import io.althing.platform.permission.DeclaredRoute;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.zookeeper.wire.OpCode;
@@ -104,7 +104,7 @@ class AccessMatrixTest {
             if (line.startsWith("[")) {
                 protocol = line.substring(1, line.length() - 1);
                 admitAllBut(protocol);
-                
+
             } else {
                 run(protocol, line);
             }
@@ -116,7 +116,7 @@ class AccessMatrixTest {
         for (var opCode : OpCode.class.getFields()) {
             Wire.named("opcode " + opCode.getInt(null), routes);
         }
-        
+
         assertThat(faults.size()).as(String.join("\n", faults)).isZero();
     }
 
@@ -162,8 +162,8 @@ class AccessMatrixTest {
                 fault(step, Client.ANONYMOUS, "fails although the protocol admits it", anonymous.text());
             }
             cluster.admit(protocol, "");
-zooKeeper.disconnect(Client.ANONYMOUS);
-}
+            zooKeeper.disconnect(Client.ANONYMOUS);
+        }
     }
 
     private void attack(Step step) throws Exception {
@@ -200,7 +200,10 @@ zooKeeper.disconnect(Client.ANONYMOUS);
     /// Controllers go on with the victim's messages and transactions at any time. A change of such rows counts
     /// if it comes again with each repetition of the request.
     private static boolean isBackgroundWork(List<String> changes) {
-        return !changes.isEmpty() && changes.stream().allMatch(row -> row.startsWith(MessagingModule.NUMBER + " ") || row.startsWith(TransactionsModule.NUMBER + " "));
+        return !changes.isEmpty()
+                && changes.stream()
+                        .allMatch(row -> row.startsWith(MessagingModule.NUMBER + " ")
+                                || row.startsWith(TransactionsModule.NUMBER + " "));
     }
 
     /// One broken request must not hide the faults of the others.
@@ -282,7 +285,11 @@ zooKeeper.disconnect(Client.ANONYMOUS);
                         store.alarms(),
                         store.compactedRevision(),
                         // Those of consumers are short, and end by themselves.
-step.kind.equals("own") ? 0 : store.leases().stream().filter(lease -> lease.ttl().toSeconds() >= 45).count())
+                        step.kind.equals("own")
+                                ? 0
+                                : store.leases().stream()
+                                        .filter(lease -> lease.ttl().toSeconds() >= 45)
+                                        .count())
                 .toString();
     }
 
@@ -300,7 +307,8 @@ step.kind.equals("own") ? 0 : store.leases().stream().filter(lease -> lease.ttl(
                 snapshot.versions(keyspace, (pair, _) -> {
                     String row = keyspace + " " + pair.key() + " = " + pair.value();
                     // Members report later which files they have sent, and keep their own nodes in the registry.
-                    boolean isReport = keyspace == ConfigModule.NUMBER && pair.key().toString().contains(".0.0.1");
+                    boolean isReport = keyspace == ConfigModule.NUMBER
+                            && pair.key().toString().contains(".0.0.1");
                     boolean needsMarker = isOwnAllowed || keyspace == RegistryModule.NUMBER;
                     if (pair.modRevision() > revision && !isReport && (!needsMarker || row.contains("hidden"))) {
                         changes.add(row);

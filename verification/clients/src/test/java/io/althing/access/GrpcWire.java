@@ -95,7 +95,11 @@ final class GrpcWire implements Wire, AutoCloseable {
             Reply first = call.next();
             // RocketMQ sends the status before the messages.
             boolean hasMore = first.isOk() && request.matches(".*/(Receive|Pull)Message .*");
-            return hasMore ? new Reply(true, first.text() + call.next().text() + call.next().text()) : first;
+            return hasMore
+                    ? new Reply(
+                            true,
+                            first.text() + call.next().text() + call.next().text())
+                    : first;
         }
     }
 

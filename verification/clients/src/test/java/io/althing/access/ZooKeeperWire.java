@@ -73,18 +73,18 @@ final class ZooKeeperWire implements Wire, AutoCloseable {
         // The member closes the connection after these.
         if (type == OpCode.CLOSE_SESSION || type == OpCode.SASL || error == ZooKeeperError.UNIMPLEMENTED.code()) {
             disconnect(client);
-}
-return new Reply(
+        }
+        return new Reply(
                 error == 0 && !hasFailedPart, "error " + error + " " + text + new String(response.array(), ISO_8859_1));
     }
 
     void disconnect(Client client) throws IOException {
-if (sockets.containsKey(client)) {
-sockets.remove(client).close();
-}
-}
+        if (sockets.containsKey(client)) {
+            sockets.remove(client).close();
+        }
+    }
 
-private static ByteBuffer exchange(Socket socket, String fields) throws IOException {
+    private static ByteBuffer exchange(Socket socket, String fields) throws IOException {
         var bytes = new ByteArrayOutputStream();
         var out = new DataOutputStream(bytes);
         for (String field : fields.replace("acl", OPEN_ACL).split(" ", -1)) {

@@ -41,7 +41,13 @@ public final class EtcdProtocol implements Protocol {
         List<ServerServiceDefinition> services = List.of(
                 new KvService(member, options, context.responseBudget(), context.timers()).definition(),
                 new EtcdLeaseService(member).definition(),
-new WatchService(member, context.userMeters(), options, context.watchExecutor(), context.timers(), context.revocations())
+                new WatchService(
+                                member,
+                                context.userMeters(),
+                                options,
+                                context.watchExecutor(),
+                                context.timers(),
+                                context.revocations())
                         .definition(),
                 new ClusterService(member, options, InstantSource.system()).bindService(),
                 new MaintenanceService(member, options, context.timers(), context.backgroundExecutor(), snapshots)

@@ -3,8 +3,8 @@ package io.althing.protocol.etcd;
 import io.althing.node.Member;
 import io.althing.platform.grpc.CoalescingBufferAllocator;
 import io.althing.platform.grpc.CoalescingMarshaller;
-import io.althing.platform.usage.UserMeters;
 import io.althing.platform.read.Revocations;
+import io.althing.platform.usage.UserMeters;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
@@ -35,8 +35,12 @@ final class WatchService {
     /// @param executor runs the streams, each on one thread at a time
     WatchService(
             Member member,
-UserMeters userMeters, EtcdOptions options, Executor executor, ScheduledExecutorService timers, Revocations revocations) {
-this.revocations = revocations;
+            UserMeters userMeters,
+            EtcdOptions options,
+            Executor executor,
+            ScheduledExecutorService timers,
+            Revocations revocations) {
+        this.revocations = revocations;
         this.member = member;
         this.userMeters = userMeters;
         this.executor = executor;
@@ -62,7 +66,14 @@ this.revocations = revocations;
                         (ServerCallStreamObserver<List<WatchResponse>>) out,
                         joinedBytes,
                         executor,
-stream -> new StreamWatchers(member, userMeters.watchCounter(), responses, timers, progressMillis, revocations, stream)))
+                        stream -> new StreamWatchers(
+                                member,
+                                userMeters.watchCounter(),
+                                responses,
+                                timers,
+                                progressMillis,
+                                revocations,
+                                stream)))
                 .startCall(call, headers);
     }
 }

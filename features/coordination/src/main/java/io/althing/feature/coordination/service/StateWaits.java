@@ -36,7 +36,8 @@ final class StateWaits {
     ///
     /// @param after the revision up to which the range is known
     /// @param guard begins to guard the caller's permission, and returns what ends that
-    void follow(WaitingCall<?> call, KeyRange range, long after, Supplier<Runnable> guard, Consumer<KeyspaceView> check) {
+    void follow(
+            WaitingCall<?> call, KeyRange range, long after, Supplier<Runnable> guard, Consumer<KeyspaceView> check) {
         call.hold(() -> {
             var feed = feed(range, after, check);
             Runnable endGuard = guard.get();
@@ -48,17 +49,23 @@ final class StateWaits {
     }
 
     /// As [#follow], for a call that counts as a watch of its user.
-    private void watch(Caller caller, WaitingCall<?> call, KeyRange range, long after, Supplier<Runnable> guard, Consumer<KeyspaceView> check) {
+    private void watch(
+            Caller caller,
+            WaitingCall<?> call,
+            KeyRange range,
+            long after,
+            Supplier<Runnable> guard,
+            Consumer<KeyspaceView> check) {
         UnaryResponses.checked(
                 call,
                 () -> call.hold(() -> {
                     var counter = context.userMeters().watchCounter();
                     counter.add(caller);
                     var feed = feed(range, after, check);
-Runnable endGuard = guard.get();
-return () -> {
-endGuard.run();
-feed.close();
+                    Runnable endGuard = guard.get();
+                    return () -> {
+                        endGuard.run();
+                        feed.close();
                         counter.close();
                     };
                 }));
@@ -103,7 +110,7 @@ feed.close();
                     } else if (waitMillis == 0 || isReached.test(first.response)) {
                         call.onNext(first.response);
                     } else {
-watch(caller, call, range, first.revision, guard, keys -> {
+                        watch(caller, call, range, first.revision, guard, keys -> {
                             A now = response.apply(keys);
                             if (isReached.test(now)) {
                                 respond.accept(now);

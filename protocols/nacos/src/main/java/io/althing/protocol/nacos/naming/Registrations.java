@@ -1,6 +1,5 @@
 package io.althing.protocol.nacos.naming;
 
-import io.althing.store.command.CommandResult.Failure;
 import com.alibaba.nacos.api.naming.pojo.Instance;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
@@ -17,6 +16,7 @@ import io.althing.protocol.nacos.connection.Subscriptions;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.CommandResult.Failure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -141,7 +141,7 @@ final class Registrations implements AutoCloseable {
                 .thenRun(() -> {
                     guards.remove(connection, service);
                     if (!instances.isEmpty()) {
-                        
+
                         guards.add(
                                 connection,
                                 service,

@@ -1,9 +1,5 @@
 package io.althing.protocol.rocketmq.client;
 
-import io.althing.feature.messaging.state.model.MessagingNames;
-import io.althing.store.command.CommandResult.Failure;
-import io.althing.platform.grpc.GrpcErrors;
-import io.althing.platform.read.ReadPermission;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.CustomizedBackoff;
 import apache.rocketmq.v2.ExponentialBackoff;
@@ -13,10 +9,14 @@ import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Message;
+import io.althing.feature.messaging.state.model.MessagingNames;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.read.ReadPermission;
 import io.althing.protocol.rocketmq.wire.ResourceNames;
 import io.althing.protocol.rocketmq.wire.StatusException;
 import io.althing.protocol.rocketmq.wire.WireTimes;
 import io.althing.store.data.Limit;
+import io.althing.store.command.CommandResult.Failure;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

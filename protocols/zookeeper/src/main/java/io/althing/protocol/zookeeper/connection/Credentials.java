@@ -147,7 +147,9 @@ final class Credentials {
         var before = existingUsers;
         existingUsers = users().filter(user -> auth.user(user) != null).toList();
         // A client with a login does not depend on the user for anonymous clients.
-        return auth.isEnabled() && before.stream().anyMatch(user -> auth.user(user) == null && (users.contains(user) || existingUsers.isEmpty()));
+        return auth.isEnabled()
+                && before.stream()
+                        .anyMatch(user -> auth.user(user) == null && (users.contains(user) || existingUsers.isEmpty()));
     }
 
     boolean isAdmitted(RouteAccess access) {
