@@ -21,14 +21,14 @@ public final class MetricsAccess {
     private static final KeyRange PERMISSION = KeyRange.single(Bytes.utf8("althing/metrics"));
 
     /// Labels whose values come from the code or the settings, or name members.
-    private static final Set<String> PUBLIC_LABELS = Set.of(
-            ("From Local Reason Remote To access alarm api budget class client_api_version cluster_version code controller"
-                            + " datacenter directory etcd_server_id etcd_server_version gc grpc_code"
-                            + " grpc_method grpc_service grpc_type hash"
-                            + " kind lane le limit name op outcome phase protocol queue reason role"
-                            + " server_id server_version side stage state status"
-                            + " success type url version")
-                    .split(" ", -1));
+    private static final Set<String> PUBLIC_LABELS = Set.of(("From Local Reason Remote To access alarm api budget class"
+                    + " client_api_version cluster_version code controller"
+                    + " datacenter directory etcd_server_id etcd_server_version gc grpc_code"
+                    + " grpc_method grpc_service grpc_type hash"
+                    + " kind lane le limit name op outcome phase protocol queue reason role"
+                    + " server_id server_version side stage state status"
+                    + " success type url version")
+            .split(" ", -1));
 
     private static final Pattern LABEL = Pattern.compile("[{,](\\w+)=\"");
     private static final String NOTE =

@@ -77,7 +77,7 @@ class AccessMatrixTest {
         rocketMq = new GrpcWire(cluster, cluster.port("rocketmq"));
         nacos = new NacosWire(cluster);
         zooKeeper = new ZooKeeperWire(cluster.port("zookeeper"));
-        routes = cluster.members.routes(0);
+        routes = cluster.members.server(0).routes();
         variables.put(
                 "member",
                 Long.toUnsignedString(cluster.members.member(0).status().memberId()));

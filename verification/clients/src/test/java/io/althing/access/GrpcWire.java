@@ -67,7 +67,7 @@ final class GrpcWire implements Wire, AutoCloseable {
     GrpcWire(SecuredCluster cluster, int port) {
         this.cluster = cluster;
         this.channel = channel(port);
-        this.routes = cluster.members.routes(0);
+        this.routes = cluster.members.server(0).routes();
     }
 
     static ManagedChannel channel(int port) {

@@ -148,8 +148,8 @@ class RevocationTest {
             var renewals = started(grpc, "Lease/LeaseKeepAlive {ID:" + lease + "}", OTHER_TEAM);
             var telemetry = started(
                     rocketMq, "MessagingService/Telemetry {settings:{client_type:PRODUCER,publishing:{}}}", OTHER_TEAM);
-            String instance =
-                    "\"serviceName\":\"othershop\",\"type\":\"registerInstance\",\"instance\":{\"ip\":\"10.0.0.9\",\"port\":1}";
+            String instance = "\"serviceName\":\"othershop\",\"type\":\"registerInstance\","
+                    + "\"instance\":{\"ip\":\"10.0.0.9\",\"port\":1}";
             assertThat(nacos.send("InstanceRequest {" + instance + "}", OTHER_TEAM)
                             .isOk())
                     .isTrue();

@@ -5,7 +5,6 @@ import io.althing.client.AlthingOptions;
 import io.althing.node.Member;
 import io.althing.node.MemberStartException;
 import io.althing.node.environment.FatalErrorHandler;
-import io.althing.platform.permission.DeclaredRoute;
 import io.althing.raft.membership.MemberId;
 import io.althing.server.AlthingServer;
 import io.althing.server.config.ServerConfig;
@@ -162,7 +161,8 @@ public final class TestCluster implements AutoCloseable {
         return server(member).member();
     }
 
-    private AlthingServer server(int member) {
+    /// Returns the server of a running member, for its routes and addresses.
+    public AlthingServer server(int member) {
         AlthingServer server = running.get(member);
         if (server == null) {
             throw new IllegalStateException("member " + member + " is stopped");
@@ -177,11 +177,6 @@ public final class TestCluster implements AutoCloseable {
     /// @throws IllegalStateException if the member is stopped
     public int protocolPort(int member, String protocol) {
         return server(member).protocolAddresses(protocol).getFirst().getPort();
-    }
-
-    /// Returns all kinds of requests that a running member serves, and who may send them.
-    public List<DeclaredRoute> routes(int member) {
-        return server(member).routes();
     }
 
     public boolean isRunning(int member) {
@@ -248,9 +243,8 @@ public final class TestCluster implements AutoCloseable {
         new SessionOperations(member(leader())).forceRelease(session, name);
     }
 
-    /// Pauses a member, like a process that receives SIGSTOP: its connections stay open, and it
-    /// does not respond. A running operation may still finish. Has no effect if it is paused
-    /// already.
+    /// Pauses a member, like a process that receives SIGSTOP: its connections stay open, and it does not
+    /// respond. A running operation may still finish. Has no effect if it is paused already.
     ///
     /// @throws IllegalStateException if it is stopped
     public void pause(int member) {
