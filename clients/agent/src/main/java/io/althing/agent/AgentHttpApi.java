@@ -149,13 +149,13 @@ final class AgentHttpApi implements HttpHandler {
         ParameterRules.check(request.path(), request::values);
         String method = exchange.getRequestMethod();
         boolean isRead = method.equals("GET");
-        ServerResponse own = ownAgent.respond(method, request);
-        if (own != null) {
-            return own;
-        }
         if (!isRead && exchange.getRequestHeaders().containsKey(CheckRunner.HEADER)) {
             // Any client that may write to the registry chooses the request of a check.
             return ServerResponse.text(403, "Permission denied: a health check changes nothing through an agent");
+        }
+        ServerResponse own = ownAgent.respond(method, request);
+        if (own != null) {
+            return own;
         }
         Map<String, List<String>> commands = method.equals("PUT") ? scripts.commandsIn(request.path(), body) : Map.of();
         if (!commands.isEmpty()) {

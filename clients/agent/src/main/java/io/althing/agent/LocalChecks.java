@@ -14,6 +14,7 @@ import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.Health;
 import io.althing.platform.OutboundThreads;
 import io.althing.platform.TargetNetworks;
+import io.althing.protocol.consul.health.HealthRoutes;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.JsonFields;
 import io.althing.protocol.consul.json.CheckJson;
@@ -71,7 +72,7 @@ final class LocalChecks implements CheckRegistry, CheckSchedule.Timers, AutoClos
 
     /// Reads the checks of the node again when one changes.
     private void follow() {
-        String uri = "/v1/health/node/" + ApiQuery.encoded(options.node());
+        String uri = "/v1/health/node/" + ApiQuery.encoded(options.node()) + "?" + HealthRoutes.RUN_BY_AGENT;
         long index = 0;
         try {
             do {

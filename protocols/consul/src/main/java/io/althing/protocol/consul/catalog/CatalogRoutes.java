@@ -95,7 +95,7 @@ public final class CatalogRoutes {
         String service = call.part(0);
         RegistryReader.answer(
                 call,
-                Scope.service(service),
+                Scope.service(call, service),
                 reader -> catalogForms(reader, filter, reader.instancesInAnyCase(service)));
     }
 

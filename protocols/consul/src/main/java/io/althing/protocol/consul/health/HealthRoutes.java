@@ -19,6 +19,10 @@ import java.util.List;
 
 /// `/v1/health`: what clients ask to find instances that they can call.
 public final class HealthRoutes {
+    /// With this parameter an agent asks for the checks that it runs. Its node can have others, which members run:
+    /// a user needs no permission for the node to put them there.
+    public static final String RUN_BY_AGENT = "run-by-agent";
+
     private HealthRoutes() {}
 
     public static List<ApiRoute> all() {
@@ -39,18 +43,20 @@ public final class HealthRoutes {
     private static void node(ApiCall call) {
         Filter filter = Filter.of(call);
         String node = call.part(0);
-        RegistryReader.answer(
-                call,
-                Scope.node(node),
-                reader -> filter.apply(
-                        reader.visibleChecks(reader.view().checks(reader.view().spellingOfNode(node)), null)));
+        RegistryReader.answer(call, Scope.node(node), reader -> {
+            var checks = reader.view().checks(reader.view().spellingOfNode(node)).stream()
+                    .filter(check -> !call.has(RUN_BY_AGENT)
+                            || !check.value().definition().agent().isEmpty())
+                    .toList();
+            return filter.apply(reader.visibleChecks(checks, null));
+        });
     }
 
     /// The checks of a service's instances, without those of their nodes.
     private static void checks(ApiCall call) {
         Filter filter = Filter.of(call);
         String service = call.part(0);
-        RegistryReader.answer(call, Scope.service(service), reader -> {
+        RegistryReader.answer(call, Scope.service(call, service), reader -> {
             var checks = new ArrayList<Registered<Check>>();
             for (Registered<ServiceInstance> instance : reader.instancesInAnyCase(service)) {
                 checks.addAll(reader.view().checks(instance.value().definition().id()));
@@ -78,7 +84,7 @@ public final class HealthRoutes {
         String service = call.part(0);
         RegistryReader.answer(
                 call,
-                Scope.service(service),
+                Scope.service(call, service),
                 reader -> filter.apply(entries(reader, reader.instancesInAnyCase(service), isPassingOnly)));
     }
 

@@ -3,6 +3,7 @@ package io.althing.protocol.consul.http;
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.HttpRouter;
+import io.althing.platform.permission.RouteAccess;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.List;
@@ -56,7 +57,7 @@ public final class ConsulApi {
             if (http.headers().contains(RequestForwarder.MARK)) {
                 throw new ApiException(500, "No path to datacenter");
             }
-            others.forwarder(request.datacenter()).forward(exchange, request.body(), disconnection);
+            forward(exchange, request, match.route(), disconnection);
             return;
         }
         var ready = environment.ready().get();
@@ -68,6 +69,21 @@ public final class ConsulApi {
                     () -> respond(exchange, request, match.route(), registry, disconnection),
                     environment.context().watchExecutor());
         }
+    }
+
+    /// The other cluster checks a token. It cannot tell a client without one from this member, which its firewall
+    /// lets through, so this cluster must admit such a client.
+    private void forward(HttpExchange exchange, ApiRequest request, ApiRoute route, Disconnection disconnection) {
+        var forwarder = environment.otherDatacenters().forwarder(request.datacenter());
+        if (request.token().isEmpty() && route.access() != RouteAccess.PUBLIC) {
+            var authentication = environment.context().authentication("consul");
+            if (!authentication.admits(
+                    RouteAccess.USER,
+                    authentication.caller(null, exchange.client().certificateUser()))) {
+                throw ApiException.permissionDenied();
+            }
+        }
+        forwarder.forward(exchange, request.body(), disconnection);
     }
 
     private void respond(

@@ -27,6 +27,11 @@ public final class ReadPermissions {
         return isAllowed;
     }
 
+    /// Whether the caller may read some name that begins with this one.
+    public boolean allowsPartOf(Bytes prefix) {
+        return authorizer.checkReadPartOf(caller, KeyRange.prefix(prefix)) == null;
+    }
+
     /// The response, with a header if something was left out of it.
     public ApiResponse mark(ApiResponse response) {
         return hasDenied ? response.with("X-Consul-Results-Filtered-By-ACLs", "true") : response;

@@ -37,7 +37,11 @@ final class KvReads {
             call.answer(new BlockingQuery(
                     ConsulModule.MACHINE,
                     ConsulView.changesOfKey(key),
-                    keys -> new ConsulView(keys).revisionOfKey(key),
+                    keys -> {
+                        // How long a request waits would tell when the key has changed.
+                        call.requireRead(ConsulView.nameOfKey(key));
+                        return new ConsulView(keys).revisionOfKey(key);
+                    },
                     keys -> entry(call, new ConsulView(keys))));
         }
     }
@@ -52,7 +56,10 @@ final class KvReads {
         call.answer(new BlockingQuery(
                 ConsulModule.MACHINE,
                 ConsulView.changesOfKeys(prefix),
-                keys -> new ConsulView(keys).revisionOfKeys(prefix),
+                // With the index of any prefix, a client could find all keys letter by letter.
+                keys -> call.permissions().allowsPartOf(ConsulView.nameOfKey(prefix))
+                        ? new ConsulView(keys).revisionOfKeys(prefix)
+                        : 0,
                 keys -> {
                     var permissions = call.permissions();
                     try (var memory =

@@ -118,9 +118,10 @@ public final class RegistryReader {
 
     /// As [#instances], of the services with this name in any case.
     public List<Registered<ServiceInstance>> instancesInAnyCase(String service) {
-        return view.spellingsOfService(service).stream()
-                .flatMap(spelling -> instances(spelling).stream())
-                .toList();
+        List<String> spellings = view.spellingsOfService(service);
+        // The header for what is left out must not tell whether the service exists.
+        return (spellings.isEmpty() ? List.of(service) : spellings)
+                .stream().flatMap(spelling -> instances(spelling).stream()).toList();
     }
 
     /// Whether an instance has the tags and its node the labels that the request names.

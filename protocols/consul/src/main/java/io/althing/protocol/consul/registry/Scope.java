@@ -2,6 +2,7 @@ package io.althing.protocol.consul.registry;
 
 import io.althing.feature.registry.state.InstanceChange;
 import io.althing.feature.registry.state.RegistryView;
+import io.althing.protocol.consul.http.ApiCall;
 import io.althing.store.data.KeyRange;
 import java.util.List;
 import java.util.function.Function;
@@ -20,11 +21,12 @@ public record Scope(Function<RegistryView, KeyRange> range, ToLongFunction<Regis
     /// The instances of all services.
     public static final Scope INSTANCES = new Scope(_ -> InstanceChange.range(), Scope::revisionOfInstances);
 
-    /// The services with this name in any case.
-    public static Scope service(String name) {
+    /// The services with this name in any case. One that the caller may not read counts as missing.
+    public static Scope service(ApiCall call, String name) {
         return new Scope(
                 view -> changesOf(view.spellingsOfService(name)),
                 view -> view.spellingsOfService(name).stream()
+                        .filter(spelling -> call.permissions().allows(RegistryView.serviceName(spelling)))
                         .mapToLong(view::revisionOfService)
                         .max()
                         .orElseGet(view::revisionOfServices));
