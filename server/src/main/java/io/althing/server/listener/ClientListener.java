@@ -55,6 +55,7 @@ public final class ClientListener implements AutoCloseable {
     private final ConnectionLimits connectionLimits;
     private final @Nullable ClientTls tls;
     private final OptionalTls optionalTls;
+    private final HttpRules httpRules;
     private final List<Server> servers = new ArrayList<>();
 
     /// On the ports of single protocols.
@@ -70,15 +71,20 @@ public final class ClientListener implements AutoCloseable {
     private boolean detectsTls;
 
     private ClientListener(
-            EventLoopGroup loops, @Nullable ClientTls tls, @Nullable Tracing tracing, ServerConfig config) {
+            EventLoopGroup loops,
+            @Nullable ClientTls tls,
+            @Nullable Tracing tracing,
+            ServerConfig config,
+            Member member) {
+        this.httpRules = new HttpRules(config.browserRules(), () -> isAuthOn(member));
         this.loops = loops;
         this.tls = tls;
         this.connectionLimits = ConnectionLimits.ofThisMachine(
                 ConnectionMemory.ofThisMachine(config.clients().rangesBytesMax()));
         this.optionalTls = new OptionalTls(config);
         this.tracing = tracing;
-        this.protocolListener = new ProtocolListener(
-                loops, tls, config.tls().isCertificateLogin(), connectionLimits, config.browserRules());
+        this.protocolListener =
+                new ProtocolListener(loops, tls, config.tls().isCertificateLogin(), connectionLimits, httpRules);
     }
 
     /// Opens all ports.
@@ -98,7 +104,7 @@ public final class ClientListener implements AutoCloseable {
                 1, new DefaultThreadFactory("client-" + config.name(), true), NettyChannels.ioHandlerFactory());
         Tracing tracing =
                 config.tracing() == null ? null : Tracing.start(config.tracing(), member.metrics().writeLatencyMetrics);
-        ClientListener listener = new ClientListener(loops, tls, tracing, config);
+        ClientListener listener = new ClientListener(loops, tls, tracing, config, member);
         String version = EtcdOptions.DEFAULT.version();
         GrpcMetrics calls =
                 new GrpcMetrics(protocols.allServices(), config.clients().isExtensive());
@@ -151,7 +157,8 @@ public final class ClientListener implements AutoCloseable {
             throws IOException {
         routes = () -> Stream.concat(protocols.declaredRoutes().stream(), http.ownRoutes())
                 .toList();
-        GrpcPorts ports = new GrpcPorts(config, loops, tls, connectionLimits, tracing, calls, protocols.userMeters());
+        GrpcPorts ports =
+                new GrpcPorts(config, loops, tls, connectionLimits, tracing, calls, protocols.userMeters(), httpRules);
         member.metrics()
                 .budget("inbound", ports.budget()::heldBytes, ports.budget().bytesMax());
         ConnectionMemory memory = connectionLimits.memory();
@@ -171,8 +178,7 @@ public final class ClientListener implements AutoCloseable {
         for (String url : config.clients().metricsUrls()) {
             Peer.Endpoint endpoint = Peer.Endpoint.of(url);
             ClientTls shown = endpoint.isEncrypted() ? tls : null;
-            metrics.add(
-                    MetricsListener.open(loops, endpoint, http.onlyPages(), config.browserRules(), monitors, shown));
+            metrics.add(MetricsListener.open(loops, endpoint, http.onlyPages(), httpRules, monitors, shown));
         }
         for (RunningProtocols.RunningProtocol protocol : protocols.all()) {
             protocolListener.open(protocol, protocols.userMeters());

@@ -58,6 +58,7 @@ final class GrpcPorts {
     private final GrpcMetrics calls;
     private final InboundBudget budget;
     private final UserMeters userMeters;
+    private final HttpRules httpRules;
 
     GrpcPorts(
             ServerConfig config,
@@ -66,7 +67,9 @@ final class GrpcPorts {
             ConnectionLimits connectionLimits,
             @Nullable Tracing tracing,
             GrpcMetrics calls,
-            UserMeters userMeters) {
+            UserMeters userMeters,
+            HttpRules httpRules) {
+        this.httpRules = httpRules;
         this.userMeters = userMeters;
         this.config = config;
         this.loops = loops;
@@ -116,7 +119,7 @@ final class GrpcPorts {
                         optionalTls,
                         config.tls().isCertificateLogin(),
                         connectionLimits,
-                        config.browserRules()))
+                        httpRules))
                 // No compression: a few bytes would become very many. Clients of etcd do not use it.
                 .decompressorRegistry(DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false))
                 // A connection of HTTP/1.1 never completes gRPC's handshake. ProtocolDetector and TLS limit

@@ -19,14 +19,14 @@ import io.netty.util.ReferenceCountUtil;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// Applies the [BrowserRules], and sends the headers that let allowed origins read responses.
+/// Applies the [HttpRules], and sends the headers that let allowed origins read responses.
 final class HttpAccessFilter extends ChannelDuplexHandler {
-    private final BrowserRules rules;
+    private final HttpRules rules;
 
     /// The origin of the current request, if it may read the response.
     private @Nullable String origin;
 
-    HttpAccessFilter(BrowserRules rules) {
+    HttpAccessFilter(HttpRules rules) {
         this.rules = rules;
     }
 
@@ -37,10 +37,9 @@ final class HttpAccessFilter extends ChannelDuplexHandler {
             return;
         }
         String from = request.headers().get(HttpHeaderNames.ORIGIN);
-        origin = from != null && rules.allowsOrigin(from) ? from : null;
+        origin = from != null && rules.browsers().allowsOrigin(from) ? from : null;
         BrowserRules.Denial denial = rules.check(
-                request.method().name(),
-                request.headers()::get,
+                request,
                 context.channel().parent().localAddress(),
                 context.pipeline().get(SslHandler.class) != null);
         if (denial != null) {

@@ -1,6 +1,5 @@
 package io.althing.server.listener;
 
-import io.althing.platform.endpoint.BrowserRules;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpEndpoint;
 import io.althing.platform.endpoint.HttpExchange;
@@ -39,12 +38,12 @@ final class HttpEndpointHandler extends SimpleChannelInboundHandler<FullHttpRequ
 
     /// The handlers of a new connection, codecs first.
     static List<ChannelHandler> handlers(
-            Channel channel, HttpEndpoint endpoint, BrowserRules browserRules, ClientConnection client) {
+            Channel channel, HttpEndpoint endpoint, HttpRules httpRules, ClientConnection client) {
         return HttpPipeline.handlers(
                 channel,
                 new HttpServerCodec(URL_BYTES_MAX, HEADER_BYTES_MAX, CHUNK_BYTES_MAX),
                 endpoint.bodyBytesMax(),
-                browserRules,
+                httpRules,
                 new HttpEndpointHandler(endpoint.handler(), client));
     }
 

@@ -1,6 +1,5 @@
 package io.althing.server.listener;
 
-import io.althing.platform.endpoint.BrowserRules;
 import io.althing.server.limit.FlowControl;
 import io.althing.server.limit.RequestDeadline;
 import io.althing.server.limit.RequestSequence;
@@ -17,11 +16,7 @@ final class HttpPipeline {
     ///
     /// @param handler gets one whole request at a time, and must respond to it or close the connection
     static List<ChannelHandler> handlers(
-            Channel channel,
-            HttpServerCodec codec,
-            int bodyBytesMax,
-            BrowserRules browserRules,
-            ChannelHandler handler) {
+            Channel channel, HttpServerCodec codec, int bodyBytesMax, HttpRules httpRules, ChannelHandler handler) {
         var deadline = new RequestDeadline();
         var sequence = new RequestSequence(FlowControl.of(channel), deadline);
         return List.of(
@@ -30,7 +25,7 @@ final class HttpPipeline {
                 new IdleTimeout(sequence::isBusy),
                 new RequestAggregator(bodyBytesMax),
                 sequence,
-                new HttpAccessFilter(browserRules),
+                new HttpAccessFilter(httpRules),
                 handler);
     }
 }

@@ -2,7 +2,6 @@ package io.althing.server.listener;
 
 import io.althing.node.environment.Peer;
 import io.althing.node.transport.NettyChannels;
-import io.althing.platform.endpoint.BrowserRules;
 import io.althing.server.limit.ConnectionLimits;
 import io.althing.server.tls.ClientTls;
 import io.netty.bootstrap.ServerBootstrap;
@@ -30,7 +29,7 @@ final class MetricsListener implements AutoCloseable {
             EventLoopGroup loops,
             Peer.Endpoint endpoint,
             HttpServices services,
-            BrowserRules browserRules,
+            HttpRules httpRules,
             ConnectionLimits connectionLimits,
             @Nullable ClientTls tls)
             throws IOException {
@@ -49,7 +48,7 @@ final class MetricsListener implements AutoCloseable {
                             accepted.pipeline().addLast(tls.handshakeHandler());
                         }
                         var handler = new HttpHandler(services, "", () -> false);
-                        HttpPipeline.handlers(accepted, new HttpServerCodec(), BODY_BYTES_MAX, browserRules, handler)
+                        HttpPipeline.handlers(accepted, new HttpServerCodec(), BODY_BYTES_MAX, httpRules, handler)
                                 .forEach(accepted.pipeline()::addLast);
                     }
                 })

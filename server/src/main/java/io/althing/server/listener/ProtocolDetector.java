@@ -1,7 +1,6 @@
 package io.althing.server.listener;
 
 import io.althing.platform.authentication.AuthenticationInterceptor;
-import io.althing.platform.endpoint.BrowserRules;
 import io.althing.platform.expansion.CountedRequests;
 import io.althing.server.limit.ConnectionLimits;
 import io.althing.server.limit.FlowControl;
@@ -50,7 +49,7 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
     private final @Nullable OptionalTls optionalTls;
     private final boolean isCertificateLogin;
     private final ConnectionLimits connectionLimits;
-    private final BrowserRules browserRules;
+    private final HttpRules httpRules;
 
     /// Makes the handler of one HTTP/1.1 connection.
     interface HttpHandlerFactory {
@@ -70,8 +69,8 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
             @Nullable OptionalTls optionalTls,
             boolean isCertificateLogin,
             ConnectionLimits connectionLimits,
-            BrowserRules browserRules) {
-        this.browserRules = browserRules;
+            HttpRules httpRules) {
+        this.httpRules = httpRules;
         this.connectionLimits = connectionLimits;
         this.grpc = grpc;
         this.httpHandlerFactory = httpHandlerFactory;
@@ -144,7 +143,7 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
                 replaceWith(
                         context,
                         HttpPipeline.handlers(
-                                context.channel(), new HttpServerCodec(), BODY_BYTES_MAX, browserRules, handler));
+                                context.channel(), new HttpServerCodec(), BODY_BYTES_MAX, httpRules, handler));
             }
         }
 

@@ -2,7 +2,6 @@ package io.althing.server.listener;
 
 import io.althing.node.transport.NettyChannels;
 import io.althing.platform.Protocol;
-import io.althing.platform.endpoint.BrowserRules;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.UdpEndpoint;
 import io.althing.platform.metrics.MetricsSource;
@@ -58,7 +57,7 @@ final class ProtocolListener implements MetricsSource {
     private final @Nullable ClientTls tls;
     private final boolean isCertificateLogin;
     private final ConnectionLimits connectionLimits;
-    private final BrowserRules browserRules;
+    private final HttpRules httpRules;
     private final Map<String, List<Channel>> ports = new TreeMap<>();
     private final Map<String, ChannelGroup> connections = new TreeMap<>();
 
@@ -69,12 +68,12 @@ final class ProtocolListener implements MetricsSource {
             @Nullable ClientTls tls,
             boolean isCertificateLogin,
             ConnectionLimits connectionLimits,
-            BrowserRules browserRules) {
+            HttpRules httpRules) {
         this.loops = loops;
         this.tls = tls;
         this.isCertificateLogin = isCertificateLogin;
         this.connectionLimits = connectionLimits;
-        this.browserRules = browserRules;
+        this.httpRules = httpRules;
     }
 
     /// Opens all ports of a protocol, without accepting connections.
@@ -112,7 +111,7 @@ final class ProtocolListener implements MetricsSource {
         var http = protocol.httpEndpoints().stream()
                 .map(endpoint -> new TcpPort(
                         endpoint.listen(),
-                        (channel, client) -> HttpEndpointHandler.handlers(channel, endpoint, browserRules, client),
+                        (channel, client) -> HttpEndpointHandler.handlers(channel, endpoint, httpRules, client),
                         true));
         return Stream.concat(tcp, http).toList();
     }
