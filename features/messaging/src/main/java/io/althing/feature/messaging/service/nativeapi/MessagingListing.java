@@ -67,6 +67,7 @@ final class MessagingListing {
         }
         return description
                 .addAllGroups(reader.groupsOf(topic.name()).stream()
+                        .filter(this::mayUse)
                         .map(group -> describe(topic.name(), group))
                         .toList())
                 .build();
@@ -105,8 +106,14 @@ final class MessagingListing {
         return access.may(caller, ReadPermission.of(MessagingNames.permissionOfGroup(group)));
     }
 
+    /// A consumer needs only the permission to write its group.
+    private boolean mayUse(String group) {
+        return mayRead(group) || access.may(caller, ReadPermission.toWrite(MessagingNames.permissionOfGroup(group)));
+    }
+
     private GroupDescription describe(ConsumerGroup group) {
         List<SubscriptionDescription> topics = reader.topicsOf(group.name()).stream()
+                .filter(topic -> access.may(caller, MessagingAccess.toRead(topic)))
                 .map(topic -> describe(topic, group.name()))
                 .toList();
         return GroupDescription.newBuilder()

@@ -14,7 +14,10 @@ import io.althing.platform.grpc.GrpcErrors;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +28,8 @@ import java.util.concurrent.CompletableFuture;
 /// The permission was checked when the branch was added. A repeated call has no effect: the cluster
 /// knows the id of the branch as that of the request.
 final class TopicCaller implements ParticipantCaller {
+    private static final int PRODUCER_HASH_BYTES = 16;
+
     private final MessagingAccess access;
 
     TopicCaller(MessagingAccess access) {
@@ -46,12 +51,29 @@ final class TopicCaller implements ParticipantCaller {
                 Collections.emptySortedMap(),
                 due.input(),
                 System.currentTimeMillis());
-        String request = due.transaction() + "/" + due.branch();
-        var publish = new MessagingOperation.Publish(topic, List.of(message), request, 0, 0);
+        var publish = new MessagingOperation.Publish(topic, List.of(message), producer(due), 0, 0);
         return access.send(Caller.of(User.ROOT), Published.class, publish)
                 .thenApply(_ -> CallOutcomes.succeeded(due, "", new byte[0]))
                 .exceptionally(failure -> CallOutcomes.failed(
                         String.valueOf(GrpcErrors.of(failure).getStatus().getDescription())));
+    }
+
+    /// Returns the name by which the cluster recognises a repetition. No other branch may have it, or its message
+    /// would be dropped: users choose the ids, which can contain slashes and are free again after their deletion.
+    private static String producer(DueCall due) {
+        // No name has a line break.
+        String branch = String.join(
+                "\n",
+                due.application(),
+                due.transaction(),
+                due.branch(),
+                due.call().target());
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(branch.getBytes(StandardCharsets.UTF_8));
+            return "transaction/" + HexFormat.of().formatHex(hash, 0, PRODUCER_HASH_BYTES);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java runtime has SHA-256", e);
+        }
     }
 
     /// Consumers recognise repetitions by the id, so each step of a saga needs its own.
