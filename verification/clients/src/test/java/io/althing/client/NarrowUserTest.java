@@ -3,33 +3,78 @@ package io.althing.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import com.sun.net.httpserver.HttpServer;
+import io.althing.agent.AgentProcess;
 import io.althing.client.admin.Permission;
 import io.althing.client.kv.Keys;
 import io.althing.testkit.TestCluster;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 /// The user eve asks for something that she may ask for, in order to reach what is not hers.
 class NarrowUserTest {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final Map<String, String> TOKENS = new HashMap<>();
+
+    /// The paths of the requests that the servers of [#listen] have got.
+    private static final List<String> CALLED = new CopyOnWriteArrayList<>();
+
     private static TestCluster cluster;
+
+    /// Stands for another data centre.
+    private static HttpServer target;
+
+    @TempDir
+    private static Path directory;
 
     @BeforeAll
     static void start() throws Exception {
-        cluster =
-                TestCluster.start(1, "--protocols=consul", "--consul-listen-urls=tcp://127.0.0.1:0", "--bcrypt-cost=4");
+        target = listen("127.0.0.1");
+        Path datacenters = Files.writeString(
+                directory.resolve("datacenters.yaml"),
+                "dc2: {endpoints: ['http://127.0.0.1:1'], consul-url: '" + url(target) + "'}");
+        cluster = TestCluster.start(
+                1,
+                "--protocols=consul",
+                "--consul-listen-urls=tcp://127.0.0.1:0",
+                "--bcrypt-cost=4",
+                "--health-check-networks=127.0.0.1",
+                "--participant-networks=127.0.0.1",
+                "--follow-datacenters=" + datacenters);
         var prefixes = Map.of(
                 "root", List.<String>of(),
-                "eve", List.of("config/o/a/e/dev/", "service/eve", "topic/shared", "/tree", "eve/"),
+                "eve",
+                        List.of(
+                                "config/o/a/e/dev/",
+                                "service/eve",
+                                "topic/shared",
+                                "/tree",
+                                "eve/",
+                                "key/eve/",
+                                "transaction/eve/",
+                                "consumer-group/eve"),
                 "ann", List.of("service/ann", "topic/shared"),
                 "agent", List.of("node/db-host"));
         try (Althing althing = cluster.connect()) {
@@ -53,6 +98,23 @@ class NarrowUserTest {
     @AfterAll
     static void stop() {
         cluster.close();
+        target.stop(0);
+    }
+
+    private static HttpServer listen(String address) throws IOException {
+        var server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral(address), 0), 0);
+        server.createContext("/", exchange -> {
+            CALLED.add(exchange.getRequestURI().getPath());
+            exchange.sendResponseHeaders(200, -1);
+            exchange.close();
+        });
+        server.start();
+        return server;
+    }
+
+    private static String url(HttpServer server) {
+        return "http://" + server.getAddress().getHostString() + ":"
+                + server.getAddress().getPort();
     }
 
     /// Returns the status and the body. Single quotes stand for double ones.
@@ -70,7 +132,8 @@ class NarrowUserTest {
 
     private static HttpRequest.Builder consul(String user, String path) {
         var uri = URI.create("http://127.0.0.1:" + cluster.protocolPort(0, "consul") + path);
-        return HttpRequest.newBuilder(uri).header("X-Consul-Token", TOKENS.get(user));
+        var request = HttpRequest.newBuilder(uri);
+        return user.isEmpty() ? request : request.header("X-Consul-Token", TOKENS.get(user));
     }
 
     private static String field(String response, String name) {
@@ -180,9 +243,149 @@ class NarrowUserTest {
     }
 
     private static String checks(String service) {
-        return HTTP.sendAsync(
-                        consul("eve", "/v1/health/checks/" + service).build(), HttpResponse.BodyHandlers.ofString())
-                .join()
-                .body();
+        return get("eve", "/v1/health/checks/" + service).body();
+    }
+
+    private static HttpResponse<String> get(String user, String path) {
+        return HTTP.sendAsync(consul(user, path).build(), HttpResponse.BodyHandlers.ofString())
+                .join();
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a second loopback address, which only agents may check")
+    void anAgentDoesNotRunTheChecksThatTheNativeApiPutsOnItsNode() throws Exception {
+        HttpServer local = listen("127.0.0.2");
+        send(consul("root", "/v1/catalog/register"), "PUT", "{'Node': 'app-host', 'Address': '10.0.0.2'}");
+        String instance = "{'instance': {'id': {'node': 'app-host', 'name': 'i'}, 'service': 'eve-native'},"
+                + " 'checks': [{'target': '" + url(local) + "/of-eve', 'interval_millis': 1000}]}";
+        assertThat(call("eve", "services/register", instance)).startsWith("200");
+        String own = "{'Name': 'own', 'HTTP': '" + url(local) + "/of-agent', 'Interval': '1s'}";
+        assertThat(send(consul("root", "/v1/agent/check/register?agent-node=app-host"), "PUT", own))
+                .startsWith("200");
+        var flags = List.of(
+                "--server=http://127.0.0.1:" + cluster.protocolPort(0, "consul"),
+                "--node=app-host",
+                "--token=" + TOKENS.get("root"),
+                "--gossip=127.0.0.1:0",
+                "--http=127.0.0.1:0",
+                "--dns=127.0.0.1:0",
+                "--data-dir=" + directory.resolve("agent"));
+        try (var _ = AgentProcess.start(flags, Map.of())) {
+            Waiting.until(() -> Collections.frequency(CALLED, "/of-agent") >= 3);
+        } finally {
+            local.stop(0);
+        }
+        assertThat(CALLED).doesNotContain("/of-eve");
+    }
+
+    /// A firewall keeps eve from the port, and lets the members through.
+    @Test
+    void checksAndTransactionsDoNotActAsTheAnonymousUser() throws Exception {
+        call("root", "/v3/kv/put", "{'key': 'b3Blbg==', 'value': 'c2VjcmV0'}");
+        call("root", "/v3/auth/user/add", "{'name': 'anonymous@etcd', 'options': {'no_password': true}}");
+        call("root", "/v3/auth/user/grant", "{'user': 'anonymous@etcd', 'role': 'root'}");
+        try {
+            String range = cluster.endpoint(0).resolve("/v3/kv/range").toString();
+            String query = "{\"key\": \"b3Blbg==\"}";
+            assertThat(call("", "/v3/kv/range", query)).contains("c2VjcmV0");
+            String register = "{'Name': 'eve-deputy', 'Checks': [{'HTTP': '%s', 'Method': 'POST', 'Body': %s,"
+                    + " 'Interval': '1s'}, {'HTTP': '%s', 'Interval': '1s'}]}";
+            send(
+                    consul("eve", "/v1/agent/service/register"),
+                    "PUT",
+                    register.formatted(
+                            range, new JsonPrimitive(query), cluster.endpoint(0).resolve("/health")));
+            String input = Base64.getEncoder().encodeToString(query.getBytes(StandardCharsets.UTF_8));
+            assertThat(begin("eve", "deputy", "read", range, input)).startsWith("200");
+
+            Waiting.until(() -> checks("eve-deputy").split("Output: ", -1).length == 3);
+            Waiting.until(() -> transaction("eve", "deputy").contains("HTTP "));
+            assertThat(checks("eve-deputy") + transaction("eve", "deputy"))
+                    .contains("/v3/kv/range: 403", "/health: 200", "HTTP 403")
+                    .doesNotContain("c2VjcmV0");
+        } finally {
+            call("root", "/v3/auth/user/delete", "{'name': 'anonymous@etcd'}");
+        }
+    }
+
+    /// Begins a saga of one step, whose application has the name of the user.
+    private static String begin(String user, String id, String branch, String target, String input) throws Exception {
+        String saga = "{'id': '%s', 'kind': 'SAGA', 'application': '%s',"
+                + " 'branches': [{'name': '%s', 'forward': {'target': '%s'}, 'input': '%s'}]}";
+        return call(user, "transactions/begin", saga.formatted(id, user, branch, target, input));
+    }
+
+    private static String transaction(String user, String id) {
+        try {
+            return call(user, "transactions/get", "{'id': '" + id + "'}");
+        } catch (Exception e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    @Test
+    void aTransactionHidesNoMessageOfAnotherOne() throws Exception {
+        call("root", "messaging/save-topic", "{'topic': {'name': 'shared-own', 'queues': 1}}");
+        call("root", "messaging/save-topic", "{'topic': {'name': 'orders', 'queues': 1}}");
+        assertThat(begin("eve", "orders", "2/send", "topic:shared-own", "ZXZl")).startsWith("200");
+        Waiting.until(() -> transaction("eve", "orders").contains("COMMITTED"));
+        assertThat(begin("root", "orders/2", "send", "topic:orders", "cGFpZA=="))
+                .startsWith("200");
+        Waiting.until(() -> transaction("root", "orders/2").contains("COMMITTED"));
+
+        assertThat(call("root", "messaging/fetch", "{'topic': 'orders'}")).contains("cGFpZA==");
+    }
+
+    @Test
+    void topicsAndGroupsDoNotNameThoseOfOthers() throws Exception {
+        for (String topic : List.of("shared-listed", "payroll")) {
+            call("root", "messaging/save-topic", "{'topic': {'name': '" + topic + "'}}");
+            for (String group : List.of("eve", "auditors")) {
+                assertThat(call("root", "messaging/take", "{'topic': '" + topic + "', 'group': '" + group + "'}"))
+                        .startsWith("200");
+            }
+        }
+        assertThat(call("eve", "messaging/list-topics", "{}"))
+                .contains("\"eve\"")
+                .doesNotContain("auditors");
+        assertThat(call("eve", "messaging/list-groups", "{}"))
+                .contains("shared-listed")
+                .doesNotContain("payroll");
+    }
+
+    /// With the index of a prefix, a client could find all names letter by letter.
+    @Test
+    void consulsHeadersAreTheSameWhetherOrNotAForbiddenNameExists() throws Exception {
+        send(consul("root", "/v1/kv/vault/key"), "PUT", "1");
+        send(consul("root", "/v1/agent/service/register"), "PUT", "{'Name': 'vault'}");
+        send(consul("root", "/v1/agent/service/register"), "PUT", "{'Name': 'later'}");
+        for (String user : List.of("", "eve")) {
+            for (String path : List.of("/v1/kv/%s?keys", "/v1/kv/%s?recurse", "/v1/health/service/%s")) {
+                assertThat(headers(user, path.formatted("vault")))
+                        .as(path)
+                        .isEqualTo(headers(user, path.formatted("vaulx")));
+            }
+        }
+        String index = get("root", "/v1/kv/vault/key")
+                .headers()
+                .firstValue("X-Consul-Index")
+                .orElseThrow();
+        var probe = consul("eve", "/v1/kv/vault/key?wait=10m&index=" + index).timeout(Duration.ofSeconds(30));
+        assertThat(send(probe, "GET", "")).startsWith("403");
+    }
+
+    private static List<Object> headers(String user, String path) {
+        var response = get(user, path);
+        return List.of(
+                response.statusCode(),
+                response.headers().allValues("X-Consul-Index"),
+                response.headers().allValues("X-Consul-Results-Filtered-By-ACLs"));
+    }
+
+    @Test
+    void onlyAClientThatIsAdmittedOrHasATokenReachesAnotherDatacenter() {
+        assertThat(get("", "/v1/kv/anonymous?dc=dc2").statusCode()).isEqualTo(403);
+        assertThat(get("", "/v1/kv/user?dc=dc2&token=of-dc2").statusCode()).isEqualTo(200);
+        assertThat(CALLED).contains("/v1/kv/user").doesNotContain("/v1/kv/anonymous");
     }
 }
