@@ -3,8 +3,10 @@ package io.althing.protocol.dns;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import org.xbill.DNS.Header;
 
 /// Queries over TCP. A client may send several before it has the first response (RFC 7766).
+/// Its connection is closed if a message is shorter than a header, or too many queries wait.
 final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
     private final DnsQueries queries;
 
@@ -14,8 +16,12 @@ final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf query) {
-        // Too many queries wait.
-        if (!queries.receive(query, null, context::writeAndFlush)) {
+        // The decoder goes on with the bytes that it has after a close.
+        if (!context.channel().isOpen()) {
+            return;
+        }
+        // A stream of zeros is an empty message for each two bytes, which would fill the queue of all clients.
+        if (query.readableBytes() < Header.LENGTH || !queries.receive(query, null, context::writeAndFlush)) {
             context.close();
         }
     }
