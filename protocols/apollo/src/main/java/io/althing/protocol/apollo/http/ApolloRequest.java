@@ -1,6 +1,11 @@
 package io.althing.protocol.apollo.http;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.expansion.Expansion;
 import io.althing.store.data.Bytes;
@@ -69,9 +74,25 @@ public record ApolloRequest(
     public static <T> @Nullable T parse(String json, Type type) {
         new Expansion().countJson(json);
         try {
+            requireNoNullInLists(JsonParser.parseString(json));
             return ApolloResponse.GSON.fromJson(json, type);
         } catch (JsonParseException e) {
-            throw invalid("not the expected JSON: " + e.getMessage());
+            // The library adds the name of an exception, and a line with a link to its own documents.
+            Throwable reason = e.getCause() == null ? e : e.getCause();
+            throw invalid("not the expected JSON: "
+                    + String.valueOf(reason.getMessage()).lines().findFirst().orElse(""));
+        }
+    }
+
+    /// No route expects one. The parser has limited the depth.
+    private static void requireNoNullInLists(JsonElement json) {
+        if (json instanceof JsonObject object) {
+            object.asMap().values().forEach(ApolloRequest::requireNoNullInLists);
+        } else if (json instanceof JsonArray list) {
+            if (list.contains(JsonNull.INSTANCE)) {
+                throw invalid("not the expected JSON: a list contains null");
+            }
+            list.forEach(ApolloRequest::requireNoNullInLists);
         }
     }
 

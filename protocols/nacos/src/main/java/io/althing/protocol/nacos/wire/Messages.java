@@ -1,12 +1,15 @@
 package io.althing.protocol.nacos.wire;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.protobuf.UnsafeByteOperations;
 import io.althing.platform.expansion.Expansion;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 
 /// Requests and responses of Nacos' API in JSON.
@@ -14,6 +17,8 @@ public final class Messages {
     private static final JsonMapper JSON = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .defaultPropertyInclusion(JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, null))
+            // No handler expects a null in a list.
+            .withConfigOverride(List.class, list -> list.setSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL)))
             .build();
 
     private Messages() {}
