@@ -12,7 +12,8 @@
 
   <properties>
     <!-- Files outside this module that its tests read. -->
-    <tests.read>verification/clients/src/test/resources/golden</tests.read>
+    <tests.read>verification/clients/src/test/resources/golden
+      verification/clients/src/test/resources/access-matrix.txt</tests.read>
     <!-- Jazzer takes 20 s of CPU time to instrument the classes. Without it, the tests named "slice" try the same
          inputs. -->
     <fuzz.excluded>jazzer</fuzz.excluded>

@@ -7,6 +7,7 @@ import io.althing.platform.ProtocolModule;
 import io.althing.platform.ProtocolModules;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.platform.settings.ProtocolSetting;
+import io.althing.store.auth.User;
 import io.althing.testkit.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -19,17 +20,36 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 
-/// A member with all protocols in a process of its own, which
-/// ends if its small heap does not suffice.
+/// A member with all protocols in a process of its own, which ends if its small heap does not suffice.
 final class FuzzedMember implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
-    private static final String LOGIN = "{\"name\":\"root\",\"password\":\"secret\"}";
+
+    /// Has all rights on the names that begin with `a` or `hidden`, and no others.
+    static final String USER = "fuzzer";
+
+    static final String PASSWORD = "secret";
+
+    /// What roles put in front of the names of each kind.
+    private static final String KINDS = " / service/ service/public@@DEFAULT_GROUP@@ node/ node/sdk- key/ session/"
+            + " event/ query/ config/default/ config-draft/default/ config-review/default/ config-settings/default/"
+            + " topic/ topic-settings/ consumer-group/ transaction/ transaction-worker/";
+
+    /// The anonymous clients of these protocols have the same rights, and those of the others have none.
+    private static final List<String> ADMITTED = List.of("etcd", "dns", "seata", "apollo");
 
     /// @param name `client`, `metrics`, `peer`, or the flag of a protocol's port
     record Port(String name, InetSocketAddress address, boolean isUdp) {}
@@ -39,7 +59,10 @@ final class FuzzedMember implements AutoCloseable {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final Path log;
     private final Process process;
+    private final long id;
     private String token = "";
+    private String userToken = "";
+    private Map<String, String> rocketMqSignature = Map.of();
 
     FuzzedMember(Path folder) throws Exception {
         log = Files.createDirectories(folder).resolve("log");
@@ -56,6 +79,8 @@ final class FuzzedMember implements AutoCloseable {
                 "serve",
                 "--data-dir=" + folder.resolve("data"),
                 "--bcrypt-cost=4",
+                "--zookeeper-four-letter-words=*",
+                "--rocketmq-create-topics",
                 "--listen-client-urls=http://" + add("client", false),
                 "--listen-metrics-urls=http://" + add("metrics", false),
                 "--listen-peer-urls=http://" + add("peer", false)));
@@ -66,13 +91,44 @@ final class FuzzedMember implements AutoCloseable {
                 .start();
         try {
             await("the member starts", () -> send("/health", null).statusCode() == 200);
-            call("/v3/auth/user/add", LOGIN);
-            call("/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
+            addUsers();
+            id = Long.parseUnsignedLong(JsonParser.parseString(call("/v3/maintenance/status", "{}"))
+                    .getAsJsonObject()
+                    .get("leader")
+                    .getAsString());
             // Responds once the cluster accepts requests to its features, and so opens the other ports.
             call("/althing/v1/locks/list", "{}");
         } catch (Exception | AssertionError e) {
             close();
             throw e;
+        }
+    }
+
+    private static String login(String user) {
+        return "{\"name\":\"%s\",\"password\":\"%s\"}".formatted(user, PASSWORD);
+    }
+
+    private void addUsers() throws IOException, InterruptedException {
+        call("/v3/auth/user/add", login("root"));
+        call("/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
+        call("/v3/auth/role/add", "{\"name\":\"narrow\"}");
+        Base64.Encoder base64 = Base64.getEncoder();
+        for (String kind : KINDS.split(" ", -1)) {
+            for (String[] range : new String[][] {{"a", "b"}, {"hidden", "hiddeo"}}) {
+                call(
+                        "/v3/auth/role/grant",
+                        "{\"name\":\"narrow\",\"perm\":{\"permType\":2,\"key\":\"%s\",\"range_end\":\"%s\"}}"
+                                .formatted(
+                                        base64.encodeToString(Wire.bytes(kind, range[0])),
+                                        base64.encodeToString(Wire.bytes(kind, range[1]))));
+            }
+        }
+        call("/v3/auth/user/add", login(USER));
+        call("/v3/auth/user/grant", "{\"user\":\"" + USER + "\",\"role\":\"narrow\"}");
+        for (String protocol : ADMITTED) {
+            String name = User.ANONYMOUS_PREFIX + protocol;
+            call("/v3/auth/user/add", "{\"name\":\"" + name + "\",\"options\":{\"no_password\":true}}");
+            call("/v3/auth/user/grant", "{\"user\":\"" + name + "\",\"role\":\"narrow\"}");
         }
     }
 
@@ -108,6 +164,36 @@ final class FuzzedMember implements AutoCloseable {
         return ports;
     }
 
+    Port port(String name) {
+        return ports.stream()
+                .filter(port -> port.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    long id() {
+        return id;
+    }
+
+    boolean requiresLogin() {
+        return !token.isEmpty();
+    }
+
+    /// Empty while no login is required.
+    String rootToken() {
+        return token;
+    }
+
+    /// Empty while no login is required.
+    String userToken() {
+        return userToken;
+    }
+
+    /// Returns the headers with which the user calls RocketMQ's methods.
+    Map<String, String> rocketMqSignature() {
+        return rocketMqSignature;
+    }
+
     private HttpResponse<String> send(String path, String json) throws IOException, InterruptedException {
         var request = HttpRequest.newBuilder(URI.create(
                         "http://127.0.0.1:" + ports.getFirst().address().getPort() + path))
@@ -130,17 +216,35 @@ final class FuzzedMember implements AutoCloseable {
         return response.body();
     }
 
-    void requireLogin(boolean isRequired) throws IOException, InterruptedException {
-        if (isRequired && token.isEmpty()) {
-            call("/v3/auth/enable", "{}");
-            token = JsonParser.parseString(call("/v3/auth/authenticate", LOGIN))
-                    .getAsJsonObject()
-                    .get("token")
-                    .getAsString();
-        } else if (!isRequired && !token.isEmpty()) {
+    void requireLogin(boolean isRequired) throws Exception {
+        if (isRequired) {
+            if (token.isEmpty()) {
+                call("/v3/auth/enable", "{}");
+            }
+            token = logIn("root");
+            userToken = logIn(USER);
+            String now = ZonedDateTime.now(ZoneOffset.UTC).format(DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'"));
+            var mac = Mac.getInstance("HmacSHA1");
+            mac.init(new SecretKeySpec(
+                    Wire.bytes(call("/rocketmq/access-keys/" + USER, null).strip()), "HmacSHA1"));
+            String signature = HexFormat.of().formatHex(mac.doFinal(Wire.bytes(now)));
+            rocketMqSignature = Map.of(
+                    "x-mq-date-time",
+                    now,
+                    "authorization",
+                    "MQv2-HMAC-SHA1 Credential=" + USER + ", SignedHeaders=, Signature=" + signature);
+        } else if (!token.isEmpty()) {
             call("/v3/auth/disable", "{}");
             token = "";
+            userToken = "";
         }
+    }
+
+    private String logIn(String user) throws IOException, InterruptedException {
+        return JsonParser.parseString(call("/v3/auth/authenticate", login(user)))
+                .getAsJsonObject()
+                .get("token")
+                .getAsString();
     }
 
     /// Returns the value of a metric, which is given with its labels.

@@ -13,7 +13,7 @@ final class Mutations {
     private static final Pattern TOKEN = Pattern.compile("[\\w.-]+|\"[^\"]*\"");
     private static final List<Integer> LENGTHS =
             List.of(0, -1, -2, 1, 127, 255, 32_767, 65_535, 1 << 20, 1 << 24, Integer.MAX_VALUE, Integer.MIN_VALUE);
-    private static final List<String> TOKENS = List.of(
+    static final List<String> TOKENS = List.of(
             "",
             "0",
             "-1",
@@ -86,21 +86,5 @@ final class Mutations {
     private static byte[] replace(byte[] bytes, int from, int to, byte[] with) {
         return Wire.bytes(
                 Arrays.copyOf(bytes, from), with, Arrays.copyOfRange(bytes, Math.min(to, bytes.length), bytes.length));
-    }
-
-    /// Returns a message of protobuf with the field numbers that most messages have.
-    static byte[] protobuf(RandomGenerator random, int depth) {
-        byte[] message = {};
-        for (int number = 1; number <= 8; number++) {
-            byte[] field = switch (random.nextInt(number <= 2 ? 6 : 16)) {
-                case 0 -> Wire.field(number, random.nextInt(4) == 0 ? any(random, TOKENS) : "a");
-                case 1 -> Wire.field(number, depth == 0 ? Wire.bytes("a") : protobuf(random, depth - 1));
-                case 2 -> Wire.bytes((byte) (number << 3), Wire.varint(any(random, LENGTHS)));
-                case 3 -> Wire.field(number, Wire.field(number, "a"));
-                default -> new byte[0];
-            };
-            message = Wire.bytes(message, field);
-        }
-        return message;
     }
 }

@@ -66,16 +66,6 @@ final class Wire {
         return bytes(varint(number << 3 | 2), varint(content.length), content);
     }
 
-    /// @param line method and path
-    /// @param type of the content
-    static byte[] http(byte[] line, String type, byte[] body) {
-        return bytes(
-                line,
-                " HTTP/1.1\r\nHost: localhost\r\nContent-Type: " + type + "\r\nContent-Length: " + body.length,
-                "\r\n\r\n",
-                body);
-    }
-
     /// Begins a connection of HTTP/2, whose calls may receive so many bytes each.
     static byte[] http2(int windowBytes) {
         return bytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", frame(SETTINGS, 0, 0, bytes((short) 4, windowBytes)));
