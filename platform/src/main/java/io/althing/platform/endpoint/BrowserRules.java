@@ -1,8 +1,11 @@
 package io.althing.platform.endpoint;
 
 import io.netty.util.NetUtil;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -13,11 +16,13 @@ import org.jspecify.annotations.Nullable;
 /// they make point to loopback (DNS rebinding), or by a request to another site.
 ///
 /// @param hosts the host names that requests may be for, or `*`. If there is none, a port on loopback
-///     accepts `localhost`, IP addresses and `ownNames`, and other ports accept all names
+///     accepts `localhost`, IP addresses, on Linux the machine's name, and `ownNames`. Other ports accept
+///     all names
 /// @param ownNames the names under which this process is announced, in lower case
 /// @param origins whose pages may send requests, or `*`
 public record BrowserRules(List<String> hosts, List<String> ownNames, List<String> origins) {
     private static final Set<String> READING_METHODS = Set.of("GET", "HEAD", "OPTIONS");
+    private static final String MACHINE = machineName();
 
     /// The response to a request that is not served.
     public record Denial(int status, String text) {}
@@ -78,7 +83,21 @@ public record BrowserRules(List<String> hosts, List<String> ownNames, List<Strin
                 || name.endsWith(".localhost")
                 || NetUtil.isValidIpV4Address(name)
                 || NetUtil.isValidIpV6Address(name)
-                || ownNames.contains(name);
+                || name.equals("localhost.localdomain")
+                || ownNames.contains(name)
+                || name.equals(MACHINE);
+    }
+
+    /// Returns the name of this machine, which often stands for loopback; empty if it is not known. This asks no DNS
+    /// server, which could take long.
+    private static String machineName() {
+        try {
+            return Files.readString(Path.of("/proc/sys/kernel/hostname"))
+                    .strip()
+                    .toLowerCase(Locale.ROOT);
+        } catch (IOException _) {
+            return "";
+        }
     }
 
     /// Returns the host name in a header or an address, in lower case and without the port.

@@ -21,8 +21,11 @@ public final class Regex {
     /// So high that a request compiles for some milliseconds at most, which an event loop can afford.
     private static final int COMPILE_STEPS = 1_000;
 
-    /// RE2/J 1.8 never ends to look for the other cases of this character and some later ones.
-    private static final char FIRST_WITHOUT_CASES = '\u1c80';
+    /// RE2/J 1.8 never ends to look for the other cases of U+1C80 to U+1C88. This finds each way to name them.
+    private static final Pattern WITHOUT_CASES =
+            Pattern.compile("[\\x{1c80}-\\x{1c88}]|\\\\x\\{|[^\\x{1c80}-\\x{10ffff}]-\\\\?[\\x{1c80}-\\x{10ffff}]");
+
+    private static final int NANOS_PER_STEP = 20;
 
     private static final Pattern IGNORES_CASE = Pattern.compile("\\(\\?[msU]*i");
     private static final Pattern REPETITION = Pattern.compile("\\{(?:\\d+,)?(\\d+),?}");
@@ -40,10 +43,9 @@ public final class Regex {
             throw new ProgramException("the regular expression has more than " + SIZE_MAX
                     + " characters with its repetitions written out: write a shorter one");
         }
-        if (IGNORES_CASE.matcher(text).find()
-                && (text.contains("\\x{") || text.chars().anyMatch(each -> each >= FIRST_WITHOUT_CASES))) {
-            throw new ProgramException(
-                    "a regular expression with (?i) cannot have \\x{…} or characters from U+1C80 on: omit (?i)");
+        if (IGNORES_CASE.matcher(text).find() && WITHOUT_CASES.matcher(text).find()) {
+            throw new ProgramException("a regular expression with (?i) cannot have \\x{…}, nor U+1C80 to U+1C88, also"
+                    + " not in a range: omit (?i)");
         }
         steps.charge(COMPILE_STEPS * (size + 10));
         try {
@@ -110,8 +112,13 @@ public final class Regex {
     ///
     /// @throws ProgramException if the steps are used up
     public boolean isFoundIn(String text, Steps steps) {
-        steps.charge(pattern.programSize() * (text.length() + 1L));
-        return pattern.matcher(text).find();
+        long worst = pattern.programSize() * (text.length() + 1L);
+        steps.charge(worst);
+        long startNanos = System.nanoTime();
+        boolean isFound = pattern.matcher(text).find();
+        // Most searches use a small part of the expression at a time.
+        steps.refund(Math.max(0, worst - text.length() - (System.nanoTime() - startNanos) / NANOS_PER_STEP));
+        return isFound;
     }
 
     /// Returns the first match and then its groups, with an empty text for a group that took no part in it.

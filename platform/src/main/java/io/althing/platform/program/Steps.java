@@ -25,4 +25,9 @@ public final class Steps {
             throw new ProgramException(program + " takes too long: write a simpler one, or apply it to less data");
         }
     }
+
+    /// Takes back steps that were charged for the worst case.
+    void refund(long steps) {
+        left += steps;
+    }
 }

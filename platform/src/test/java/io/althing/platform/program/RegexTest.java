@@ -30,6 +30,7 @@ class RegexTest {
                 "a{999}(?i){999}",
                 "(?i)\u1c80",
                 "(?i)[a-\\x{2000}]",
+                "(?i)[a-龥]",
                 "(?!)"
             })
     void whatWouldNotCompileInTimeIsRefused(String text) {
@@ -37,12 +38,18 @@ class RegexTest {
     }
 
     @Test
-    void allSearchesOfARequestShareItsSteps() {
+    void aSearchBeginsOnlyIfItsWorstCaseFitsIntoTheStepsThatAreLeft() {
         var steps = new Steps("the filter");
         Regex regex = Regex.compile("^b{900}", steps);
         String text = "a".repeat(30_000);
-        regex.isFoundIn(text, steps);
+        steps.charge(Steps.MAX / 2);
         assertThatThrownBy(() -> regex.isFoundIn(text, steps)).hasMessageContaining("the filter takes too long");
+    }
+
+    @Test
+    void caseIsIgnoredBesideOtherScripts() {
+        assertThat(compile("(?i)orders|生产|[一-龥]").isFoundIn("ORDERS", new Steps("the test")))
+                .isTrue();
     }
 
     @Test

@@ -72,7 +72,8 @@ public final class AuthCommands {
         @Override
         protected void execute(Althing althing) {
             commonOptions.confirm(
-                    "disable authentication, so that every client that reaches the cluster has all permissions",
+                    "disable authentication, so that every client that reaches the cluster has all permissions,"
+                            + " except for znodes whose ACL names only users of the cluster (digest:USER:*)",
                     confirmOption.isConfirmed());
             long revision = althing.access().disable().await();
             commonOptions.print("Authentication Disabled", "enabled", false, "revision", revision);

@@ -48,6 +48,7 @@ final class ApiErrors {
             case UNAVAILABLE -> of(Outcome.Reason.NO_LEADER);
             case RESOURCE_EXHAUSTED -> new ApiException(429, text);
             case UNAUTHENTICATED, PERMISSION_DENIED -> ApiException.permissionDenied();
+            case INVALID_ARGUMENT -> ApiException.badRequest(text);
             default -> new ApiException(500, text);
         };
     }

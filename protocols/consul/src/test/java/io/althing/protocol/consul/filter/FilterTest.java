@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import io.althing.platform.program.ProgramException;
 import io.althing.protocol.consul.http.ApiException;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
@@ -77,7 +78,7 @@ class FilterTest {
                 "\"open"
             })
     void aWrongExpressionIsRefused(String expression) {
-        assertThatThrownBy(() -> Filter.parse(expression)).isInstanceOf(ApiException.class);
+        assertThatThrownBy(() -> Filter.parse(expression)).isInstanceOfAny(ApiException.class, ProgramException.class);
     }
 
     @ParameterizedTest
@@ -95,8 +96,8 @@ class FilterTest {
 
     @Test
     void theStepsOfAllObjectsAreLimitedTogether() {
-        Filter filter = Filter.parse("Text matches `^(a|b){100}$`");
-        JsonElement object = JsonParser.parseString("{\"Text\": \"" + "c".repeat(1_000) + "\"}");
+        Filter filter = Filter.parse("Text contains x");
+        JsonElement object = JsonParser.parseString("{\"Text\": \"" + "c".repeat(100_000) + "\"}");
         assertThat(filter.apply(Collections.nCopies(100, object))).isEmpty();
         assertThatThrownBy(() -> filter.apply(Collections.nCopies(1_000, object)))
                 .hasMessageContaining("takes too long");

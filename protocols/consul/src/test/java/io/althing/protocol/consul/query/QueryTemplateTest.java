@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.feature.consul.state.PreparedQuery;
-import io.althing.protocol.consul.http.ApiException;
+import io.althing.platform.program.ProgramException;
 import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
@@ -40,9 +40,9 @@ class QueryTemplateTest {
     @Test
     void expensiveRegularExpressionsAreRefused() {
         String name = "ab".repeat(20_000);
-        assertThatThrownBy(() -> render("^(a|b)*$", "db", name)).isInstanceOf(ApiException.class);
+        assertThatThrownBy(() -> render("^(a|b){900}$", "db", name)).isInstanceOf(ProgramException.class);
         assertThatThrownBy(() -> render("^(a|aa)+\\1x", "db", "a".repeat(60) + "b"))
-                .isInstanceOf(ApiException.class);
+                .isInstanceOf(ProgramException.class);
     }
 
     @Test
