@@ -5,6 +5,7 @@ import io.althing.platform.ProtocolContext;
 import java.util.concurrent.CompletableFuture;
 import org.apache.seata.core.protocol.AbstractMessage;
 import org.apache.seata.core.protocol.AbstractResultMessage;
+import org.apache.seata.core.protocol.transaction.AbstractGlobalEndRequest;
 import org.apache.seata.core.protocol.transaction.BranchRegisterRequest;
 import org.apache.seata.core.protocol.transaction.BranchReportRequest;
 import org.apache.seata.core.protocol.transaction.GlobalBeginRequest;
@@ -28,6 +29,10 @@ public final class Requests {
     /// @return fails if there must be no response
     /// @throws IllegalArgumentException if the request is not valid
     public CompletableFuture<? extends AbstractResultMessage> respond(Client client, AbstractMessage request) {
+        // Seata's decoder turns an empty text into null.
+        if (request instanceof AbstractGlobalEndRequest end && end.getXid() == null) {
+            end.setXid("");
+        }
         return switch (request) {
             case GlobalBeginRequest begin -> global.begin(client, begin);
             case GlobalCommitRequest commit -> global.commit(client, commit);
