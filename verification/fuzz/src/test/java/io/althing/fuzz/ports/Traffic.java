@@ -83,9 +83,12 @@ final class Traffic implements Closeable {
             // These protocols have few routes.
             int changes = List.of("dns", "seata", "nacos", "zookeeper").contains(example.protocol()) ? 3 : 1;
             for (int i = 0; i < changes; i++) {
-                var _ = send(request(example, true, anyToken()), null);
+                Future<?> reply = send(request(example, true, anyToken()), null);
+                awaitIfAdministration(example.request(), reply);
             }
-            pace(send(request(example, false, member.userToken()), example));
+            Future<?> reply = send(request(example, false, member.userToken()), example);
+            awaitIfAdministration(example.request(), reply);
+            pace(reply);
         }
     }
 
@@ -93,7 +96,9 @@ final class Traffic implements Closeable {
     void sendGenerated() throws Exception {
         for (GrpcMethod method : methods) {
             if (member.requiresLogin() || !ADMINISTRATION.matcher(method.name()).matches()) {
-                var _ = send(grpc.of(method, values.generate(method.request(), 0), true, anyToken()), null);
+                Future<?> reply = send(grpc.of(method, values.generate(method.request(), 0), true, anyToken()), null);
+                awaitIfAdministration(method.name(), reply);
+                pace(reply);
             }
         }
     }
@@ -153,6 +158,13 @@ final class Traffic implements Closeable {
             reach.add(seed, request, valid == null, reply);
             return reply;
         });
+    }
+
+    /// Such a request must have been refused before a later seed turns authentication off.
+    private static void awaitIfAdministration(String request, Future<?> reply) throws Exception {
+        if (ADMINISTRATION.matcher(request).matches()) {
+            reply.get(90, TimeUnit.SECONDS);
+        }
     }
 
     private static void pace(Future<?> reply) throws Exception {
