@@ -1,5 +1,6 @@
 package io.althing.node;
 
+import io.althing.node.metrics.LogThrottle;
 import io.althing.store.Store;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.AuthChange;
@@ -8,11 +9,15 @@ import io.althing.store.command.KeyOperation;
 import io.althing.store.command.MembershipChange;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.Limit;
 import java.util.ArrayList;
 import java.util.List;
 
 /// The amount of data that a cluster accepts. Only the bytes of current keys and values count:
 /// deleting keys frees quota at once, without defragmentation.
+///
+/// Every member keeps all keys, leases and the values of resident keyspaces in memory. They have a limit
+/// of their own: data that exceeds the heap would stop all members, and again at each start.
 ///
 /// Each member checks its own clients' requests against its own state, so concurrent requests may
 /// exceed the limit slightly. The first write that does not fit raises an alarm for all members, as
@@ -21,7 +26,18 @@ import java.util.List;
 /// @param bytesMax 0 or less for no limit
 /// @param clearsAlarmAutomatically whether writes are accepted again as soon as there is space;
 ///     otherwise an operator has to clear the alarm
-public record StorageQuota(long bytesMax, boolean clearsAlarmAutomatically) {
+/// @param memoryBytesMax the limit of [Store#memoryBytes]
+public record StorageQuota(long bytesMax, boolean clearsAlarmAutomatically, long memoryBytesMax) {
+    private static final System.Logger LOG = System.getLogger(StorageQuota.class.getName());
+
+    @Limit(
+            of = "percentage of a member's heap for keys, leases and the registry",
+            beyond = "the alarm NOSPACE is raised")
+    private static final int HEAP_PERCENT_MAX = 40;
+
+    /// Guarded by itself.
+    private static final LogThrottle THROTTLE = new LogThrottle();
+
     public static final StorageQuota NONE = new StorageQuota(0, false);
 
     /// What etcd counts for a pair besides its key and value, and for a lease.
@@ -32,22 +48,35 @@ public record StorageQuota(long bytesMax, boolean clearsAlarmAutomatically) {
     /// An alarm is cleared when a tenth of the quota is free.
     private static final double CLEARED_BELOW = 0.9;
 
+    /// A quota without a limit of memory.
+    public StorageQuota(long bytesMax, boolean clearsAlarmAutomatically) {
+        this(bytesMax, clearsAlarmAutomatically, Long.MAX_VALUE);
+    }
+
+    /// Returns this quota with the limit of memory for the heap of this process.
+    public StorageQuota withinHeap() {
+        return new StorageQuota(
+                bytesMax, clearsAlarmAutomatically, Runtime.getRuntime().maxMemory() / 100 * HEAP_PERCENT_MAX);
+    }
+
     /// Returns the alarms to raise or clear before the command is proposed.
     public List<Command> alarmCommands(Command command, Store store, long memberId) {
-        if (bytesMax <= 0) {
-            return List.of();
-        }
         long cost = cost(command);
         if (cost == 0) {
             return List.of();
         }
-        long after = store.liveBytes() + cost;
+        double diskShare = bytesMax <= 0 ? 0 : (double) (store.liveBytes() + cost) / bytesMax;
+        double memoryShare = (double) store.memoryBytes() / memoryBytesMax;
+        if (memoryShare > 1) {
+            logMemoryFull(store);
+        }
+        double share = Math.max(diskShare, memoryShare);
         MemberAlarm own = new MemberAlarm(memberId, MemberAlarm.Kind.NO_SPACE);
-        if (after > bytesMax) {
+        if (share > 1) {
             return store.alarms().contains(own) ? List.of() : List.of(new Command.RaiseAlarm(own));
         }
         List<Command> cleared = new ArrayList<>();
-        if (clearsAlarmAutomatically && after <= bytesMax * CLEARED_BELOW) {
+        if (clearsAlarmAutomatically && share <= CLEARED_BELOW) {
             for (MemberAlarm memberAlarm : store.alarms()) {
                 if (memberAlarm.kind() == MemberAlarm.Kind.NO_SPACE) {
                     cleared.add(new Command.ClearAlarm(memberAlarm));
@@ -55,6 +84,19 @@ public record StorageQuota(long bytesMax, boolean clearsAlarmAutomatically) {
             }
         }
         return cleared;
+    }
+
+    private void logMemoryFull(Store store) {
+        synchronized (THROTTLE) {
+            if (THROTTLE.admit("memory_full", System.nanoTime()) < 0) {
+                return;
+            }
+        }
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "event=memory_full state_bytes={0} at_most={1} note=\"delete keys, or give the members more heap\"",
+                Long.toString(store.memoryBytes()),
+                Long.toString(memoryBytesMax));
     }
 
     private static long cost(Command command) {

@@ -85,4 +85,17 @@ class StorageQuotaTest {
                 .containsExactly(new Command.ClearAlarm(OWN), new Command.ClearAlarm(OTHERS));
         assertThat(alarmsFor(new StorageQuota(10_000, false), put("b", 100))).isEmpty();
     }
+
+    @Test
+    void keysThatFillTheHeapRaiseTheAlarmWithoutAQuotaAndValuesOnDiskDoNot() {
+        StorageQuota quota = new StorageQuota(-1, true, 10_000);
+        apply(put("a", 50_000));
+        assertThat(alarmsFor(quota, put("b", 1))).isEmpty();
+        String longKey = "k".repeat(10_000);
+        apply(put(longKey, 0));
+        assertThat(alarmsFor(quota, put("b", 1))).containsExactly(new Command.RaiseAlarm(OWN));
+        apply(new Command.RaiseAlarm(OWN));
+        apply(new Command.DeleteRange(KeyRange.single(Bytes.utf8(longKey)), false));
+        assertThat(alarmsFor(quota, put("b", 1))).containsExactly(new Command.ClearAlarm(OWN));
+    }
 }

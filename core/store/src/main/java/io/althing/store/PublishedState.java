@@ -33,6 +33,9 @@ record PublishedState(
     /// etcd counts an empty store as revision 1.
     static final long FIRST_REVISION = 1;
 
+    /// An estimate of a lease, with its timer at the leader.
+    private static final long LEASE_BYTES = 256;
+
     /// Clients' keys.
     Tree<KeyEntry> keys() {
         return clients.keys();
@@ -43,6 +46,15 @@ record PublishedState(
         long sum = clients.liveBytes();
         for (KeyspaceState module : modules) {
             sum += module.liveBytes();
+        }
+        return sum;
+    }
+
+    /// An estimate of the heap that all keyspaces and leases need.
+    long memoryBytes() {
+        long sum = clients.memoryBytes() + LEASE_BYTES * leases.size();
+        for (KeyspaceState module : modules) {
+            sum += module.memoryBytes();
         }
         return sum;
     }

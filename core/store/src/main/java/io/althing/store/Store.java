@@ -340,6 +340,11 @@ public final class Store implements StoreView, AutoCloseable {
         return publishedState.liveBytes();
     }
 
+    /// An estimate of the heap that keys, resident values and leases need.
+    public long memoryBytes() {
+        return publishedState.memoryBytes();
+    }
+
     @Override
     public AccountEntry account(long account) {
         return AccountEntry.find(publishedState.accounts(), account);

@@ -163,7 +163,7 @@ public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo boot
                 JournalOptions.DEFAULT,
                 config.requestMaxBytes(),
                 config.snapshotSendRateBytes(),
-                config.storageQuota(),
+                config.storageQuota().withinHeap(),
                 config.stateCheck(),
                 config.featureLevelMax(),
                 config.skippedSteps(),

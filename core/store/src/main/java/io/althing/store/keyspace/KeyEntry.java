@@ -11,6 +11,11 @@ public sealed class KeyEntry extends TreeEntry permits KeyEntry.Charged, Residen
     /// an old version of a key that is written all the time goes from one to the next.
     private static final int MILESTONE_EVERY = 64;
 
+    /// Estimates of the objects around a key, and of those that a value or a lease adds.
+    private static final int ENTRY_BYTES = 96;
+
+    private static final int ATTACHED_BYTES = 80;
+
     public final long createRevision;
     public final long modRevision;
     public final long version;
@@ -60,6 +65,13 @@ public sealed class KeyEntry extends TreeEntry permits KeyEntry.Charged, Residen
 
     public final long sizeBytes() {
         return (long) key().length + valueBytes;
+    }
+
+    /// Returns an estimate of the heap that every member needs for this key.
+    final long memoryBytes() {
+        long ofValue = this instanceof ResidentKeyEntry ? ENTRY_BYTES + valueBytes : 0;
+        long ofLease = lease == 0 ? 0 : ATTACHED_BYTES + 2L * key().length;
+        return ENTRY_BYTES + key().length + ofValue + ofLease;
     }
 
     /// Returns the pair without its value.

@@ -80,15 +80,17 @@ public final class KeyspaceLoader {
     /// @param accounts takes the bytes of keys that are charged to users
     public KeyspaceState finish(TreeEditor<LeaseAttachment> attachments, PendingAccounts accounts) {
         long liveBytes = 0;
+        long memoryBytes = 0;
         var cursor = keys().current().ascending(0);
         while (cursor.next()) {
             var entry = cursor.entry();
             liveBytes += entry.sizeBytes();
+            memoryBytes += entry.memoryBytes();
             accounts.charge(entry.account(), entry.sizeBytes());
             if (entry.lease != 0) {
                 attachments.put(new LeaseAttachment(entry.lease, number, Bytes.wrap(entry.key())));
             }
         }
-        return new KeyspaceState(number, isResident, keys().publish(), liveBytes);
+        return new KeyspaceState(number, isResident, keys().publish(), liveBytes, memoryBytes);
     }
 }

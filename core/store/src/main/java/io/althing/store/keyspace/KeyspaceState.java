@@ -6,4 +6,5 @@ import io.althing.store.tree.Tree;
 ///
 /// @param isResident whether values of current keys are in memory
 /// @param liveBytes keys and values of current pairs
-public record KeyspaceState(int number, boolean isResident, Tree<KeyEntry> keys, long liveBytes) {}
+/// @param memoryBytes the sum of [KeyEntry#memoryBytes]
+public record KeyspaceState(int number, boolean isResident, Tree<KeyEntry> keys, long liveBytes, long memoryBytes) {}

@@ -43,6 +43,7 @@ public final class PendingKeyspace {
     private long publishedRevision;
     private boolean isPublished = true;
     private long liveBytes;
+    private long memoryBytes;
     private List<RevisionChanges> pending = new ArrayList<>();
     private List<KeyChange> current = new ArrayList<>();
     private boolean hasRepeats;
@@ -66,6 +67,7 @@ public final class PendingKeyspace {
         this.published = start;
         this.publishedRevision = revision;
         this.liveBytes = start.liveBytes();
+        this.memoryBytes = start.memoryBytes();
     }
 
     public int number() {
@@ -108,6 +110,7 @@ public final class PendingKeyspace {
         accounts.charge(entry.account(), entry.sizeBytes());
         isPublished = false;
         liveBytes += entry.sizeBytes() - (old == null ? 0 : old.sizeBytes());
+        memoryBytes += entry.memoryBytes() - (old == null ? 0 : old.memoryBytes());
         moveLease(key, old == null ? 0 : old.lease, lease);
         hasRepeats |= old == null ? hasDeletes : old.modRevision == at;
         current.add(new KeyChange(false, pair, old == null ? 0 : old.modRevision, entry.account()));
@@ -159,6 +162,7 @@ public final class PendingKeyspace {
         accounts.charge(old.account(), -old.sizeBytes());
         isPublished = false;
         liveBytes -= old.sizeBytes();
+        memoryBytes -= old.memoryBytes();
         moveLease(key, old.lease, 0);
         hasRepeats |= old.modRevision == at;
         hasDeletes = true;
@@ -284,12 +288,14 @@ public final class PendingKeyspace {
         var savedChanges = current;
         int savedCount = current.size();
         long savedBytes = liveBytes;
+        long savedMemory = memoryBytes;
         boolean hadRepeats = hasRepeats;
         boolean hadDeletes = hasDeletes;
         return () -> {
             keys.restore(savedKeys);
             current = new ArrayList<>(savedChanges.subList(0, savedCount));
             liveBytes = savedBytes;
+            memoryBytes = savedMemory;
             hasRepeats = hadRepeats;
             hasDeletes = hadDeletes;
         };
@@ -314,7 +320,7 @@ public final class PendingKeyspace {
         pendingPairs.clear();
         publishedRevision = revision;
         if (!isPublished) {
-            published = new KeyspaceState(number, isResident, keys.publish(), liveBytes);
+            published = new KeyspaceState(number, isResident, keys.publish(), liveBytes, memoryBytes);
             isPublished = true;
         }
         return published;
