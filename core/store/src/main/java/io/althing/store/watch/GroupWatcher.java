@@ -127,6 +127,9 @@ final class GroupWatcher implements StoreWatcher {
             long from;
             long covered;
             synchronized (group) {
+                if (group.isDisplaced) {
+                    return new PollResult.Compacted(published + 1);
+                }
                 from = nextRevision;
                 if (join()) {
                     return waitForMore(published);
@@ -266,6 +269,23 @@ final class GroupWatcher implements StoreWatcher {
                         || tail.endBytes - at.endBytes > WatchGroup.MAX_BEHIND_BYTES)) {
             leave(at);
         }
+    }
+
+    /// Under the lock.
+    void release(long revision) {
+        var at = place;
+        if (at == null) {
+            return;
+        }
+        if (at.next != null && at.next.matched.revision() <= revision) {
+            leave(at);
+        }
+        WatchGroup.release(at, revision);
+    }
+
+    @Override
+    public boolean isDisplaced() {
+        return group.isDisplaced;
     }
 
     /// Under the lock.

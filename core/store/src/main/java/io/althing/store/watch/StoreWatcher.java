@@ -19,6 +19,9 @@ public interface StoreWatcher extends AutoCloseable {
     /// How many events [#poll] can return from memory; -1 if it must read from the store.
     long bufferedEvents();
 
+    /// Whether [#poll] reports a compaction only because too many different ranges contain a changed key.
+    boolean isDisplaced();
+
     /// Any thread.
     @Override
     void close();

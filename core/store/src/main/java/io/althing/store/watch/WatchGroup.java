@@ -1,7 +1,9 @@
 package io.althing.store.watch;
 
+import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +23,9 @@ final class WatchGroup {
     private static final int CHECK_EVERY_LINKS = 256;
 
     static final class Link {
-        final RevisionChanges matched;
+        /// Without its changes once no watcher needs them.
+        RevisionChanges matched;
+
         final long number;
         final long endBytes;
         final long endEvents;
@@ -45,6 +49,21 @@ final class WatchGroup {
         }
     }
 
+    /// Prefixes come first, and then wider ranges: a client cannot put many others in front of a prefix.
+    static final Comparator<WatchGroup> BY_PRECEDENCE = Comparator.<WatchGroup, Boolean>comparing(
+                    group -> !group.isPrefix)
+            .thenComparing(group -> group.range.from())
+            .thenComparing(group -> group.range.to(), Comparator.nullsFirst(Comparator.<Bytes>reverseOrder()))
+            .thenComparing(group -> group.wantsPuts)
+            .thenComparing(group -> group.wantsDeletes);
+
+    /// Whether it gets no more events, because too many ranges contain one key.
+    volatile boolean isDisplaced;
+
+    /// Whether the hub has forgotten it. Guarded by the hub's lock.
+    boolean isRemoved;
+
+    private final boolean isPrefix;
     private final KeyRange range;
     private final boolean wantsPuts;
     private final boolean wantsDeletes;
@@ -58,6 +77,8 @@ final class WatchGroup {
 
     WatchGroup(KeyRange range, boolean wantsPuts, boolean wantsDeletes) {
         this.range = range;
+        this.isPrefix =
+                !range.isSingle() && (range.from().length() == 0 || range.equals(KeyRange.prefix(range.from())));
         this.wantsPuts = wantsPuts;
         this.wantsDeletes = wantsDeletes;
     }
@@ -97,6 +118,26 @@ final class WatchGroup {
         if (link.number % CHECK_EVERY_LINKS == 0) {
             watchers.forEach(watcher -> watcher.leaveIfFarBehind(link));
         }
+    }
+
+    /// Releases the changes up to a revision. Watchers that have not taken them read from the store.
+    synchronized void release(long revision) {
+        watchers.forEach(watcher -> watcher.release(revision));
+        release(tail, revision);
+    }
+
+    static void release(Link link, long revision) {
+        if (link.matched.revision() <= revision && !link.matched.keyChanges().isEmpty()) {
+            link.matched = new RevisionChanges(link.matched.revision(), List.of());
+        }
+    }
+
+    /// Ends all watchers and adds them to `woken`.
+    synchronized void displace(long publishedRevision, List<GroupWatcher> woken) {
+        isDisplaced = true;
+        matches = new ArrayList<>(1);
+        fallBack(publishedRevision, woken);
+        release(tail, Long.MAX_VALUE);
     }
 
     synchronized int behindCount() {

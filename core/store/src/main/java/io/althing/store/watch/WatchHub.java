@@ -2,6 +2,7 @@ package io.althing.store.watch;
 
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.data.Limit;
 import io.althing.store.engine.EngineClosedException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,12 +26,19 @@ public final class WatchHub {
     /// The cost of adding one range to the index, in checks of single ranges.
     private static final long INDEXING_COST = 8;
 
+    @Limit(
+            of = "different watched ranges that contain one key, at a member",
+            beyond = "a change of the key cancels the narrowest watches, those of prefixes last")
+    static final int OVERLAPPING_MAX = 128;
+
+    static final long RELEASE_EVERY_BYTES = 16 << 20;
+    private static final long LINK_BYTES = 96;
     private static final int RECENT_REVISIONS = 1 << 13;
     private static final int MODULE_RECENT_REVISIONS = 1 << 10;
 
     private final RecentRevisions ring;
     private final Map<Bytes, List<WatchGroup>> singles = new HashMap<>();
-    private final TreeMap<Bytes, List<WatchGroup>> ranges = new TreeMap<>();
+    private final TreeMap<WatchGroup, WatchGroup> ranges = new TreeMap<>(WatchGroup.BY_PRECEDENCE);
 
     /// The index is rebuilt only when that is cheaper than checking new ranges one by one, as
     /// ranges may come and go all the time.
@@ -44,6 +52,10 @@ public final class WatchHub {
     /// Groups in the index without watchers.
     private int emptyGroups;
 
+    /// What was added to the chains since old changes were last released, and the revision then.
+    private long chainedBytes;
+
+    private long lastReleaseRevision;
     private int watcherCount;
 
     private volatile @Nullable ChangeHistory changeHistory;
@@ -101,6 +113,7 @@ public final class WatchHub {
             forEachGroup(group -> group.fallBack(revision, woken));
             changeHistory = next;
             revision = next.revision();
+            lastReleaseRevision = 0;
         }
         woken.forEach(GroupWatcher::wake);
     }
@@ -127,28 +140,66 @@ public final class WatchHub {
                 published.forEach(each -> match(each, woken));
             }
             revision = published.getLast().revision();
+            releaseOldChanges();
         }
         woken.forEach(GroupWatcher::wake);
     }
 
     private void match(RevisionChanges published, List<GroupWatcher> woken) {
         var touched = new ArrayList<WatchGroup>();
-        var index = rangeIndex();
+        var containing = new ArrayList<WatchGroup>();
         for (KeyChange keyChange : published.keyChanges()) {
             var key = keyChange.pair().key();
             for (var group : singles.getOrDefault(key, List.of())) {
                 match(group, keyChange, touched);
             }
-            index.forEachWith(key, group -> match(group, keyChange, touched));
-            for (var group : recent) {
-                if (group.range().contains(key)) {
-                    match(group, keyChange, touched);
-                }
+            findRanges(key, containing);
+            displaceExcess(containing, woken);
+            for (var group : containing) {
+                match(group, keyChange, touched);
+            }
+            chainedBytes += (long) Long.BYTES * containing.size();
+        }
+        for (var group : touched) {
+            if (!group.isDisplaced) {
+                group.append(published, woken);
             }
         }
-        askedRecent += (long) recent.size() * published.keyChanges().size();
-        for (var group : touched) {
-            group.append(published, woken);
+        chainedBytes += touched.isEmpty() ? 0 : published.sizeBytes() + LINK_BYTES * touched.size();
+    }
+
+    private void findRanges(Bytes key, List<WatchGroup> found) {
+        found.clear();
+        rangeIndex().forEachWith(key, found::add);
+        int indexed = found.size();
+        found.removeIf(group -> group.isRemoved);
+        askedRecent += recent.size() + indexed - found.size();
+        for (var group : recent) {
+            if (group.range().contains(key)) {
+                found.add(group);
+            }
+        }
+    }
+
+    /// Each range that contains a key costs the applying thread time and memory for each change of it.
+    private void displaceExcess(List<WatchGroup> containing, List<GroupWatcher> woken) {
+        if (containing.size() > OVERLAPPING_MAX) {
+            containing.sort(WatchGroup.BY_PRECEDENCE);
+            var excess = containing.subList(OVERLAPPING_MAX, containing.size());
+            for (var group : excess) {
+                group.displace(revision, woken);
+                forget(group);
+            }
+            excess.clear();
+        }
+    }
+
+    /// Keeps the chains of all groups together from holding much more than twice [#RELEASE_EVERY_BYTES].
+    private void releaseOldChanges() {
+        if (chainedBytes > RELEASE_EVERY_BYTES) {
+            forEachGroup(group -> group.release(lastReleaseRevision));
+            lastReleaseRevision = revision;
+            chainedBytes = 0;
         }
     }
 
@@ -163,9 +214,7 @@ public final class WatchHub {
         boolean isCostly = askedRecent > INDEXING_COST * (known + recent.size());
         boolean isHollow = emptyGroups > known / 2 + INDEXING_COST;
         if (isCostly || isHollow) {
-            var all = new ArrayList<WatchGroup>();
-            ranges.values().forEach(all::addAll);
-            rangeIndex = new RangeIndex(all);
+            rangeIndex = new RangeIndex(ranges.values());
             recent.clear();
             askedRecent = 0;
             emptyGroups = 0;
@@ -174,22 +223,23 @@ public final class WatchHub {
     }
 
     private WatchGroup group(KeyRange range, boolean wantsPuts, boolean wantsDeletes) {
-        var sameStart = registry(range).computeIfAbsent(range.from(), _ -> new ArrayList<>(1));
-        for (var group : sameStart) {
-            if (group.range().equals(range) && group.hasFilters(wantsPuts, wantsDeletes)) {
-                return group;
+        var group = new WatchGroup(range, wantsPuts, wantsDeletes);
+        if (!range.isSingle()) {
+            var known = ranges.putIfAbsent(group, group);
+            if (known != null) {
+                return known;
+            }
+            recent.add(group);
+            return group;
+        }
+        var sameKey = singles.computeIfAbsent(range.from(), _ -> new ArrayList<>(1));
+        for (var known : sameKey) {
+            if (known.hasFilters(wantsPuts, wantsDeletes)) {
+                return known;
             }
         }
-        var group = new WatchGroup(range, wantsPuts, wantsDeletes);
-        sameStart.add(group);
-        if (!range.isSingle()) {
-            recent.add(group);
-        }
+        sameKey.add(group);
         return group;
-    }
-
-    private Map<Bytes, List<WatchGroup>> registry(KeyRange range) {
-        return range.isSingle() ? singles : ranges;
     }
 
     /// Revisions in memory for watchers that are a little behind.
@@ -221,22 +271,29 @@ public final class WatchHub {
 
     private void forEachGroup(Consumer<WatchGroup> action) {
         singles.values().forEach(groups -> groups.forEach(action));
-        ranges.values().forEach(groups -> groups.forEach(action));
+        ranges.values().forEach(action);
     }
 
     synchronized void remove(GroupWatcher watcher, WatchGroup group) {
         watcherCount--;
-        if (!group.remove(watcher)) {
+        if (group.remove(watcher) && !group.isRemoved) {
+            forget(group);
+        }
+    }
+
+    private void forget(WatchGroup group) {
+        group.isRemoved = true;
+        if (group.range().isSingle()) {
+            singles.computeIfPresent(group.range().from(), (_, sameKey) -> {
+                sameKey.remove(group);
+                return sameKey.isEmpty() ? null : sameKey;
+            });
             return;
         }
-        var registry = registry(group.range());
-        var sameStart = registry.getOrDefault(group.range().from(), List.of());
-        sameStart.remove(group);
-        if (sameStart.isEmpty()) {
-            registry.remove(group.range().from());
-        }
-        if (!group.range().isSingle() && !recent.remove(group)) {
+        ranges.remove(group);
+        if (!recent.remove(group)) {
             emptyGroups++;
+            group.release(Long.MAX_VALUE);
         }
     }
 

@@ -65,6 +65,13 @@ final class WatchResponses {
                 .build();
     }
 
+    WatchResponse displaced(long watchId) {
+        return response(watchId, 0)
+                .setCanceled(true)
+                .setCancelReason("althing: too many different watched ranges contain one key: watch a common prefix")
+                .build();
+    }
+
     WatchResponse progress(long watchId, long revision) {
         return response(watchId, revision).build();
     }
