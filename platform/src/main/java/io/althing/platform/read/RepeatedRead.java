@@ -2,6 +2,7 @@ package io.althing.platform.read;
 
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.store.data.KeyRange;
+import io.althing.store.data.WorkBudget;
 import io.althing.store.module.KeyspaceView;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -15,7 +16,6 @@ final class RepeatedRead<T> {
 
     private final StateReaders readers;
     private final int stateMachine;
-    private final boolean isLong;
     private final Subscription subscription;
     private final Function<KeyspaceView, Observed<T>> read;
     private final Observer<T> observer;
@@ -23,6 +23,8 @@ final class RepeatedRead<T> {
 
     /// The number of wake-ups since a run last saw 0. Above 0, a run is active or the first one has not begun.
     private final AtomicInteger wakeUps = new AtomicInteger(1);
+
+    private volatile boolean isLong;
 
     // Used by one run at a time.
     private List<KeyRange> ranges = List.of();
@@ -58,10 +60,18 @@ final class RepeatedRead<T> {
         try {
             if (subscription.isAllowed() && observer.isReady() && isStale.getAndSet(false)) {
                 accept(OwnState.read(
-                        readers.member, stateMachine, keys -> new Reading<>(read.apply(keys), keys.revision())));
+                        readers.member,
+                        stateMachine,
+                        keys -> new Reading<>(
+                                read.apply(keys.charging(StateReaders.budget(isLong))), keys.revision())));
             }
         } catch (RuntimeException e) {
-            subscription.fail(GrpcErrors.of(e));
+            if (e instanceof WorkBudget.Exceeded && !isLong) {
+                isLong = true;
+                changed();
+            } else {
+                subscription.fail(GrpcErrors.of(e));
+            }
         }
         if (wakeUps.addAndGet(-seen) > 0) {
             runSoon();

@@ -84,19 +84,27 @@ public final class StateAccess<O> {
     public <T> CompletableFuture<T> read(
             Caller caller, ReadPermission permission, Consistency consistency, Function<KeyspaceView, T> read) {
         var result = new CompletableFuture<T>();
+        Function<KeyspaceView, T> allowed = keys -> {
+            require(caller, permission);
+            return read.apply(keys);
+        };
+        await(consistency, () -> attempt(isLong, allowed, result), result::completeExceptionally);
+        return result;
+    }
+
+    private <T> void attempt(boolean asLong, Function<KeyspaceView, T> read, CompletableFuture<T> result) {
         Runnable task = () -> {
             try {
-                require(caller, permission);
-                result.complete(readNow(keys -> read.apply(keys.charging(WorkBudget.forRead()))));
+                result.complete(readNow(keys -> read.apply(keys.charging(StateReaders.budget(asLong)))));
             } catch (RuntimeException e) {
-                result.completeExceptionally(GrpcErrors.of(e));
+                if (e instanceof WorkBudget.Exceeded && !asLong) {
+                    attempt(true, read, result);
+                } else {
+                    result.completeExceptionally(GrpcErrors.of(e));
+                }
             }
         };
-        await(
-                consistency,
-                () -> readers.read(isLong, task, result::completeExceptionally),
-                result::completeExceptionally);
-        return result;
+        readers.read(asLong, task, result::completeExceptionally);
     }
 
     /// Reads linearizably if that is possible. Otherwise this reads the member's own state, unless that is
@@ -224,13 +232,7 @@ public final class StateAccess<O> {
             Function<KeyspaceView, Observed<T>> read,
             Observer<T> observer) {
         var subscription = new Subscription(readers, caller, permission, observer::ended);
-        var observation = new RepeatedRead<>(
-                readers,
-                stateMachine.number(),
-                isLong,
-                subscription,
-                keys -> read.apply(keys.charging(WorkBudget.forRead())),
-                observer);
+        var observation = new RepeatedRead<>(readers, stateMachine.number(), isLong, subscription, read, observer);
         subscription.onResume(observation::wake);
         // A member that has not caught up could judge by permissions that are out of date.
         await(

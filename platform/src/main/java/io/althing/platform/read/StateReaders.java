@@ -6,6 +6,7 @@ import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.usage.UserMeters;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.Limit;
+import io.althing.store.data.WorkBudget;
 import io.grpc.StatusRuntimeException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,6 +25,15 @@ public final class StateReaders implements AutoCloseable {
 
     @Limit(of = "reads of features' state that wait for a thread at one member", beyond = "try later")
     static final int WAITING_MAX = 20_000;
+
+    /// A read that needs more begins again on the thread for long reads. So it delays no short ones, and
+    /// only one at a time holds much memory.
+    static final long SHORT_READ_BYTES = 8 << 20;
+
+    private static final long SHORT_READ_STEPS = 500_000;
+
+    @Limit(of = "percentage of a member's heap that one read of a feature's data may load")
+    private static final int READ_HEAP_PERCENT = 10;
 
     final Member member;
     final UserMeters userMeters;
@@ -57,6 +67,13 @@ public final class StateReaders implements AutoCloseable {
 
     public Revocations revocations() {
         return revocations;
+    }
+
+    /// Returns the budget of one attempt of a read.
+    static WorkBudget budget(boolean isLong) {
+        return isLong
+                ? WorkBudget.forRead(Long.MAX_VALUE, Runtime.getRuntime().maxMemory() / 100 * READ_HEAP_PERCENT)
+                : WorkBudget.forRead(SHORT_READ_STEPS, SHORT_READ_BYTES);
     }
 
     long revision() {

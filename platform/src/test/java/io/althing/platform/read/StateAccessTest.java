@@ -89,6 +89,25 @@ class StateAccessTest {
     }
 
     @Test
+    void readsThatTurnOutToBeLargeDoNotDelayOthers() throws Exception {
+        var mayEnd = new CompletableFuture<Boolean>();
+        CompletableFuture<Boolean> large = mayEnd;
+        try {
+            for (int i = 0; i < Runtime.getRuntime().availableProcessors() + 4; i++) {
+                large = notes.read(ROOT, PERMISSION, Consistency.SERIALIZABLE, keys -> {
+                    keys.budget().read(StateReaders.SHORT_READ_BYTES + 1);
+                    return mayEnd.join();
+                });
+            }
+            assertThat(notes.read(ANN, PERMISSION, keys -> text(keys, "a")).get(20, TimeUnit.SECONDS))
+                    .isEqualTo("first");
+        } finally {
+            mayEnd.complete(true);
+        }
+        assertThat(large.join()).isTrue();
+    }
+
+    @Test
     void readsBeyondTheQueueAreToldToTryLater() {
         var mayEnd = new CompletableFuture<Boolean>();
         try {

@@ -95,9 +95,16 @@ public final class WorkBudget {
 
     /// Returns the budget of one read.
     public static WorkBudget forRead() {
+        return forRead(Long.MAX_VALUE, Long.MAX_VALUE);
+    }
+
+    /// Returns the budget of one read, with lower limits.
+    public static WorkBudget forRead(long stepsMax, long bytesMax) {
         var budget = new WorkBudget();
         budget.begin("", 0, true);
         Arrays.setAll(budget.own, i -> (COMMANDS_PER_READ - 1) * MAX[i]);
+        budget.own[STEPS] = Math.min(budget.own[STEPS], stepsMax - STEPS_MAX);
+        budget.own[READ] = Math.min(budget.own[READ], bytesMax - READ_BYTES_MAX);
         return budget;
     }
 
