@@ -3,6 +3,8 @@ package io.althing.platform.expansion;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
 import io.grpc.Attributes;
+import io.grpc.Context;
+import io.grpc.Contexts;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.KnownLength;
 import io.grpc.Metadata;
@@ -18,6 +20,7 @@ import io.grpc.StatusRuntimeException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,11 +28,16 @@ import org.jspecify.annotations.Nullable;
 /// refused, or cannot be parsed, ends its call with a status; gRPC itself would log a stack trace for each.
 public final class CountedRequests implements ServerCallHandler<InputStream, InputStream> {
     /// On a connection: counts bytes of memory that are held for it, or gives them back if the number is
-    /// negative. The listener sets it.
+    /// negative. Any thread may call it. The listener sets it.
     public static final Attributes.Key<LongConsumer> CONNECTION_MEMORY = Attributes.Key.create("connection-memory");
 
-    /// A request up to this length cannot reach the limit of elements, and its parser limits the depth.
-    private static final int UNCOUNTED_BYTES_MAX = 4 << 10;
+    /// The most elements that are reckoned for a request with a parser of its own.
+    private static final int OWN_PARSER_ELEMENTS = 256;
+
+    /// A call of a gateway may always hold this much: its connection has only one at a time.
+    private static final long SMALL_CALL_BYTES = 64 << 10;
+
+    private static final Status NO_MEMORY = Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: too many requests");
 
     /// gRPC's own marshaller for streams wraps them in a buffer, through which coalesced responses cannot
     /// be sent.
@@ -50,14 +58,26 @@ public final class CountedRequests implements ServerCallHandler<InputStream, Inp
     /// Null for a method with a parser of its own, which then counts by itself.
     private final @Nullable Descriptor type;
 
-    private CountedRequests(ServerCallHandler<InputStream, InputStream> next, @Nullable Descriptor type) {
+    /// The bytes that calls without [#CONNECTION_MEMORY] may still hold together.
+    private final AtomicLong freeBytes;
+
+    private CountedRequests(
+            ServerCallHandler<InputStream, InputStream> next, @Nullable Descriptor type, AtomicLong freeBytes) {
+        this.freeBytes = freeBytes;
         this.next = next;
         this.type = type;
     }
 
     /// Returns a service whose requests are counted. The server does this for all services of protocols.
-    @SuppressWarnings("unchecked") // All methods of the service that gRPC returns have streams as messages.
     public static ServerServiceDefinition of(ServerServiceDefinition service) {
+        return of(service, new AtomicLong(Long.MAX_VALUE / 2));
+    }
+
+    /// For a gateway, whose calls have no connection that could be closed.
+    ///
+    /// @param freeBytes the memory of all its calls together; a large call beyond it is ended
+    @SuppressWarnings("unchecked") // All methods of the service that gRPC returns have streams as messages.
+    public static ServerServiceDefinition of(ServerServiceDefinition service, AtomicLong freeBytes) {
         ServerServiceDefinition unparsed = ServerInterceptors.useMarshalledMessages(service, UNCHANGED);
         var counted = ServerServiceDefinition.builder(unparsed.getServiceDescriptor());
         for (ServerMethodDefinition<?, ?> original : service.getMethods()) {
@@ -68,7 +88,8 @@ public final class CountedRequests implements ServerCallHandler<InputStream, Inp
                                     && marshaller.getMessagePrototype() instanceof Message prototype
                             ? prototype.getDescriptorForType()
                             : null;
-            counted.addMethod(method.withServerCallHandler(new CountedRequests(method.getServerCallHandler(), type)));
+            counted.addMethod(
+                    method.withServerCallHandler(new CountedRequests(method.getServerCallHandler(), type, freeBytes)));
         }
         return counted.build();
     }
@@ -76,7 +97,21 @@ public final class CountedRequests implements ServerCallHandler<InputStream, Inp
     @Override
     public ServerCall.Listener<InputStream> startCall(ServerCall<InputStream, InputStream> call, Metadata headers) {
         var refusable = new RefusableCall(call);
-        return new Counter(refusable, next.startCall(refusable, headers));
+        LongConsumer connection = call.getAttributes().get(CONNECTION_MEMORY);
+        var memory = new CallMemory(connection == null ? shared(refusable) : connection);
+        Context context = Context.current().withValue(CallMemory.CURRENT, memory);
+        return new Counter(refusable, memory, Contexts.interceptCall(context, refusable, headers, next));
+    }
+
+    private LongConsumer shared(RefusableCall call) {
+        var held = new AtomicLong();
+        return bytes -> {
+            boolean isLarge = held.addAndGet(bytes) > SMALL_CALL_BYTES;
+            if (freeBytes.addAndGet(-bytes) < 0 && bytes > 0 && isLarge) {
+                call.isOverMemory = true;
+                call.close(NO_MEMORY, new Metadata());
+            }
+        };
     }
 
     /// The parser takes a faster way if it knows the length.
@@ -89,6 +124,7 @@ public final class CountedRequests implements ServerCallHandler<InputStream, Inp
     /// Ignores what its service sends after the call was refused. The lock guards the call: a service may
     /// send from another thread meanwhile.
     private static final class RefusableCall extends SimpleForwardingServerCall<InputStream, InputStream> {
+        volatile boolean isOverMemory;
         private boolean isClosed;
 
         RefusableCall(ServerCall<InputStream, InputStream> call) {
@@ -121,12 +157,14 @@ public final class CountedRequests implements ServerCallHandler<InputStream, Inp
     private final class Counter extends ServerCall.Listener<InputStream> {
         private final RefusableCall call;
         private final ServerCall.Listener<InputStream> service;
+        private final CallMemory memory;
         private boolean isRefused;
 
-        /// The memory of a single request, which gRPC keeps until its client says that no other follows.
-        private long heldBytes;
+        /// A service may keep a request until the call ends, such as the first one of a stream.
+        private long largestBytes;
 
-        Counter(RefusableCall call, ServerCall.Listener<InputStream> service) {
+        Counter(RefusableCall call, CallMemory memory, ServerCall.Listener<InputStream> service) {
+            this.memory = memory;
             this.call = call;
             this.service = service;
         }
@@ -146,8 +184,8 @@ public final class CountedRequests implements ServerCallHandler<InputStream, Inp
 
         private InputStream counted(InputStream request) throws IOException {
             int sizeBytes = request.available();
-            if (type == null || sizeBytes <= UNCOUNTED_BYTES_MAX) {
-                hold(sizeBytes + (long) Math.min(sizeBytes, UNCOUNTED_BYTES_MAX) / 2 * Expansion.ELEMENT_BYTES);
+            if (type == null) {
+                hold(sizeBytes + (long) Math.min(sizeBytes / 4, OWN_PARSER_ELEMENTS) * Expansion.ELEMENT_BYTES);
                 return request;
             }
             byte[] bytes = new byte[sizeBytes];
@@ -159,12 +197,12 @@ public final class CountedRequests implements ServerCallHandler<InputStream, Inp
         }
 
         private void hold(long bytes) {
-            LongConsumer memory = call.getAttributes().get(CONNECTION_MEMORY);
-            if (memory != null
-                    && bytes != 0
-                    && call.getMethodDescriptor().getType().clientSendsOneMessage()) {
-                heldBytes += bytes;
-                memory.accept(bytes);
+            if (bytes > largestBytes) {
+                memory.hold(bytes - largestBytes);
+                largestBytes = bytes;
+            }
+            if (call.isOverMemory) {
+                throw NO_MEMORY.asRuntimeException();
             }
         }
 
@@ -175,7 +213,6 @@ public final class CountedRequests implements ServerCallHandler<InputStream, Inp
 
         @Override
         public void onHalfClose() {
-            hold(-heldBytes);
             if (!isRefused) {
                 service.onHalfClose();
             }
@@ -183,14 +220,14 @@ public final class CountedRequests implements ServerCallHandler<InputStream, Inp
 
         @Override
         public void onCancel() {
-            hold(-heldBytes);
+            memory.release();
             service.onCancel();
         }
 
         @Override
         public void onComplete() {
-            hold(-heldBytes);
-            if (isRefused) {
+            memory.release();
+            if (isRefused || call.isOverMemory) {
                 service.onCancel();
             } else {
                 service.onComplete();

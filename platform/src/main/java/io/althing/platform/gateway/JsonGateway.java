@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -102,7 +103,8 @@ public final class JsonGateway implements AutoCloseable {
         this.budget = budget;
         String name = InProcessServerBuilder.generateName();
         InProcessServerBuilder builder = InProcessServerBuilder.forName(name).directExecutor();
-        services.forEach(service -> builder.addService(CountedRequests.of(service)));
+        var freeBytes = new AtomicLong(Runtime.getRuntime().maxMemory() / 8);
+        services.forEach(service -> builder.addService(CountedRequests.of(service, freeBytes)));
         try {
             server = builder.build().start();
         } catch (IOException e) {

@@ -119,6 +119,15 @@ public final class FlowControl extends ChannelDuplexHandler {
         account();
     }
 
+    /// As [#hold]. Any thread.
+    public void holdFromAnyThread(long bytes) {
+        if (channel.eventLoop().inEventLoop()) {
+            hold(bytes);
+        } else if (!isClosed()) {
+            channel.eventLoop().execute(() -> hold(bytes));
+        }
+    }
+
     /// Counts responses that wait in front of the socket; a negative number means that they have left.
     void queued(long bytes) {
         queuedBytes += bytes;

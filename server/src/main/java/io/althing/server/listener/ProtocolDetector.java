@@ -159,7 +159,7 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
             if (negotiation != null) {
                 String user = user(context);
                 var attributes = InternalProtocolNegotiationEvent.getAttributes(negotiation).toBuilder()
-                        .set(CountedRequests.CONNECTION_MEMORY, FlowControl.of(context.channel())::hold);
+                        .set(CountedRequests.CONNECTION_MEMORY, FlowControl.of(context.channel())::holdFromAnyThread);
                 if (!user.isEmpty()) {
                     attributes.set(AuthenticationInterceptor.CERTIFICATE_USER, user);
                 }

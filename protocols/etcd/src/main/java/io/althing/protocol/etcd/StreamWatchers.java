@@ -2,6 +2,7 @@ package io.althing.protocol.etcd;
 
 import io.althing.node.Member;
 import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.expansion.CallMemory;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.read.Revocations;
 import io.althing.platform.usage.WatchCounter;
@@ -64,6 +65,7 @@ final class StreamWatchers implements AutoCloseable {
 
     private static final class Watch {
         final long id;
+        final long keyBytes;
         final KeyRange range;
         final long startRevision;
         final boolean wantsProgress;
@@ -82,6 +84,7 @@ final class StreamWatchers implements AutoCloseable {
 
         Watch(long id, WatchCreateRequest request) {
             this.id = id;
+            this.keyBytes = 2L * request.getKey().size() + request.getRangeEnd().size();
             this.range = WatchResponses.range(request);
             this.startRevision = request.getStartRevision();
             this.wantsProgress = request.getProgressNotify();
@@ -94,6 +97,7 @@ final class StreamWatchers implements AutoCloseable {
     /// The error of the token that the stream was opened with; null if there is none.
     private final @Nullable StatusRuntimeException tokenError;
 
+    private final CallMemory memory = CallMemory.current();
     private final Member member;
     private final WatchCounter counter;
     private final WatchResponses responses;
@@ -149,6 +153,7 @@ final class StreamWatchers implements AutoCloseable {
         long requestedId = NewerFields.watchId(request);
         Watch watch = new Watch(requestedId == 0 ? freeId() : requestedId, request);
         watches.put(watch.id, watch);
+        memory.hold(watch.keyBytes);
         Runnable onNewEvents = () -> queuePoll(watch);
         StoreWatcher watcher = member.watches()
                 .open(
@@ -335,7 +340,10 @@ final class StreamWatchers implements AutoCloseable {
             case PollResult.Compacted(var compactedRevision) -> {
                 watches.remove(watch.id);
                 close(watch);
-                call.send(responses.compacted(watch.id, compactedRevision));
+                call.send(
+                        watcher.isDisplaced()
+                                ? responses.displaced(watch.id)
+                                : responses.compacted(watch.id, compactedRevision));
             }
         }
     }
@@ -354,6 +362,7 @@ final class StreamWatchers implements AutoCloseable {
 
     private void close(Watch watch) {
         counter.remove();
+        memory.hold(-watch.keyBytes);
         watch.isOpen = false;
         if (watch.watcher != null) {
             watch.watcher.close();

@@ -5,11 +5,14 @@ import io.althing.api.v1.FetchResponse;
 import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessagingReader;
 import io.althing.feature.messaging.state.model.StoredMessage;
+import io.althing.platform.expansion.CallMemory;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.store.auth.Caller;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Limit;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// One call of `Messaging.Fetch`. It changes nothing, so it waits only at this member.
 final class FetchCall {
@@ -23,12 +26,18 @@ final class FetchCall {
     @Limit(of = "messages in one fetch", unit = Limit.Unit.BYTES, beyond = "the response is shorter")
     private static final int BYTES_MAX = 4 << 20;
 
+    /// An estimate of the objects around a message.
+    private static final long MESSAGE_BYTES = 256;
+
     private static final int WAIT_MILLIS_MAX = 60_000;
 
     private final MessagingAccess access;
     private final Caller caller;
     private final FetchRequest request;
     private final WaitingCall<FetchResponse> call;
+
+    private final CallMemory memory = CallMemory.current();
+    private final AtomicLong latestBytes = new AtomicLong();
 
     /// The response if the time is up now.
     private volatile List<StoredMessage> latest = List.of();
@@ -55,7 +64,7 @@ final class FetchCall {
                     } else if (found.isEnough() || request.getWaitMillis() <= 0) {
                         respond(found.messages());
                     } else {
-                        latest = found.messages();
+                        keep(found);
                         var changes = MessagingReader.changesOfQueue(topic, request.getQueue());
                         access.observe(call, caller, topic, changes, this::find, this::receive);
                         call.setTimeout(Math.min(request.getWaitMillis(), WAIT_MILLIS_MAX), () -> respond(latest));
@@ -64,10 +73,18 @@ final class FetchCall {
     }
 
     private void receive(Found found) {
-        latest = found.messages();
+        keep(found);
         if (found.isEnough()) {
             respond(found.messages());
         }
+    }
+
+    private void keep(Found found) {
+        latest = found.messages();
+        long bytes = found.messages().stream()
+                .mapToLong(each -> MESSAGE_BYTES + each.message().sizeBytes(FeatureLevel.BOUNDED_WORK))
+                .sum();
+        memory.hold(bytes - latestBytes.getAndSet(bytes));
     }
 
     private Found find(MessagingReader reader) {

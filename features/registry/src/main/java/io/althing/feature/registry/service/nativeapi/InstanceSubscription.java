@@ -9,6 +9,7 @@ import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.platform.Datacenters;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.expansion.CallMemory;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.read.ChangeFeed;
 import io.althing.platform.read.Consistency;
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// One subscription: sends the instances of a service, then what changes. A client that does not read
 /// for a while gets the last change of each instance when it reads again.
 final class InstanceSubscription implements StreamObserver<SubscribeRequest>, ChangeFeed.Listener {
+    /// An estimate of the objects around a change.
+    private static final long EVENT_BYTES = 256;
+
     private final ProtocolContext context;
     private final InstanceMessages messages;
     private final Subscribers subscribers;
@@ -45,6 +49,8 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
     private volatile RegistryLocation registry = RegistryLocation.LOCAL;
     private volatile long confirmedRevision;
     private @Nullable Subscription watch;
+    private final CallMemory memory = CallMemory.current();
+    private long changesBytes;
     private long sentRevision;
     private boolean isListDue;
     private boolean isIdle;
@@ -161,13 +167,28 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
 
     @Override
     public synchronized void changed(List<KeyEvent> events) {
+        long addedBytes = 0;
         for (KeyEvent event : events) {
             // The list may be newer than the watch.
             if (event.pair().modRevision() > sentRevision) {
-                changes.put(event.pair().key(), event);
+                addedBytes +=
+                        sizeBytes(event) - sizeBytes(changes.put(event.pair().key(), event));
             }
         }
         send();
+        if (!changes.isEmpty()) {
+            changesBytes += addedBytes;
+            memory.hold(addedBytes);
+        }
+    }
+
+    private static long sizeBytes(@Nullable KeyEvent event) {
+        if (event == null) {
+            return 0;
+        }
+        long previousBytes =
+                event.previous() == null ? 0 : event.previous().value().length();
+        return EVENT_BYTES + event.pair().key().length() + event.pair().value().length() + previousBytes;
     }
 
     @Override
@@ -204,6 +225,8 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
         }
         isIdle = false;
         changes.clear();
+        memory.hold(-changesBytes);
+        changesBytes = 0;
         out.onNext(response.setRevision(sentRevision).build());
     }
 

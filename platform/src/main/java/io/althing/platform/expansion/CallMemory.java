@@ -1,0 +1,46 @@
+package io.althing.platform.expansion;
+
+import io.grpc.Context;
+import java.util.function.LongConsumer;
+
+/// Counts the memory that one gRPC call holds, until the call ends. The server closes the connections
+/// that hold the most before the heap is full. Requests count by themselves; a service adds what it
+/// keeps for its client besides. Any thread; its lock guards its fields.
+public final class CallMemory {
+    static final Context.Key<CallMemory> CURRENT = Context.key("althing-call-memory");
+
+    private final LongConsumer connection;
+    private long heldBytes;
+    private boolean isOver;
+
+    CallMemory(LongConsumer connection) {
+        this.connection = connection;
+    }
+
+    /// Returns the memory of the call that the current thread handles. Outside of a call it counts nothing.
+    public static CallMemory current() {
+        return CURRENT.get() instanceof CallMemory memory ? memory : new CallMemory(_ -> {});
+    }
+
+    /// Counts bytes that are held from now on; a negative number gives them back.
+    public void hold(long bytes) {
+        synchronized (this) {
+            if (isOver || bytes == 0) {
+                return;
+            }
+            heldBytes += bytes;
+        }
+        connection.accept(bytes);
+    }
+
+    void release() {
+        long bytes;
+        synchronized (this) {
+            bytes = isOver ? 0 : heldBytes;
+            isOver = true;
+        }
+        if (bytes != 0) {
+            connection.accept(-bytes);
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.althing.platform.expansion;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.StringValue;
+import io.grpc.CallOptions;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.inprocess.InProcessChannelBuilder;
+import io.grpc.inprocess.InProcessServerBuilder;
+import io.grpc.protobuf.ProtoUtils;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.ServerCalls;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class CountedRequestsTest {
+    private static final long ALL_BYTES = 250_000;
+    private static final MethodDescriptor<StringValue, StringValue> WAIT = MethodDescriptor.newBuilder(
+                    ProtoUtils.marshaller(StringValue.getDefaultInstance()),
+                    ProtoUtils.marshaller(StringValue.getDefaultInstance()))
+            .setType(MethodDescriptor.MethodType.UNARY)
+            .setFullMethodName("test/Wait")
+            .build();
+
+    private final AtomicLong freeBytes = new AtomicLong(ALL_BYTES);
+    private final List<CallMemory> waiting = new ArrayList<>();
+    private final Server server;
+    private final ManagedChannel channel;
+
+    CountedRequestsTest() throws IOException {
+        var service = ServerServiceDefinition.builder("test")
+                .addMethod(WAIT, ServerCalls.asyncUnaryCall((_, _) -> waiting.add(CallMemory.current())))
+                .build();
+        String name = InProcessServerBuilder.generateName();
+        server = InProcessServerBuilder.forName(name)
+                .directExecutor()
+                .addService(CountedRequests.of(service, freeBytes))
+                .build()
+                .start();
+        channel = InProcessChannelBuilder.forName(name).directExecutor().build();
+    }
+
+    @AfterEach
+    void close() {
+        channel.shutdownNow();
+        server.shutdownNow();
+    }
+
+    private Future<StringValue> call(int bytes) {
+        return ClientCalls.futureUnaryCall(
+                channel.newCall(WAIT, CallOptions.DEFAULT), StringValue.of("x".repeat(bytes)));
+    }
+
+    @Test
+    void aRequestCountsForAsLongAsItsCallWaits() {
+        var calls = List.of(call(100_000), call(100_000), call(100_000), call(100));
+        assertThat(calls).extracting(Future::isDone).containsExactly(false, false, true, false);
+        calls.forEach(each -> each.cancel(true));
+        assertThat(freeBytes).hasValue(ALL_BYTES);
+    }
+
+    @Test
+    void whatAServiceKeepsCountsUntilTheCallEnds() {
+        var call = call(1);
+        waiting.getFirst().hold(ALL_BYTES / 2);
+        assertThat(call).isNotDone();
+        waiting.getFirst().hold(ALL_BYTES);
+        assertThat(call).isDone();
+        waiting.getFirst().hold(-ALL_BYTES);
+        assertThat(freeBytes).hasValue(ALL_BYTES);
+    }
+}
