@@ -156,6 +156,17 @@ final class ModuleWorkspace implements Workspace {
     }
 
     @Override
+    public long accountOf(Bytes key) {
+        var entry = keyspace.entry(key);
+        return entry == null ? 0 : entry.account();
+    }
+
+    @Override
+    public void onAccount(long account, Runnable work) {
+        pendingState.accounts().onAccount(account, work);
+    }
+
+    @Override
     public Runnable savepoint() {
         return pendingState.savepoint();
     }

@@ -76,7 +76,7 @@ final class PendingState {
         var applied = start.applied();
         this.engine = engine;
         this.accounts = new PendingAccounts(start.accounts());
-        this.leases = new PendingLeases(start.leases(), start.attachments(), budget);
+        this.leases = new PendingLeases(start.leases(), start.attachments(), accounts, budget);
         this.clients = pending(start.clients(), versionReaders, applied.revision());
         this.modules = start.modules().stream()
                 .map(state -> pending(state, versionReaders, applied.revision()))

@@ -62,7 +62,7 @@ final class StoreLoader {
                 modules.values().stream()
                         .map(module -> module.finish(attachments, accounts))
                         .toList(),
-                loadLeases(),
+                loadLeases(accounts),
                 attachments.publish(),
                 accounts.publish(),
                 MembershipRows.load(engine),
@@ -124,11 +124,12 @@ final class StoreLoader {
         }
     }
 
-    private Tree<LeaseEntry> loadLeases() {
+    private Tree<LeaseEntry> loadLeases(PendingAccounts accounts) {
         var leases = new TreeBuilder<LeaseEntry>();
         try (var cursor = engine.scan(Column.META, MetaRows.leasesFrom(), MetaRows.leasesTo())) {
             while (cursor.next()) {
                 var row = MetaRows.LeaseRow.decode(cursor.key(), cursor.value());
+                accounts.countLease(row.owner(), 1);
                 leases.add(new LeaseEntry(row.id(), row.ttlMillis(), row.grantIndex(), row.isOfModule(), row.owner()));
             }
         }

@@ -229,4 +229,17 @@ class StoredBytesTest {
             restart();
         }
     }
+
+    @Test
+    void leasesAreCountedForTheirOwnerAlsoAfterARestart() {
+        upgrade();
+        for (long id = 1; id <= 3; id++) {
+            as("ann", Command.GrantLease.ofSeconds(id, 60));
+        }
+        as("ann", new Command.RevokeLease(2));
+        assertThat(store.account(User.account("ann")).leases).isEqualTo(2);
+        restart();
+        assertThat(store.account(User.account("ann")).leases).isEqualTo(2);
+        assertThat(store.account(User.account("bob")).leases).isZero();
+    }
 }

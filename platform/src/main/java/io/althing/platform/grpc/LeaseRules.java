@@ -1,5 +1,7 @@
 package io.althing.platform.grpc;
 
+import io.althing.store.auth.User;
+import io.althing.store.auth.Caller;
 import io.althing.node.Member;
 import io.althing.store.command.Command;
 import io.althing.store.data.Limit;
@@ -20,15 +22,25 @@ public final class LeaseRules {
     /// change of leader would end it.
     ///
     /// @throws StatusRuntimeException if the TTL is too long or there are too many leases
-    public static Command.GrantLease grant(Member member, long id, long ttlSeconds) {
+    public static Command.GrantLease grant(Member member, Caller caller, long id, long ttlSeconds) {
         if (ttlSeconds > TTL_SECONDS_MAX) {
             throw GrpcErrors.leaseTtlTooLarge();
         }
-        if (isFull(member)) {
+        if (isFull(member, caller)) {
             throw GrpcErrors.tooManyLeases();
         }
         long ttlSecondsMin = Math.ceilDiv(member.status().electionTimeoutMillis() * 3 / 2, 1000L);
         return Command.GrantLease.ofSeconds(id, Math.max(ttlSeconds, ttlSecondsMin));
+    }
+
+    /// Whether this member accepts no more leases of a caller. The last eighth is kept for users who own
+    /// few, so that one user cannot keep all others from opening sessions.
+    public static boolean isFull(Member member, Caller caller) {
+        String user = caller.user();
+        return isFull(member)
+                || (user != null
+                        && member.store().leaseCount() >= LEASES_MAX - LEASES_MAX / 8
+                        && member.store().account(User.account(user)).leases > LEASES_MAX / 32);
     }
 
     /// Whether this member accepts no more leases.

@@ -175,6 +175,16 @@ public final class Subspace {
         public void endLease(long id) {}
 
         @Override
+        public long accountOf(Bytes key) {
+            return workspace.accountOf(outer(key));
+        }
+
+        @Override
+        public void onAccount(long account, Runnable work) {
+            workspace.onAccount(account, work);
+        }
+
+        @Override
         public Runnable savepoint() {
             return workspace.savepoint();
         }

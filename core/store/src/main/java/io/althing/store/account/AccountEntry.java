@@ -13,8 +13,12 @@ public final class AccountEntry extends TreeEntry {
     /// differs between members, so nothing may depend on it.
     public final long refusals;
 
-    AccountEntry(long account, long storedBytes, long refusals) {
+    /// The leases that the user owns.
+    public final int leases;
+
+    AccountEntry(long account, long storedBytes, long refusals, int leases) {
         super(keyOf(account));
+        this.leases = leases;
         this.storedBytes = storedBytes;
         this.refusals = refusals;
     }
@@ -22,7 +26,7 @@ public final class AccountEntry extends TreeEntry {
     /// Returns an empty entry for an account that has none.
     public static AccountEntry find(Tree<AccountEntry> accounts, long account) {
         var found = accounts.get(keyOf(account));
-        return found == null ? new AccountEntry(account, 0, 0) : found;
+        return found == null ? new AccountEntry(account, 0, 0, 0) : found;
     }
 
     private static byte[] keyOf(long account) {

@@ -1,5 +1,6 @@
 package io.althing.store.account;
 
+import io.althing.store.auth.User;
 import io.althing.store.tree.Tree;
 import io.althing.store.tree.TreeEditor;
 
@@ -28,7 +29,29 @@ public final class PendingAccounts {
     public void charge(long account, long bytes) {
         if (account != 0) {
             var before = get(account);
-            accounts.put(new AccountEntry(account, before.storedBytes + bytes, before.refusals));
+            accounts.put(new AccountEntry(account, before.storedBytes + bytes, before.refusals, before.leases));
+        }
+    }
+
+    /// Counts a lease that begins (1) or ends (-1).
+    ///
+    /// @param owner empty for none
+    public void countLease(String owner, int change) {
+        if (!owner.isEmpty()) {
+            long account = User.account(owner);
+            var before = get(account);
+            accounts.put(new AccountEntry(account, before.storedBytes, before.refusals, before.leases + change));
+        }
+    }
+
+    /// Charges the keys that some work puts to this account.
+    public void onAccount(long account, Runnable work) {
+        long before = writer;
+        writer = account;
+        try {
+            work.run();
+        } finally {
+            writer = before;
         }
     }
 
@@ -38,7 +61,7 @@ public final class PendingAccounts {
 
     void countRefusal(long account) {
         var before = get(account);
-        accounts.put(new AccountEntry(account, before.storedBytes, before.refusals + 1));
+        accounts.put(new AccountEntry(account, before.storedBytes, before.refusals + 1, before.leases));
     }
 
     /// Returns what takes back all changes that come after this call.

@@ -1,5 +1,6 @@
 package io.althing.store.keyspace;
 
+import io.althing.store.account.PendingAccounts;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.WorkBudget;
@@ -23,6 +24,7 @@ public final class PendingLeases {
 
     private final TreeEditor<LeaseEntry> leases;
     private final TreeEditor<LeaseAttachment> attachments;
+    private final PendingAccounts accounts;
     private final WorkBudget budget;
 
     /// Of the command under way.
@@ -30,7 +32,8 @@ public final class PendingLeases {
 
     private List<Long> changedByModules = new ArrayList<>();
 
-    public PendingLeases(Tree<LeaseEntry> leases, Tree<LeaseAttachment> attachments, WorkBudget budget) {
+    public PendingLeases(Tree<LeaseEntry> leases, Tree<LeaseAttachment> attachments, PendingAccounts accounts, WorkBudget budget) {
+        this.accounts = accounts;
         this.budget = budget;
         this.leases = new TreeEditor<>(leases);
         this.attachments = new TreeEditor<>(attachments);
@@ -75,11 +78,13 @@ public final class PendingLeases {
     private void grant(LeaseEntry lease, boolean isByModule) {
         budget.put();
         leases.put(lease);
+        accounts.countLease(lease.owner, 1);
         current.add(new Change(lease.id, lease, isByModule));
     }
 
     /// Removes a lease; its keys are for the caller to delete.
     public void remove(long id, boolean isByModule) {
+        accounts.countLease(get(id) instanceof LeaseEntry lease ? lease.owner : "", -1);
         leases.remove(LeaseEntry.keyOf(id));
         current.add(new Change(id, null, isByModule));
     }

@@ -67,6 +67,13 @@ public interface Workspace extends KeyspaceView {
     /// [StateMachineModule#leaseEnded] is called for other modules, not for this one.
     void endLease(long id);
 
+    /// Returns the account of the user that a key is charged to; 0 for none.
+    long accountOf(Bytes key);
+
+    /// Charges what some work puts to an account from [#accountOf]. For a controller that moves a user's
+    /// data to other keys, which would not count for the user's limit otherwise. It is never refused.
+    void onAccount(long account, Runnable work);
+
     /// Returns what takes back all changes of this request that come after this call, for a module
     /// that finds out in the middle of them that it has to refuse the request.
     Runnable savepoint();

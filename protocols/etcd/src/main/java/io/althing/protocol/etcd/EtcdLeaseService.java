@@ -45,7 +45,7 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
     public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> call) {
         UnaryResponses.checked(call, () -> {
             long id = request.getID() == 0 ? member.randomId() : request.getID();
-            grant(LeaseRules.grant(member, id, request.getTTL()), call);
+            grant(LeaseRules.grant(member, AuthenticationInterceptor.currentCaller(), id, request.getTTL()), call);
         });
     }
 

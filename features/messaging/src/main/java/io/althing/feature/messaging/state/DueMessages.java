@@ -1,5 +1,6 @@
 package io.althing.feature.messaging.state;
 
+import org.jspecify.annotations.Nullable;
 import static io.althing.feature.messaging.state.entry.MessagingTables.BATCHES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.BLOCKED;
 import static io.althing.feature.messaging.state.entry.MessagingTables.DELIVERIES;
@@ -116,6 +117,7 @@ final class DueMessages {
         Topic topic = null;
         long knownRevision = Long.MAX_VALUE;
         var messages = new ArrayList<Message>();
+        long account = 0;
         int bytes = 0;
         boolean isFirst = true;
         var due = SCHEDULED.all().through(keys.timeMillis());
@@ -125,6 +127,11 @@ final class DueMessages {
             }
             isFirst = false;
             ScheduledMessage next = row.value();
+            long sender = keys.accountOf(SCHEDULED.bytesOf(row.key()));
+            if (sender != account) {
+                send(topic, messages, account);
+                account = sender;
+            }
             SCHEDULED.delete(keys, row.key());
             // Without this, most of the time for a million messages would go to reading their topic.
             if (topic == null || !topic.name().equals(next.topic()) || row.createRevision() < knownRevision) {
@@ -133,8 +140,7 @@ final class DueMessages {
                     continue;
                 }
                 if (topic != null && !topic.equals(found)) {
-                    writer.send(topic, messages);
-                    messages.clear();
+                    send(topic, messages, account);
                 }
                 topic = found;
                 knownRevision = row.createRevision();
@@ -142,8 +148,14 @@ final class DueMessages {
             messages.add(next.message());
             bytes += next.message().sizeBytes(keys.featureLevel());
         }
-        if (topic != null) {
-            writer.send(topic, messages);
+        send(topic, messages, account);
+    }
+
+    /// The messages go on counting as stored bytes of their sender. Empties the list.
+    private void send(@Nullable Topic topic, List<Message> messages, long account) {
+        if (topic != null && !messages.isEmpty()) {
+            keys.onAccount(account, () -> writer.send(topic, messages));
+            messages.clear();
         }
     }
 }

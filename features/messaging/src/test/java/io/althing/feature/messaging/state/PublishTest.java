@@ -1,5 +1,12 @@
 package io.althing.feature.messaging.state;
 
+import io.althing.feature.messaging.state.entry.MessagingTables;
+import io.althing.store.auth.User;
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.RangePermission;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.command.AuthChange;
+import io.althing.store.command.Command;
 import static io.althing.feature.messaging.state.MessagingFixture.GROUP;
 import static io.althing.feature.messaging.state.MessagingFixture.TOPIC;
 import static io.althing.feature.messaging.state.MessagingFixture.message;
@@ -207,5 +214,32 @@ final class PublishTest {
         assertThat(messaging.drain()).isEmpty();
         assertThat(SCHEDULED_BY.all().count(messaging.store.keys(MessagingModule.NUMBER)))
                 .isZero();
+    }
+
+    @Test
+    void aDelayedMessageCountsForItsSenderWhenItIsDue() {
+        var cluster = MessagingFixture.of(TopicType.ANY);
+        var users = List.of("ann", "bob");
+        cluster.apply(new Command.RaiseFeatureLevel(FeatureLevel.BOUNDED_WORK));
+        cluster.apply(new AuthChange.AddRole("team"));
+        cluster.apply(new AuthChange.GrantPermission(
+                "team", new RangePermission(RangePermission.Access.WRITE, KeyRange.prefix(Bytes.utf8("topic/")))));
+        for (String user : List.of("root", "ann", "bob")) {
+            cluster.apply(new AuthChange.AddUser(user, "hash"));
+            cluster.apply(new AuthChange.GrantRole(user, users.contains(user) ? "team" : "root"));
+        }
+        cluster.apply(new AuthChange.Enable(Bytes.utf8("key")));
+        var messages = List.of(MessagingFixture.message("x".repeat(10_000), ""));
+        var publish = MessagingRequest.of(
+                new MessagingOperation.Publish(MessagingFixture.TOPIC, messages, "", 0, cluster.nowMillis + 1_000));
+        users.forEach(user -> cluster.apply(cluster.module.command(Caller.of(user), publish)));
+
+        cluster.nowMillis += 1_000;
+        cluster.apply(cluster.module.command(Caller.of("root"), MessagingRequest.of(new MessagingOperation.RunDue())));
+
+        assertThat(MessagingTables.SCHEDULED.all().count(cluster.store.keys(MessagingModule.NUMBER))).isZero();
+        assertThat(users)
+                .extracting(user -> cluster.store.account(User.account(user)).storedBytes)
+                .allMatch(bytes -> bytes > 10_000 && bytes < 11_000);
     }
 }

@@ -46,7 +46,7 @@ final class SessionCreation {
 
     static void create(ApiCall call) {
         var member = call.environment().member();
-        if (LeaseRules.isFull(member)) {
+        if (LeaseRules.isFull(member, call.caller())) {
             throw new ApiException(429, "the cluster has too many sessions and leases: end some of them");
         }
         var body = call.parsedBody();

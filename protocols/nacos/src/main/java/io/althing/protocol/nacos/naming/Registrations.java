@@ -194,7 +194,7 @@ final class Registrations implements AutoCloseable {
 
     private CompletableFuture<Long> grant(Caller caller) {
         var result = new CompletableFuture<Long>();
-        Command.GrantLease grant = LeaseRules.grant(member, member.randomId(), TTL_SECONDS);
+        Command.GrantLease grant = LeaseRules.grant(member, caller, member.randomId(), TTL_SECONDS);
         member.write(grant.onBehalfOf(caller), outcome -> {
             switch (outcome) {
                 case Outcome.Answered<CommandResult>(CommandResult.Failed(var _, var failure)) ->
