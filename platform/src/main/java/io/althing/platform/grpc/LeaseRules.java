@@ -1,8 +1,8 @@
 package io.althing.platform.grpc;
 
-import io.althing.store.auth.User;
-import io.althing.store.auth.Caller;
 import io.althing.node.Member;
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.User;
 import io.althing.store.command.Command;
 import io.althing.store.data.Limit;
 import io.grpc.StatusRuntimeException;

@@ -183,7 +183,7 @@ record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isAuthOn, 
                         String.join("; ", errors),
                         "NOSPACE: if `disk-space` below has a warning, use `ctl compact` or free disk space; otherwise"
                                 + " delete keys, or raise"
-                                + " --quota-backend-bytes (the heap, if a log has `memory_full`), then `ctl alarm disarm`;"
+                                + " --quota-backend-bytes or the heap (`memory_full`), then `ctl alarm disarm`;"
                                 + " CORRUPT: `ctl member replace` for the member that differs (`ctl endpoint hashkv"
                                 + " --cluster`)");
     }

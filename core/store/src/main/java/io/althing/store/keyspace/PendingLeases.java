@@ -32,7 +32,8 @@ public final class PendingLeases {
 
     private List<Long> changedByModules = new ArrayList<>();
 
-    public PendingLeases(Tree<LeaseEntry> leases, Tree<LeaseAttachment> attachments, PendingAccounts accounts, WorkBudget budget) {
+    public PendingLeases(
+            Tree<LeaseEntry> leases, Tree<LeaseAttachment> attachments, PendingAccounts accounts, WorkBudget budget) {
         this.accounts = accounts;
         this.budget = budget;
         this.leases = new TreeEditor<>(leases);

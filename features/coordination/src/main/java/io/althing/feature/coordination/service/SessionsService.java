@@ -84,7 +84,7 @@ public final class SessionsService extends SessionsGrpc.SessionsImplBase {
             // An invalid request must not leave a lease behind.
             description.validate();
             Command.GrantLease grant = LeaseRules.grant(
-                    member, AuthenticationInterceptor.currentCaller(), id, request.getTtlSeconds() == 0 ? DEFAULT_TTL_SECONDS : request.getTtlSeconds());
+                    member, caller, id, request.getTtlSeconds() == 0 ? DEFAULT_TTL_SECONDS : request.getTtlSeconds());
             var opened = OpenSessionResponse.newBuilder()
                     .setSession(id)
                     .setTtlSeconds(grant.ttl().toSeconds())

@@ -1,6 +1,5 @@
 package io.althing.feature.messaging.state;
 
-import org.jspecify.annotations.Nullable;
 import static io.althing.feature.messaging.state.entry.MessagingTables.BATCHES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.BLOCKED;
 import static io.althing.feature.messaging.state.entry.MessagingTables.DELIVERIES;
@@ -23,6 +22,7 @@ import io.althing.platform.state.Table;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What [MessagingOperation.RunDue] does: a bounded amount of what is due.
 final class DueMessages {

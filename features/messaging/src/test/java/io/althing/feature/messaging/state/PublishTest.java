@@ -1,12 +1,5 @@
 package io.althing.feature.messaging.state;
 
-import io.althing.feature.messaging.state.entry.MessagingTables;
-import io.althing.store.auth.User;
-import io.althing.store.auth.Caller;
-import io.althing.store.auth.RangePermission;
-import io.althing.store.cluster.FeatureLevel;
-import io.althing.store.command.AuthChange;
-import io.althing.store.command.Command;
 import static io.althing.feature.messaging.state.MessagingFixture.GROUP;
 import static io.althing.feature.messaging.state.MessagingFixture.TOPIC;
 import static io.althing.feature.messaging.state.MessagingFixture.message;
@@ -18,8 +11,15 @@ import io.althing.feature.messaging.state.MessagingOperation.EndPrepared;
 import io.althing.feature.messaging.state.MessagingOperation.Prepare;
 import io.althing.feature.messaging.state.MessagingOperation.Publish;
 import io.althing.feature.messaging.state.MessagingResponse.Published;
+import io.althing.feature.messaging.state.entry.MessagingTables;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.User;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.command.AuthChange;
+import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import java.util.List;
@@ -237,7 +237,8 @@ final class PublishTest {
         cluster.nowMillis += 1_000;
         cluster.apply(cluster.module.command(Caller.of("root"), MessagingRequest.of(new MessagingOperation.RunDue())));
 
-        assertThat(MessagingTables.SCHEDULED.all().count(cluster.store.keys(MessagingModule.NUMBER))).isZero();
+        assertThat(MessagingTables.SCHEDULED.all().count(cluster.store.keys(MessagingModule.NUMBER)))
+                .isZero();
         assertThat(users)
                 .extracting(user -> cluster.store.account(User.account(user)).storedBytes)
                 .allMatch(bytes -> bytes > 10_000 && bytes < 11_000);
