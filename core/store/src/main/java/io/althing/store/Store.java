@@ -351,10 +351,10 @@ public final class Store implements StoreView, AutoCloseable {
     }
 
     @Override
-    public Size size() {
+    public StoreSize size() {
         PublishedState now = publishedState;
         long ownBytes = MetaRows.State.BYTES + now.applied().configuration().length;
-        return new Size(now.keys().size(), now.liveBytes(), now.liveBytes() + ownBytes, engine.sizeBytes());
+        return new StoreSize(now.keys().size(), now.liveBytes(), now.liveBytes() + ownBytes, engine.sizeBytes());
     }
 
     public Engine engine() {
@@ -396,9 +396,4 @@ public final class Store implements StoreView, AutoCloseable {
             return Math.ceilDiv(ttl.toMillis(), 1_000L);
         }
     }
-
-    /// @param liveBytes keys and values of current pairs
-    /// @param inUseBytes those and the store's own records; never 0
-    /// @param fileBytes the engine's files, with data yet to be written to them
-    public record Size(long keys, long liveBytes, long inUseBytes, long fileBytes) {}
 }

@@ -85,7 +85,7 @@ public interface StoreView {
     WatchHub watches(int module);
 
     /// Asks the engine for the size of its files.
-    Store.Size size();
+    StoreSize size();
 
     /// Hashes everything at a revision. Takes seconds to minutes: never on a thread that others
     /// wait for.

@@ -1,5 +1,6 @@
 package io.althing.server.console;
 
+import io.althing.store.StoreSize;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.althing.node.Member;
@@ -48,7 +49,7 @@ public final class MemberOverview {
     }
 
     private static void store(JsonObject out, StoreView store) {
-        Store.Size size = store.size();
+        StoreSize size = store.size();
         out.addProperty("keys", size.keys());
         out.addProperty("liveBytes", size.liveBytes());
         out.addProperty("fileBytes", size.fileBytes());

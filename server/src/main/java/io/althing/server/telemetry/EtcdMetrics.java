@@ -1,5 +1,6 @@
 package io.althing.server.telemetry;
 
+import io.althing.store.StoreSize;
 import io.althing.node.Member;
 import io.althing.node.StorageQuota;
 import io.althing.node.metrics.NodeMetrics;
@@ -111,7 +112,7 @@ public final class EtcdMetrics implements MetricsSource {
     }
 
     private void store(PrometheusText out, StoreView store, NodeMetrics nodeMetrics) {
-        Store.Size size = store.size();
+        StoreSize size = store.size();
         out.gauge("etcd_mvcc_db_total_size_in_bytes", "Bytes that the store's files take.")
                 .sample(size.fileBytes());
         out.gauge(

@@ -1,5 +1,6 @@
 package io.althing.protocol.etcd;
 
+import io.althing.store.StoreSize;
 import com.google.protobuf.Empty;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
@@ -87,7 +88,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
     private StatusResponse status() {
         Member.MemberStatus status = member.status();
-        Store.Size size = member.store().size();
+        StoreSize size = member.store().size();
         StatusResponse.Builder response = StatusResponse.newBuilder()
                 .setHeader(responses.header(status.revision()))
                 .setVersion(options.version())
