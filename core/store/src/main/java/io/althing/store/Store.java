@@ -17,6 +17,7 @@ import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.StoreInvariant;
+import io.althing.store.data.StoreSize;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.encoding.MetaRows;
 import io.althing.store.engine.Engine;

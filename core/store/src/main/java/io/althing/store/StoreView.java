@@ -9,6 +9,7 @@ import io.althing.store.command.CommandResult;
 import io.althing.store.command.KeyOperation;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.data.StoreSize;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.watch.WatchHub;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.althing.server.console;
 
-import io.althing.store.StoreSize;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.althing.node.Member;
@@ -8,8 +7,8 @@ import io.althing.node.metrics.ElectionMetrics;
 import io.althing.node.metrics.Histogram;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.node.transport.NettyPeerNetwork;
-import io.althing.store.Store;
 import io.althing.store.StoreView;
+import io.althing.store.data.StoreSize;
 import java.util.Locale;
 import java.util.Map;
 

@@ -1,6 +1,5 @@
 package io.althing.server.telemetry;
 
-import io.althing.store.StoreSize;
 import io.althing.node.Member;
 import io.althing.node.StorageQuota;
 import io.althing.node.metrics.NodeMetrics;
@@ -11,8 +10,8 @@ import io.althing.node.transport.PeerTraffic;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.raft.membership.MemberId;
-import io.althing.store.Store;
 import io.althing.store.StoreView;
+import io.althing.store.data.StoreSize;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;

@@ -1,6 +1,5 @@
 package io.althing.protocol.etcd;
 
-import io.althing.store.StoreSize;
 import com.google.protobuf.Empty;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
@@ -13,12 +12,12 @@ import io.althing.protocol.etcd.message.EtcdErrors;
 import io.althing.protocol.etcd.message.EtcdResponses;
 import io.althing.protocol.etcd.message.NewerFields;
 import io.althing.protocol.etcd.message.NewerMethods;
-import io.althing.store.Store;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.AuditAction;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.data.StoreSize;
 import io.althing.store.engine.EngineClosedException;
 import io.etcd.jetcd.api.AlarmMember;
 import io.etcd.jetcd.api.AlarmRequest;

@@ -1,4 +1,4 @@
-package io.althing.store;
+package io.althing.store.data;
 
 /// The size of a store.
 ///
