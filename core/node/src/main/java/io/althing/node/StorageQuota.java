@@ -33,7 +33,7 @@ public record StorageQuota(long bytesMax, boolean clearsAlarmAutomatically, long
     @Limit(
             of = "percentage of a member's heap for keys, leases and the registry",
             beyond = "the alarm NOSPACE is raised")
-    private static final int HEAP_PERCENT_MAX = 40;
+    private static final int HEAP_PERCENT_MAX = 30;
 
     /// Guarded by itself.
     private static final LogThrottle THROTTLE = new LogThrottle();
