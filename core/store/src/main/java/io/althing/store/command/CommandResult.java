@@ -132,7 +132,7 @@ public sealed interface CommandResult {
                             + " steps of a write, or four times as many of a read" + next;
                 case READ_LIMIT ->
                     "the request reads more than the limit of " + (WorkBudget.READ_BYTES_MAX >> 20)
-                            + " MiB of a write, or four times as much of a read" + next;
+                            + " MiB of a write, or that of a read (at most a tenth of the heap)" + next;
                 case WRITE_LIMIT ->
                     "the request writes more than the limit of " + (WorkBudget.WRITTEN_BYTES_MAX >> 20) + " MiB" + next;
                 case LEASE_FULL ->
