@@ -26,7 +26,7 @@ import java.util.TreeSet;
 
 /// Rebuilds the published state from an engine: the index from its last checkpoint and the changes
 /// since.
-final class StoreLoader {
+public final class StoreLoader {
     private final Engine engine;
     private final KeyspaceLoader clients;
     private final SortedMap<Integer, KeyspaceLoader> modules = new TreeMap<>();
@@ -38,6 +38,11 @@ final class StoreLoader {
             boolean isResident = module.keyspaceOptions().isResident();
             modules.put(module.number(), new KeyspaceLoader(engine, module.number(), isResident));
         }
+    }
+
+    /// Returns the feature level of the store in this engine, and reads nothing else.
+    public static int featureLevel(Engine engine) {
+        return MembershipRows.loadFeatureLevel(engine);
     }
 
     /// @throws IllegalArgumentException if the engine has data of a module that is not installed

@@ -160,6 +160,10 @@ public enum Setting {
     /// @param name what was given, without prefixes
     static String unknown(String what, String given, String name) {
         String flag = flagOf(name);
+        if (flag.matches("(dns|seata)[-.]user")) {
+            return what + " " + given + " was removed: omit it, and admit these clients with `ctl auth allow-anonymous "
+                    + flag.split("[-.]", -1)[0] + " ROLE`";
+        }
         Stream<String> names = Stream.of(
                         Arrays.stream(values()).map(setting -> setting.flag),
                         ProtocolFlags.all().stream().map(ProtocolFlags.Flag::name),

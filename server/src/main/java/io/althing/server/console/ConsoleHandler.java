@@ -194,6 +194,7 @@ public final class ConsoleHandler {
             if (!isActivity
                     && !metricsAccess
                             .showsAll(request.http.headers(), request.client)
+                            .exceptionally(_ -> false)
                             .join()) {
                 text = MetricsAccess.publicPart(text);
             }

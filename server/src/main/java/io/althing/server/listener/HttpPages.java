@@ -15,6 +15,7 @@ import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.grpc.Status;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -109,10 +110,16 @@ final class HttpPages {
                 .whenComplete((text, failure) -> reply.accept(
                         failure == null
                                 ? new Page(HttpResponseStatus.OK, "text/plain; version=0.0.4; charset=utf-8", text)
-                                : new Page(
-                                        HttpResponseStatus.INTERNAL_SERVER_ERROR,
-                                        TEXT,
-                                        "the metrics cannot be read\n")));
+                                : metricsFailure(Status.fromThrowable(failure))));
+    }
+
+    private static Page metricsFailure(Status status) {
+        return switch (status.getCode()) {
+            case UNAUTHENTICATED -> new Page(HttpResponseStatus.UNAUTHORIZED, TEXT, status.getDescription() + "\n");
+            case RESOURCE_EXHAUSTED ->
+                new Page(HttpResponseStatus.TOO_MANY_REQUESTS, TEXT, status.getDescription() + "\n");
+            default -> new Page(HttpResponseStatus.INTERNAL_SERVER_ERROR, TEXT, "the metrics cannot be read\n");
+        };
     }
 
     private void variables(QueryStringDecoder request, Consumer<Page> reply) {

@@ -16,6 +16,8 @@ import io.althing.server.config.PlaintextListener;
 import io.althing.server.limit.ConnectionLimits;
 import io.althing.store.StoreView;
 import io.althing.store.cluster.MemberAlarm;
+import io.althing.store.cluster.MemberRecord;
+import io.althing.store.cluster.MembershipState;
 import io.althing.store.module.WorkClass;
 import io.althing.store.watch.WatchHub;
 import java.io.IOException;
@@ -37,6 +39,7 @@ public final class AlthingMetrics implements MetricsSource {
     private final DiskSpaceMonitor.Volumes volumes;
     private final Map<String, Supplier<Instant>> certificates;
     private final List<PlaintextListener> plaintext;
+    private final int featureLevelMax;
 
     /// @param certificates when the current ones expire, by side: `client` or `peer`
     public AlthingMetrics(
@@ -45,7 +48,9 @@ public final class AlthingMetrics implements MetricsSource {
             ConnectionLimits connectionLimits,
             DiskSpaceMonitor.Volumes volumes,
             Map<String, Supplier<Instant>> certificates,
-            List<PlaintextListener> plaintext) {
+            List<PlaintextListener> plaintext,
+            int featureLevelMax) {
+        this.featureLevelMax = featureLevelMax;
         this.member = member;
         this.network = network;
         this.connectionLimits = connectionLimits;
@@ -58,6 +63,7 @@ public final class AlthingMetrics implements MetricsSource {
     public void writeMetrics(PrometheusText out) {
         NodeMetrics nodeMetrics = member.metrics();
         member(out, member.status(), member.store());
+        featureLevels(out, member.store().membership());
         apply(out, nodeMetrics.applyHealth);
         clocks(out, member.clockStatus());
         queues(out, nodeMetrics);
@@ -98,6 +104,20 @@ public final class AlthingMetrics implements MetricsSource {
             out.sample(up, "alarm", kind.name().replace("_", ""));
         }
         out.gauge("althing_leases", "Current leases.").sample(store.leaseCount());
+    }
+
+    private void featureLevels(PrometheusText out, MembershipState membership) {
+        out.gauge("althing_feature_level", "Feature level that the cluster uses.")
+                .sample(membership.featureLevel());
+        out.gauge("althing_feature_level_max", "Highest feature level that this member supports.")
+                .sample(featureLevelMax);
+        out.gauge("althing_member_feature_level", "Highest feature level that each member has reported.");
+        for (MemberRecord each : membership.members().values()) {
+            if (membership.member(each.id()) != null) {
+                int level = each.hasStarted() ? each.featureLevel() : membership.featureLevel();
+                out.sample(level, "server_id", Long.toHexString(each.id()), "name", each.name());
+            }
+        }
     }
 
     private static void clocks(PrometheusText out, ClockStatus clock) {

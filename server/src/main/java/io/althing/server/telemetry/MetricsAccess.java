@@ -7,6 +7,7 @@ import io.althing.platform.permission.RouteAccess;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.grpc.Status;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +38,9 @@ public final class MetricsAccess {
     /// A member without a leader cannot check a password, and its metrics are needed most.
     private static final long LOGIN_SECONDS_MAX = 2;
 
+    private static final Set<Status.Code> REFUSED_LOGIN =
+            Set.of(Status.Code.UNAUTHENTICATED, Status.Code.RESOURCE_EXHAUSTED);
+
     private final ProtocolContext context;
     private final TokenCallers callers;
 
@@ -47,13 +51,21 @@ public final class MetricsAccess {
 
     /// Returns whether a client sees all samples. A token that is not valid counts as none: monitoring
     /// systems send one token to all their targets.
+    ///
+    /// @return fails with `UNAUTHENTICATED` for a wrong password, and `RESOURCE_EXHAUSTED` after too many
     public CompletableFuture<Boolean> showsAll(HttpHeaders headers, ClientConnection client) {
         Caller anonymous = context.authentication("metrics").anonymous();
         if (mayRead(anonymous)) {
             return CompletableFuture.completedFuture(true);
         }
-        return callers.find(RouteAccess.USER, TokenCallers.token(headers), client)
-                .handle((caller, failure) -> failure == null && mayRead(caller))
+        String token = TokenCallers.token(headers);
+        return callers.find(RouteAccess.USER, token, client)
+                .thenApply(this::mayRead)
+                .exceptionallyCompose(failure -> token.contains(":")
+                                && REFUSED_LOGIN.contains(
+                                        Status.fromThrowable(failure).getCode())
+                        ? CompletableFuture.failedFuture(failure)
+                        : CompletableFuture.completedFuture(false))
                 .completeOnTimeout(false, LOGIN_SECONDS_MAX, TimeUnit.SECONDS);
     }
 

@@ -112,6 +112,10 @@ class ServerConfigTest {
             delimiter = '|',
             value = {
                 "--nmae=x | unknown flag --nmae; did you mean name? (see `althing serve --help`)",
+                "--dns-user=x | flag --dns-user was removed: omit it, and admit these clients with"
+                        + " `ctl auth allow-anonymous dns ROLE`",
+                "--seata-user=x | flag --seata-user was removed: omit it, and admit these clients with"
+                        + " `ctl auth allow-anonymous seata ROLE`",
                 "serve | unexpected argument serve (see `althing serve --help`)",
                 "--name | flag --name needs a value",
                 "--max-range-bytes=5 | " + "--max-range-bytes 5 is less than 16777216 bytes:"

@@ -182,6 +182,11 @@ class RevocationTest {
                         cluster.clientPort(), "GET", "/metrics", Map.of("Authorization", "Bearer foreign"), "")
                 .text();
 
+        var wrong = SecuredCluster.http(
+                cluster.clientPort(), "GET", "/metrics", Map.of("Authorization", "Bearer unknown:wrong"), "");
+
+        assertThat(wrong.isOk()).isFalse();
+        assertThat(wrong.text()).contains("401", "wrong user or password");
         assertThat(all).contains("topic=\"orders\"");
         assertThat(open).doesNotContain("orders");
         assertThat(series(all).filter(each -> !each.matches(".*[{,](topic|group|user)=.*") && !open.contains(each)))

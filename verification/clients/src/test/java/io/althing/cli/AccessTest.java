@@ -38,8 +38,11 @@ class AccessTest {
 
             assertDone(root.run("auth", "allow-anonymous", "etcd", "root"));
             assertThat(root.run("doctor").out()).contains("have all permissions in: etcd");
-            assertThat(root.run("auth", "allow-anonymous", "ectd", "open").err())
-                    .contains("but not ectd");
+            var misspelt = root.run("auth", "allow-anonymous", "ectd", "open");
+            assertThat(misspelt.code()).isEqualTo(2);
+            assertThat(misspelt.err()).contains("there is no protocol ectd", "zookeeper");
+            assertThat(root.run("user", "list").out()).doesNotContain("ectd");
+            assertDone(root.run("auth", "allow-anonymous", "seata", "open"));
             assertDone(root.run("auth", "deny-anonymous", "etcd"));
             assertThat(anonymous.run("get", "open/a").err()).contains("--user");
             assertThat(root.run("audit").out()).containsPattern("user.delete.*anonymous@etcd");

@@ -91,9 +91,12 @@ class ClockJumpTest {
             assertShortDelayIsKept(althing, JUMP);
             assertThat(messages(althing, "old")).isOne();
             assertThat(state(althing, oldTransaction)).isEqualTo(State.ACTIVE);
-            assertThat(ctl.run("doctor").out()).contains("ctl accept-clock-jump");
+            assertThat(ctl.run("doctor").out())
+                    .contains("ctl accept-clock-jump", "all members were stopped")
+                    .containsPattern("(4 d 0|3 d 23) h behind");
 
-            assertThat(ctl.run("accept-clock-jump", "--yes").out()).contains("accepted a jump of 345");
+            assertThat(ctl.run("accept-clock-jump", "--yes").out())
+                    .containsPattern("accepted a jump of (4 d 0|3 d 23) h");
 
             Waiting.until(() -> messages(althing, "old") == 0 && state(althing, oldTransaction) == State.ROLLED_BACK);
             assertThat(messages(althing, "new")).isOne();

@@ -12,6 +12,8 @@ import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
 import io.althing.client.admin.Access;
 import io.althing.client.admin.AccessState;
+import java.util.List;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 
@@ -121,6 +123,20 @@ public final class AuthCommands {
     }
 
     private static final class AllowAnonymous extends ClusterCommand {
+        /// Their clients can be admitted before the protocol is turned on.
+        private static final List<String> BUILT_IN = List.of(
+                "apollo",
+                "consul",
+                "dns",
+                "etcd",
+                "metrics",
+                "nacos",
+                "native",
+                "rocketmq",
+                "seata",
+                "spring",
+                "zookeeper");
+
         private String protocol = "";
         private String role = "";
 
@@ -140,6 +156,13 @@ public final class AuthCommands {
 
         @Override
         protected void execute(Althing althing) {
+            var served = AnonymousAccess.fetch(commonOptions).byProtocol().keySet();
+            var known = new TreeSet<>(served);
+            known.addAll(BUILT_IN);
+            if (!known.contains(protocol)) {
+                throw CommandFailure.misused(
+                        "there is no protocol " + protocol + ": use one of " + String.join(", ", known));
+            }
             Access access = althing.access();
             if (!role.equals("root") && !access.roles().await().contains(role)) {
                 throw CommandFailure.failed("there is no role " + role + ": add it with `ctl role add " + role + "`");
@@ -161,7 +184,6 @@ public final class AuthCommands {
                     user,
                     "role",
                     role);
-            var served = AnonymousAccess.fetch(commonOptions).byProtocol().keySet();
             if (!served.isEmpty() && !served.contains(protocol)) {
                 commonOptions.printNote("this has no effect yet: the members serve " + String.join(", ", served)
                         + ", but not " + protocol);

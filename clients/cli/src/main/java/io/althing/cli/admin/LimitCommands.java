@@ -13,6 +13,7 @@ import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.Terminal;
 import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
+import io.althing.client.error.RefusedException;
 import io.althing.client.limits.LimitKind;
 import io.althing.client.limits.Limits;
 import java.math.BigInteger;
@@ -78,7 +79,15 @@ public final class LimitCommands {
                 case "role" -> althing.limits().setForRole(name, limits);
                 default -> throw CommandFailure.misused("the first argument must be `user` or `role`, not " + kind);
             };
-            commonOptions.print(kind + " " + EscapedText.cell(name) + ": " + outcome, "revision", answer.await());
+            String subject = kind + " " + EscapedText.cell(name);
+            try {
+                commonOptions.print(subject + ": " + outcome, "revision", answer.await());
+            } catch (RefusedException e) {
+                if (String.valueOf(e.getMessage()).contains(kind + " name not found")) {
+                    throw CommandFailure.failed("there is no " + subject + ": `ctl " + kind + " list` shows all");
+                }
+                throw e;
+            }
         }
     }
 

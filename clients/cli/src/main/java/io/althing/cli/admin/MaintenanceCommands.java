@@ -6,6 +6,7 @@ import io.althing.cli.command.CommonOptions;
 import io.althing.cli.command.ConfirmOption;
 import io.althing.cli.command.HasArguments;
 import io.althing.cli.command.Subcommand;
+import io.althing.cli.terminal.DurationText;
 import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.admin.ClusterMember;
@@ -50,11 +51,14 @@ public final class MaintenanceCommands {
         @Override
         protected void execute(Althing althing) {
             commonOptions.confirm(
-                    "delete the messages and end the transactions that are too old by the members' clocks",
+                    "delete the messages and end the transactions that are too old by the members' clocks,"
+                            + " which cannot be undone",
                     confirmOption.isConfirmed());
             long millis = althing.membership().acceptClockJump().await().toMillis();
             commonOptions.print(
-                    millis == 0 ? "no jump is held back" : "accepted a jump of " + millis / 1000 + " s",
+                    millis == 0
+                            ? "no jump is held back"
+                            : "accepted a jump of " + DurationText.of(Duration.ofMillis(millis)),
                     "jump_millis",
                     millis);
         }

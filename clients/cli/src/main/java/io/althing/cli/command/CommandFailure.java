@@ -49,6 +49,7 @@ public final class CommandFailure extends RuntimeException {
 
     /// Returns the message of a failure, with advice for a user at a terminal.
     public static String explain(AlthingException failure) {
+        String what = String.valueOf(failure.getMessage());
         String next = switch (failure) {
             case UnavailableException _ ->
                 "give --endpoints where members serve; `althing up` starts a local cluster, `althing status` shows it";
@@ -56,7 +57,9 @@ public final class CommandFailure extends RuntimeException {
             case AccessDeniedException _ -> "log in with --user NAME as a user with this permission";
             case CompactedException _ -> "omit --rev, or use a later revision";
             case OverloadedException _ -> "try again later, or request less with --limit";
-            case QuotaExceededException _ -> "delete keys and compact, or raise --quota-backend-bytes";
+            // The errors for the quotas of users and topics have their own advice.
+            case QuotaExceededException _ ->
+                what.contains("space exceeded") ? "delete keys and compact, or raise --quota-backend-bytes" : "";
             case SessionLostException _, NotHeldException _ -> "another client may hold it now: acquire it again";
             case UnknownOutcomeException _,
                     InvalidRequestException _,
@@ -69,7 +72,6 @@ public final class CommandFailure extends RuntimeException {
                     WorkerNumberException _,
                     CallInterruptedException _ -> "";
         };
-        String what = String.valueOf(failure.getMessage());
         return next.isEmpty() ? what : what + (what.endsWith("?") ? " " : "; ") + next;
     }
 }

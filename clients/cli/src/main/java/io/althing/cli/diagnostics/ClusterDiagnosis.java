@@ -50,6 +50,7 @@ record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isAuthOn, 
         members.forEach(memberReport -> all.add(answers(memberReport)));
         all.add(leader());
         all.add(versions());
+        all.addAll(FeatureLevelCheck.of(members));
         all.add(clocks());
         all.add(alarms());
         all.addAll(configuration());

@@ -1,5 +1,7 @@
 package io.althing.cli.diagnostics;
 
+import io.althing.cli.terminal.DurationText;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -27,8 +29,10 @@ final class ClusterTimeCheck {
                     member.name(),
                     "the cluster's time is " + difference(-behind) + " the clocks of the majority",
                     behind > 0
-                            ? "a jump is held back for ten minutes at most. If the clocks are wrong, set them now;"
-                                    + " if they are right, wait, or run `ctl accept-clock-jump`"
+                            ? "the clocks have jumped, the machine was asleep, or all members were stopped for long."
+                                    + " The jump is held back for ten minutes at most. If the clocks are wrong, set"
+                                    + " them now; if they are right, wait, or run `ctl accept-clock-jump`,"
+                                    + " which cannot be undone"
                             : "the clocks were set back: check NTP. Delays and time-outs keep their length"));
         }
         return all;
@@ -39,6 +43,7 @@ final class ClusterTimeCheck {
     }
 
     private static String difference(double aheadSeconds) {
-        return Math.round(Math.abs(aheadSeconds)) + (aheadSeconds > 0 ? " s ahead of" : " s behind");
+        return DurationText.of(Duration.ofSeconds(Math.round(Math.abs(aheadSeconds))))
+                + (aheadSeconds > 0 ? " ahead of" : " behind");
     }
 }

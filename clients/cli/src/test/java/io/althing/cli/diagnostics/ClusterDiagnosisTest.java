@@ -74,6 +74,24 @@ class ClusterDiagnosisTest {
     }
 
     @Test
+    void aMemberThatHoldsTheFeatureLevelBackIsNamed() {
+        String levels = HEALTHY + """
+                althing_feature_level 1
+                althing_member_feature_level{server_id="1",name="m1"} 2
+                althing_member_feature_level{server_id="2",name="m2"} 1
+                althing_member_feature_level{server_id="3",name="m3"} 2
+                """;
+
+        List<Finding> findings = findings(report(healthy(1), levels, 0), report(2), report(3));
+
+        assertOnly(Finding.Grade.WARNING, "feature-level", "at feature level 1, and others support 2", findings);
+        assertThat(findings)
+                .filteredOn(each -> each.check().equals("feature-level"))
+                .extracting(Finding::subject)
+                .containsExactly("m2");
+    }
+
+    @Test
     void aCommandThatFailedOrHangsIsReported() {
         String lag = "althing_apply_lag_entries 3";
         String failed = "althing_apply_failures_total 2\nalthing_apply_last_failure_index 70";

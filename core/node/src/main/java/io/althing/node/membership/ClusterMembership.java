@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// committed, or may have been added after the end of this log. Without a connection to it this
 /// member would never catch up.
 public final class ClusterMembership {
+    private static final System.Logger LOG = System.getLogger(ClusterMembership.class.getName());
+
     /// More than are ever added while one member is down.
     private static final int UNKNOWN_PEERS_MAX = 16;
 
@@ -121,8 +123,15 @@ public final class ClusterMembership {
 
     /// @param newest read while no other thread reports an older one
     public synchronized void membership(Supplier<MembershipState> newest) {
+        MembershipState before = membershipState;
         membershipState = newest.get();
-        String refusal = FeatureGate.refusal(membershipState, options);
+        if (!before.members().isEmpty() && membershipState.featureLevel() > before.featureLevel()) {
+            LOG.log(
+                    System.Logger.Level.INFO,
+                    "event=feature_level_raised from=" + before.featureLevel() + " to="
+                            + membershipState.featureLevel());
+        }
+        String refusal = FeatureGate.refusal(membershipState.featureLevel(), options);
         if (refusal != null) {
             unsupportedLevelHandler.accept(refusal);
         }

@@ -18,14 +18,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Raises the cluster's feature level once all members support a higher one, while this member
-/// leads; publishes which state machine modules this member has; and refuses what a member does not
-/// support. Instance methods belong to the executor of consensus.
+/// leads; publishes the level and the state machine modules of this member; and refuses what a member
+/// does not support. Instance methods belong to the executor of consensus.
 public final class FeatureGate {
     private static final long RETRY_NANOS = 1_000_000_000L;
 
     private final Raft raft;
     private final Supplier<MembershipState> membership;
 
+    private final ClusterMembership clusterMembership;
     private final List<Integer> modules;
 
     private final Consumer<Command> write;
@@ -33,7 +34,12 @@ public final class FeatureGate {
     private long proposedNanos;
 
     public FeatureGate(
-            Raft raft, Supplier<MembershipState> membership, StateMachineModules modules, Consumer<Command> write) {
+            Raft raft,
+            Supplier<MembershipState> membership,
+            ClusterMembership clusterMembership,
+            StateMachineModules modules,
+            Consumer<Command> write) {
+        this.clusterMembership = clusterMembership;
         this.raft = raft;
         this.membership = membership;
         this.modules = modules.numbers();
@@ -44,8 +50,12 @@ public final class FeatureGate {
         MembershipState now = membership.get();
         int common = now.commonFeatureLevel();
         MemberRecord self = now.member(raft.status().self().value());
+        MembershipChange.Publish pending = clusterMembership.pendingPublication(modules);
         if (common > now.featureLevel() && raft.status().role() == RaftRole.LEADER) {
             propose(new Command.RaiseFeatureLevel(common), nowNanos);
+        } else if (self != null && pending != null && self.directory().equals(pending.directory())) {
+            // After a restart in an idle cluster, no applied entry causes the publication.
+            propose(pending, nowNanos);
         } else if (self != null && self.hasStarted() && !self.modules().equals(modules)) {
             propose(
                     new MembershipChange.Publish(
@@ -97,7 +107,7 @@ public final class FeatureGate {
             when membershipState.featureLevel() < FeatureLevel.BOUNDED_WORK ->
                 new ModuleRejection("limits need feature level " + FeatureLevel.BOUNDED_WORK + " and the cluster uses "
                         + membershipState.featureLevel()
-                        + ": upgrade all members first, or raise their --feature-level-max");
+                        + ": upgrade all members first, or raise their --feature-level-max; `ctl doctor` names them");
             case Command.AcceptClockJump _
             when membershipState.featureLevel() < FeatureLevel.BOUNDED_WORK ->
                 new ModuleRejection("accepting a jump of the clocks needs feature level " + FeatureLevel.BOUNDED_WORK
@@ -117,7 +127,7 @@ public final class FeatureGate {
         if (level > membershipState.featureLevel()) {
             return new ModuleRejection("this request to state machine module " + module.name() + " needs feature level "
                     + level + " and the cluster uses " + membershipState.featureLevel()
-                    + ": upgrade all members first, or raise their --feature-level-max");
+                    + ": upgrade all members first, or raise their --feature-level-max; `ctl doctor` names them");
         }
         MemberRecord lacking = membershipState.memberWithoutModule(module.number());
         return lacking == null
@@ -127,12 +137,12 @@ public final class FeatureGate {
                         + ": add it to the class path of that member and restart it");
     }
 
-    /// Why a member must not take part in a cluster of this membership; null if it may.
-    public static @Nullable String refusal(MembershipState membershipState, MemberOptions options) {
-        return membershipState.featureLevel() <= options.featureLevelMax()
+    /// Why a member must not take part in a cluster of this feature level; null if it may.
+    public static @Nullable String refusal(int featureLevel, MemberOptions options) {
+        return featureLevel <= options.featureLevelMax()
                 ? null
                 : "the cluster of member " + options.self() + " (" + options.name() + ") uses feature level "
-                        + membershipState.featureLevel() + ", and this program, or its --feature-level-max, goes to "
+                        + featureLevel + ", and this program, or its --feature-level-max, goes to "
                         + options.featureLevelMax() + " only: run a version that the others run";
     }
 }

@@ -1,6 +1,7 @@
 package io.althing.node.recovery;
 
 import io.althing.journal.Journal;
+import io.althing.journal.JournalException;
 import io.althing.journal.disk.Disk;
 import io.althing.node.ApplyStep;
 import io.althing.node.MemberOptions;
@@ -46,7 +47,12 @@ public final class SkippedCommands {
                 if (steps.contains(step)) {
                     continue;
                 }
-                if (step.index() > appliedIndex) {
+                if (step.index() > appliedIndex && isContradicted(step, journal)) {
+                    LOG.log(
+                            System.Logger.Level.WARNING,
+                            "event=skip_ignored command=" + step + " note=\"the value does not match that entry of"
+                                    + " the log: copy it from the line that names --skip-command\"");
+                } else if (step.index() > appliedIndex) {
                     steps.add(step);
                 } else {
                     LOG.log(
@@ -59,12 +65,26 @@ public final class SkippedCommands {
                 DataDirectory.replace(
                         disk, file, steps.stream().map(step -> step + "\n").collect(Collectors.joining()));
             }
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | JournalException | IllegalArgumentException e) {
             throw new MemberStartException("cannot use " + file + ": " + e.getMessage(), e);
         }
         var skipped = new SkippedCommands(steps);
         journal.readThrough(skipped::mark);
         return skipped;
+    }
+
+    /// Whether the journal has the entry of this step, and the step names nothing in it.
+    private static boolean isContradicted(ApplyStep step, Journal journal) throws JournalException {
+        if (step.index() <= journal.start().position().index() || step.index() > journal.lastIndex()) {
+            return false;
+        }
+        LogEntry logEntry = journal.read(step.index(), 1).getFirst();
+        return logEntry.kind() != EntryKind.COMMAND || !matches(step, CommandBatch.decode(logEntry.payload()));
+    }
+
+    private static boolean matches(ApplyStep step, CommandBatch batch) {
+        return batch.check() == step.check()
+                && step.position() < batch.commands().size();
     }
 
     /// Returns the entry with a mark for each skipped step in it. Any thread.
@@ -80,7 +100,7 @@ public final class SkippedCommands {
 
     private static LogEntry mark(LogEntry logEntry, ApplyStep step) {
         CommandBatch batch = CommandBatch.decode(logEntry.payload());
-        if (batch.check() != step.check() || step.position() >= batch.commands().size()) {
+        if (!matches(step, batch)) {
             return logEntry;
         }
         ByteBuffer command = batch.commands().get(step.position());

@@ -8,6 +8,7 @@ import io.althing.node.CorruptDataException;
 import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
 import io.althing.node.environment.Environment;
+import io.althing.node.membership.FeatureGate;
 import io.althing.node.request.CommandBatch;
 import io.althing.raft.RecoveredState;
 import io.althing.raft.log.EntryKind;
@@ -17,6 +18,7 @@ import io.althing.raft.log.SnapshotMetadata;
 import io.althing.raft.log.TermRun;
 import io.althing.raft.membership.Configuration;
 import io.althing.store.Store;
+import io.althing.store.StoreLoader;
 import io.althing.store.engine.Engine;
 import io.althing.store.engine.EngineFailure;
 import java.io.IOException;
@@ -29,10 +31,17 @@ public final class StartupRecovery {
 
     private StartupRecovery() {}
 
-    public static Store openStore(Environment environment, DataDirectory directory) throws MemberStartException {
+    public static Store openStore(Environment environment, DataDirectory directory, MemberOptions options)
+            throws MemberStartException {
         try {
             Engine engine = environment.engines().open();
             try {
+                // The level comes first, as the data of a later level would look damaged.
+                String refusal = FeatureGate.refusal(StoreLoader.featureLevel(engine), options);
+                if (refusal != null) {
+                    engine.close();
+                    throw new MemberStartException(refusal);
+                }
                 return Store.open(engine, environment.modules());
             } catch (IllegalArgumentException e) {
                 engine.close();

@@ -5,7 +5,6 @@ import io.althing.journal.disk.LocalDisk;
 import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
 import io.althing.node.environment.Environment;
-import io.althing.node.membership.FeatureGate;
 import io.althing.node.recovery.DataDirectory;
 import io.althing.node.recovery.StartupRecovery;
 import io.althing.node.recovery.StoredIdentity;
@@ -37,12 +36,8 @@ public final class MemberStartup {
         DataDirectory directory = DataDirectory.open(environment.disk(), options, environment.random());
         List<AutoCloseable> opened = new ArrayList<>(List.of(directory.lock()));
         try {
-            Store store = StartupRecovery.openStore(environment, directory);
+            Store store = StartupRecovery.openStore(environment, directory, options);
             opened.addFirst(store);
-            String refusal = FeatureGate.refusal(store.membership(), options);
-            if (refusal != null) {
-                throw new MemberStartException(refusal);
-            }
             if (StartupRecovery.isJournalMissing(environment.disk(), directory, store)) {
                 directory = directory.withNewDirectoryId(environment.disk(), environment.random());
             }

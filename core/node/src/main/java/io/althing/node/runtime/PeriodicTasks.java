@@ -51,6 +51,7 @@ final class PeriodicTasks {
         this.gate = new FeatureGate(
                 raft,
                 () -> member.store().membership(),
+                clusterMembership,
                 environment.modules(),
                 command -> member.write(command, outcome -> {}));
         this.health = new HealthQueries(raft, clusterMembership, environment, electionNanos);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.node.ApplyStep;
 import io.althing.node.Outcome;
 import io.althing.node.recovery.LogReplay;
+import io.althing.node.recovery.SkippedCommands;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.Store;
 import io.althing.store.command.Command;
@@ -17,6 +18,7 @@ import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.StateMachineModules;
 import io.althing.store.module.Workspace;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,8 +88,11 @@ class FailingCommandTest {
     private final TreeSet<MemberId> halted = new TreeSet<>();
     private VirtualCluster cluster;
 
+    @TempDir
+    Path root;
+
     @BeforeEach
-    void start(@TempDir Path root) {
+    void start() {
         logger.setFilter(line -> !lines.add(line.getMessage()));
         cluster = new VirtualCluster(root, 61, 3, 1_000);
         cluster.isFailureExpected = true;
@@ -225,6 +230,28 @@ class FailingCommandTest {
         assertThat(cluster.get(C, "before")).isEqualTo("1");
         assertThat(cluster.get(C, "after")).isEqualTo("1");
         assertThatTheLogRestoresTheState();
+    }
+
+    @Test
+    void aMistypedSkipIsReportedAndNotKept() throws IOException {
+        install(Fault.HALTS, Fault.HALTS, Fault.HALTS);
+        cluster.member(A).write(REQUEST, _ -> {});
+        run(4);
+        ApplyStep named = ApplyStep.parse(lines.getLast().replaceFirst(".*--skip-command=(\\S+).*", "$1"));
+        cluster.skippedSteps = List.of(new ApplyStep(named.index(), named.position(), named.check() + 1, 0, 0), named);
+        Logger skips = Logger.getLogger(SkippedCommands.class.getName());
+
+        skips.setFilter(line -> !lines.add(line.getMessage()));
+        start(A, Fault.HALTS);
+        skips.setFilter(null);
+
+        assertThat(lines).anyMatch(line -> line.startsWith("event=skip_ignored") && line.contains("does not match"));
+        try (var files = Files.walk(root)) {
+            assertThat(files.filter(file -> file.endsWith("skipped-commands"))
+                            .toList()
+                            .getFirst())
+                    .hasContent(named + "\n");
+        }
     }
 
     @Test

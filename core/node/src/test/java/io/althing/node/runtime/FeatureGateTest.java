@@ -9,6 +9,9 @@ import io.althing.store.auth.Caller;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.MembershipChange;
+import io.althing.store.encoding.MetaRows;
+import io.althing.store.engine.Column;
+import io.althing.store.engine.Engine;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,11 +53,40 @@ class FeatureGateTest {
     }
 
     @Test
+    void anIdleClusterRaisesTheLevelSoonAfterItsLastUpgrade() {
+        VirtualCluster cluster = new VirtualCluster(root, 64, 3, 5, FeatureLevel.FIRST);
+        MemberId last = cluster.follower(cluster.awaitLeader());
+        cluster.featureLevelMax = NEXT;
+        for (long id = 1; id <= 3; id++) {
+            if (id != last.value()) {
+                cluster.crash(new MemberId(id));
+                cluster.start(new MemberId(id));
+                cluster.put(cluster.awaitLeader(), "b", "" + id);
+            }
+        }
+        if (cluster.awaitLeader().equals(last)) {
+            cluster.member(last).transferLeadership(cluster.follower(last).value());
+        }
+        cluster.virtualEnvironment.run(5 * VirtualCluster.SECOND, () -> false);
+        cluster.member(last).store().flush();
+
+        cluster.crash(last);
+        cluster.start(last);
+
+        assertThat(cluster.virtualEnvironment.run(3 * VirtualCluster.SECOND, () -> isEverywhere(cluster, NEXT)))
+                .isTrue();
+    }
+
+    @Test
     void aMemberWithoutTheFeaturesInUseDoesNotStart() {
         VirtualCluster cluster = new VirtualCluster(root, 62, 3, 5, NEXT);
         MemberId old = cluster.follower(cluster.awaitLeader());
         assertThat(cluster.virtualEnvironment.run(TIMEOUT, () -> isEverywhere(cluster, NEXT)))
                 .isTrue();
+        Engine engine = cluster.member(old).store().engine();
+        Engine.Batch laterFormat = engine.newBatch();
+        laterFormat.put(Column.META, MetaRows.stateKey(), new byte[] {1});
+        engine.write(laterFormat);
         cluster.member(old).store().flush();
         cluster.crash(old);
         cluster.featureLevelMax = FeatureLevel.FIRST;

@@ -44,7 +44,8 @@ public final class MembershipRows {
         }
     }
 
-    private static int loadFeatureLevel(Engine engine) {
+    /// Reads only the row of the level, whose format is the same at every level.
+    public static int loadFeatureLevel(Engine engine) {
         byte[] row = engine.get(Column.META, new byte[] {FEATURE_LEVEL});
         return row == null ? FeatureLevel.FIRST : new ByteReader(row).readByte();
     }

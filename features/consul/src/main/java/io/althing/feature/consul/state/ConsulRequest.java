@@ -3,6 +3,7 @@ package io.althing.feature.consul.state;
 import io.althing.platform.encoding.Validated;
 import io.althing.platform.encoding.ValueCodec;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.Limit;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// While authentication is on, the caller must be allowed to write or read the keys `key/KEY`,
 /// `session/NODE`, `event/NAME` and `query/NAME`.
 public sealed interface ConsulRequest {
+    @Limit(of = "value of a key", unit = Limit.Unit.BYTES)
     int VALUE_BYTES_MAX = 512 << 10;
+
     int KEY_BYTES_MAX = 16 << 10;
     int OPERATIONS_MAX = 128;
     int EVENT_BYTES_MAX = 9 << 10;

@@ -1,0 +1,48 @@
+package io.althing.cli.diagnostics;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
+/// Reports the cluster's feature level, or the members that hold it back. One member's metrics have
+/// the levels of all, also of those that are down or run a build without these metrics.
+final class FeatureLevelCheck {
+    private static final String CHECK = "feature-level";
+    private static final String MEMBERS = "althing_member_feature_level";
+
+    private FeatureLevelCheck() {}
+
+    /// Returns no finding if no member reports levels.
+    static List<Finding> of(List<MemberReport> members) {
+        return members.stream()
+                .map(MemberReport::metrics)
+                .filter(metrics -> metrics.has(MEMBERS))
+                // A member that is behind may not know of an upgrade yet.
+                .max(Comparator.comparingDouble(metrics -> metrics.sum(MEMBERS)))
+                .map(FeatureLevelCheck::of)
+                .orElse(List.of());
+    }
+
+    private static List<Finding> of(MetricsSample metrics) {
+        long inUse = (long) metrics.sum("althing_feature_level");
+        Map<String, Double> levels = metrics.with(MEMBERS, "");
+        long highest = Collections.max(levels.values()).longValue();
+        List<Finding> behind = levels.entrySet().stream()
+                .filter(each -> each.getValue() < highest)
+                .map(each -> Finding.warning(
+                        CHECK,
+                        name(each.getKey()),
+                        "it holds the cluster at feature level " + inUse + ", and others support " + highest,
+                        "upgrade it, raise its --feature-level-max, or start or remove it if it has never run:"
+                                + " budgets of commands and limits of users need level 2"))
+                .toList();
+        return behind.isEmpty() ? List.of(Finding.ok(CHECK, "cluster", "it uses feature level " + inUse)) : behind;
+    }
+
+    /// A member that has never started has only an id.
+    private static String name(String labels) {
+        String name = labels.replaceFirst(".*name=\"(.*)\"", "$1");
+        return name.isEmpty() ? labels.replaceFirst("server_id=\"(\\w+)\".*", "$1") : name;
+    }
+}
