@@ -9,6 +9,7 @@ import io.althing.store.data.WorkBudget;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,16 @@ public final class GrpcErrors {
         Metadata trailers = new Metadata();
         trailers.put(REASON, reason);
         return status.withDescription("althing: " + status.getDescription()).asRuntimeException(trailers);
+    }
+
+    /// Returns the text of an error for clients that do not compare it with etcd's.
+    public static String plainText(Throwable error) {
+        Status status = Status.fromThrowable(error);
+        return isOverloaded(error)
+                ? "too many requests: the member's queue is full, and the request had no effect; try again later"
+                : Objects.requireNonNullElse(
+                                status.getDescription(), status.getCode().name())
+                        .replaceFirst("^etcdserver: ", "");
     }
 
     /// Returns the reason for programs; empty if the error has none.

@@ -4,6 +4,7 @@ import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.HttpRouter;
 import io.althing.platform.endpoint.ResponseBodies;
 import io.althing.platform.endpoint.UrlEncoding;
+import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.HttpStatus;
 import io.althing.platform.grpc.ResponseBudget;
 import io.althing.store.command.MemoryBudget;
@@ -106,9 +107,7 @@ public final class ApolloApi {
         return switch (cause) {
             case StatusRuntimeException e
             when e.getStatus().getCode() != Status.Code.INTERNAL ->
-                error(
-                        HttpStatus.of(e.getStatus().getCode()),
-                        String.valueOf(e.getStatus().getDescription()));
+                error(HttpStatus.of(e.getStatus().getCode()), GrpcErrors.plainText(e));
             case IllegalArgumentException e -> error(400, String.valueOf(e.getMessage()));
             case CancellationException _ -> error(499, "the client has disconnected");
             default -> {

@@ -43,7 +43,7 @@ final class ApiErrors {
 
     /// Translates the error of a read.
     static ApiException of(StatusRuntimeException error) {
-        String text = String.valueOf(error.getStatus().getDescription());
+        String text = GrpcErrors.plainText(error);
         return switch (error.getStatus().getCode()) {
             case UNAVAILABLE -> of(Outcome.Reason.NO_LEADER);
             case RESOURCE_EXHAUSTED -> new ApiException(429, text);

@@ -1,6 +1,7 @@
 package io.althing.protocol.nacos.wire;
 
 import com.alibaba.nacos.api.exception.NacosException;
+import io.althing.platform.grpc.GrpcErrors;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.concurrent.CompletionException;
@@ -18,10 +19,8 @@ public record NacosError(int code, String text) {
         }
         return switch (cause) {
             case StatusRuntimeException refusal
-            when refusal.getStatus().getCode() != Status.Code.INTERNAL -> {
-                String text = refusal.getStatus().getDescription();
-                yield new NacosError(code(refusal.getStatus().getCode()), text == null ? refusal.toString() : text);
-            }
+            when refusal.getStatus().getCode() != Status.Code.INTERNAL ->
+                new NacosError(code(refusal.getStatus().getCode()), GrpcErrors.plainText(refusal));
             case IllegalArgumentException invalid ->
                 new NacosError(NacosException.INVALID_PARAM, String.valueOf(invalid.getMessage()));
             default -> {

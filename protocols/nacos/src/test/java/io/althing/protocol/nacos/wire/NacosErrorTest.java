@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.node.Outcome;
 import io.althing.platform.grpc.GrpcErrors;
+import io.grpc.Status;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
@@ -12,5 +13,11 @@ class NacosErrorTest {
     void anOverloadedMemberIsOverItsThreshold() {
         var failure = new CompletionException(GrpcErrors.of(Outcome.Reason.OVERLOADED));
         assertThat(NacosError.of(failure).code()).isEqualTo(503);
+    }
+
+    @Test
+    void anErrorDoesNotNameEtcd() {
+        var limited = Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: too many requests: user ann");
+        assertThat(NacosError.of(limited.asRuntimeException()).text()).isEqualTo("too many requests: user ann");
     }
 }

@@ -4,6 +4,7 @@ import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Status;
 import io.althing.feature.messaging.state.MessagingRefusal;
 import io.althing.platform.grpc.GrpcErrors;
+import io.althing.store.command.CommandResult.Failure;
 import io.grpc.StatusRuntimeException;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
@@ -25,7 +26,7 @@ public final class Statuses {
             case StatusException refused -> of(refused.code(), message(refused));
             // A read of the state wraps what it does not know.
             case StatusRuntimeException outer when outer.getCause() != null -> of(outer.getCause());
-            case StatusRuntimeException error -> of(code(error), message(error));
+            case StatusRuntimeException error -> of(code(error), GrpcErrors.plainText(error));
             case IllegalArgumentException invalid -> of(Code.BAD_REQUEST, message(invalid));
             case ArithmeticException _ -> of(Code.BAD_REQUEST, "a time is out of range");
             default -> of(Code.INTERNAL_ERROR, failure.toString());
@@ -38,6 +39,9 @@ public final class Statuses {
 
     private static Code code(StatusRuntimeException error) {
         String reason = GrpcErrors.reason(error);
+        if (reason.equals(Failure.STORED_BYTES_LIMIT.name())) {
+            return Code.TOO_MANY_REQUESTS;
+        }
         if (!reason.isEmpty() && error.getStatus().getCode() != io.grpc.Status.Code.INTERNAL) {
             return code(MessagingRefusal.valueOf(reason));
         }

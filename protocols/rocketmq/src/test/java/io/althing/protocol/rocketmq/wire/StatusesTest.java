@@ -23,5 +23,14 @@ class StatusesTest {
         var failure =
                 new CompletionException(GrpcErrors.of(new Outcome.Unavailable<>(Outcome.Reason.OVERLOADED, true)));
         assertThat(Statuses.of(failure).getCode()).isEqualTo(Code.TOO_MANY_REQUESTS);
+        assertThat(Statuses.of(failure).getMessage()).startsWith("too many requests: the member's queue is full");
+    }
+
+    @Test
+    void aUserAboveItsStoredBytesHasTooManyRequests() {
+        var status = Statuses.of(GrpcErrors.of(CommandResult.Failure.STORED_BYTES_LIMIT));
+
+        assertThat(status.getCode()).isEqualTo(Code.TOO_MANY_REQUESTS);
+        assertThat(status.getMessage()).contains("limit stored-bytes");
     }
 }

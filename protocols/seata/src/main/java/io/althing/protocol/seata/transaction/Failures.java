@@ -38,7 +38,10 @@ final class Failures {
             R response, Throwable failure, TransactionExceptionCode otherwise) {
         response.setResultCode(ResultCode.Failed);
         response.setTransactionExceptionCode(code(reason(failure), otherwise));
-        response.setMsg(String.valueOf(cause(failure).getMessage()).replace("INVALID_ARGUMENT: althing: ", ""));
+        response.setMsg(
+                isTemporary(failure)
+                        ? GrpcErrors.plainText(failure)
+                        : String.valueOf(cause(failure).getMessage()).replace("INVALID_ARGUMENT: althing: ", ""));
         return response;
     }
 
