@@ -37,6 +37,7 @@ final class LocalChecks implements CheckRegistry, CheckSchedule.Timers, AutoClos
     private static final System.Logger LOG = System.getLogger(LocalChecks.class.getName());
     private static final int RUNS_MAX = 32;
     private static final Duration REPEAT = Duration.ofMinutes(5);
+    private static final Duration WARNING_PAUSE = Duration.ofMinutes(1);
     private static final long PAUSE_MILLIS = 1_000;
 
     private final QueryCache cache;
@@ -49,6 +50,9 @@ final class LocalChecks implements CheckRegistry, CheckSchedule.Timers, AutoClos
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Thread reader = Thread.ofVirtual().name("local-checks").unstarted(this::follow);
     private volatile Map<String, Check> checks = Map.of();
+
+    /// Guarded by the lock of this object.
+    private long nextWarningNanos = System.nanoTime();
 
     LocalChecks(
             QueryCache cache,
@@ -140,7 +144,10 @@ final class LocalChecks implements CheckRegistry, CheckSchedule.Timers, AutoClos
         Thread.ofVirtual().start(() -> {
             try {
                 byte[] body = result.toString().getBytes(StandardCharsets.UTF_8);
-                servers.send("PUT", update, options.token(), body, Servers.SHORT);
+                ServerResponse response = servers.send("PUT", update, options.token(), body, Servers.SHORT);
+                if (response.status() != 200) {
+                    logRefusal(id, response);
+                }
             } catch (IOException e) {
                 LOG.log(
                         System.Logger.Level.DEBUG,
@@ -149,6 +156,19 @@ final class LocalChecks implements CheckRegistry, CheckSchedule.Timers, AutoClos
                         e.toString());
             }
         });
+    }
+
+    private synchronized void logRefusal(CheckId id, ServerResponse response) {
+        if (nanoTime() - nextWarningNanos >= 0) {
+            nextWarningNanos = nanoTime() + WARNING_PAUSE.toNanos();
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "event=health_not_reported check={0} status={1} reason=\"{2}{3}\"",
+                    id.name(),
+                    response.status(),
+                    response.text().strip(),
+                    response.status() == 403 ? ": --token needs WRITE for node/" + options.node() : "");
+        }
     }
 
     @Override

@@ -75,6 +75,7 @@ final class StoreKeyspaces {
                         now.leases(),
                         now.attachments(),
                         now.applied().revision(),
+                        now.membershipState().featureLevel(),
                         now.authState().tokenKey(),
                         WorkBudget.NONE);
             }

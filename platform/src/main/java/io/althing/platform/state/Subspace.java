@@ -68,6 +68,11 @@ public final class Subspace {
         }
 
         @Override
+        public int featureLevel() {
+            return keys.featureLevel();
+        }
+
+        @Override
         public WorkBudget budget() {
             return keys.budget();
         }
@@ -141,11 +146,6 @@ public final class Subspace {
         @Override
         public EntryTime time() {
             return workspace.time();
-        }
-
-        @Override
-        public int featureLevel() {
-            return workspace.featureLevel();
         }
 
         @Override

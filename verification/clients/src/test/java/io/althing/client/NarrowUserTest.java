@@ -227,6 +227,11 @@ class NarrowUserTest {
                 .contains("node/db-host");
         var throughAgent = consul("eve", path).header("X-Althing-Agent-Token", TOKENS.get("agent"));
         assertThat(send(throughAgent, "PUT", service)).startsWith("200");
+
+        String update = "/v1/agent/check/update/service:eve?agent-node=db-host";
+        assertThat(send(consul("agent", update), "PUT", "{'Status': 'passing'}"))
+                .startsWith("200");
+        assertThat(send(consul("eve", update), "PUT", "{'Status': 'critical'}")).startsWith("403");
     }
 
     @Test

@@ -18,12 +18,14 @@ public record PublishedKeyspaceView(
         Tree<LeaseEntry> leases,
         Tree<LeaseAttachment> attachments,
         long revision,
+        int featureLevel,
         Bytes secret,
         WorkBudget budget)
         implements KeyspaceView {
     @Override
     public KeyspaceView charging(WorkBudget other) {
-        return new PublishedKeyspaceView(state, versionReader, leases, attachments, revision, secret, other);
+        return new PublishedKeyspaceView(
+                state, versionReader, leases, attachments, revision, featureLevel, secret, other);
     }
 
     @Override

@@ -16,6 +16,9 @@ public interface KeyspaceView {
     /// The store's revision at this state, with the changes of a command under way.
     long revision();
 
+    /// The feature level of the cluster at this state; see [io.althing.store.cluster.FeatureLevel].
+    int featureLevel();
+
     @Nullable
     KeyValue get(Bytes key);
 

@@ -9,9 +9,6 @@ public interface Workspace extends KeyspaceView {
     /// module may use it as a unique number, as each command brings it one request at most.
     long nextRevision();
 
-    /// The feature level of the cluster at this log entry; see [io.althing.store.cluster.FeatureLevel].
-    int featureLevel();
-
     /// The time of this request in milliseconds since 1970, the same for all requests of a log entry:
     /// the cluster's time when the leader appended the entry. It never goes back, and one wrong clock
     /// does not change it. Compare deadlines with it; compute them with [#timeAfter]. It is 0 only

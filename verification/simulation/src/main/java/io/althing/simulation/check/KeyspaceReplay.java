@@ -1,5 +1,6 @@
 package io.althing.simulation.check;
 
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
@@ -29,6 +30,11 @@ public final class KeyspaceReplay implements KeyspaceView {
 
     public Set<Bytes> names() {
         return Collections.unmodifiableSet(keys.keySet());
+    }
+
+    @Override
+    public int featureLevel() {
+        return FeatureLevel.NEWEST;
     }
 
     @Override

@@ -28,6 +28,14 @@ record CheckRecord(Check check, Health reported, long changeRevision) {
                 };
     }
 
+    boolean isRunByAgent() {
+        return !check.definition().agent().isEmpty()
+                && switch (check.definition().kind()) {
+                    case HTTP, TCP, UDP, GRPC, H2PING, SCRIPT -> true;
+                    case REPORTED, TTL, ALIAS -> false;
+                };
+    }
+
     static Registered<Check> registered(Row<CheckKey, CheckRecord> row) {
         return new Registered<>(row.value().check, row.createRevision(), row.value().changeRevision);
     }

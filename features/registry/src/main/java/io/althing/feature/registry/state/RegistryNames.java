@@ -10,6 +10,7 @@ import static io.althing.feature.registry.state.RegistryTables.OVERRIDES;
 
 import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.InstanceId;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.AsciiCase;
 import io.althing.store.module.KeyspaceView;
@@ -20,7 +21,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Collects the names that a caller must be allowed to write: `service/NAME` for instances and their
-/// checks, `node/NAME` for nodes and their own.
+/// checks, `node/NAME` for nodes, their own checks, and the results of checks that their agents run.
 ///
 /// Consul's clients and DNS find `ORDERS` when they ask for `orders`, so a caller that registers a
 /// name must also be allowed to write it in lower case. To ask for the spellings that exist instead
@@ -70,7 +71,7 @@ final class RegistryNames {
                 instances.put(check.id(), check.instance());
             }
             case RegistryOperation.DeleteCheck delete -> addCheck(delete.check());
-            case RegistryOperation.ReportHealth report -> addCheck(report.check());
+            case RegistryOperation.ReportHealth report -> addReporter(report.check());
             case RegistryOperation.LinkLease _ -> {
                 // Changes no node, instance or check.
             }
@@ -110,6 +111,17 @@ final class RegistryNames {
     private void addCheck(CheckId id) {
         String instance = instanceOf(id);
         addOwner(id.node(), instance == null ? "" : instance);
+    }
+
+    /// An agent reports with its own token, which need not allow it to change any service.
+    private void addReporter(CheckId id) {
+        boolean asksForAgent = keys.featureLevel() >= FeatureLevel.BOUNDED_WORK && !instances.containsKey(id);
+        var stored = asksForAgent ? RegistryTables.findCheck(id, keys) : null;
+        if (stored != null && stored.value().isRunByAgent()) {
+            addNode(stored.value().check().definition().agent());
+        } else {
+            addCheck(id);
+        }
     }
 
     /// @param instance that a check belongs to; empty for the node

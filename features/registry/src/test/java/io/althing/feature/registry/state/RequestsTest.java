@@ -20,6 +20,8 @@ import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.registry.state.model.TaggedAddress;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.command.Command;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -201,5 +203,40 @@ class RequestsTest {
         return registry.module.permissions(command, registry.store.keys(RegistryModule.NUMBER)).stream()
                 .map(permission -> permission.range().from().toString())
                 .toList();
+    }
+
+    @Test
+    void fromLevelTwoTheNodeOfAnAgentReportsTheChecksThatItRuns() {
+        var ttl = new CheckId("n1", "ttl");
+        var ofMembers = new CheckId("n1", "of-members");
+        registry.done(
+                putNode("n1"),
+                put("web", WEB, 0),
+                put(CHECK, "web-1", Health.CRITICAL, atAgent(CheckKind.HTTP)),
+                put(ttl, "web-1", Health.CRITICAL, atAgent(CheckKind.TTL)),
+                put(ofMembers, "web-1", Health.CRITICAL, definition(CheckKind.HTTP, Duration.ZERO)));
+        assertThat(names(report(CHECK, Health.PASSING))).containsExactly("service/web");
+
+        registry.apply(new Command.RaiseFeatureLevel(FeatureLevel.BOUNDED_WORK));
+
+        assertThat(names(report(CHECK, Health.PASSING))).containsExactly("node/n1");
+        assertThat(names(report(ttl, Health.PASSING))).containsExactly("service/web");
+        assertThat(names(report(ofMembers, Health.PASSING))).containsExactly("service/web");
+        assertThat(names(new RegistryOperation.DeleteCheck(CHECK, ANY))).containsExactly("service/web");
+    }
+
+    private static CheckDefinition atAgent(CheckKind kind) {
+        CheckDefinition plain = definition(kind, Duration.ZERO);
+        return new CheckDefinition(
+                plain.kind(),
+                plain.target(),
+                plain.options(),
+                plain.interval(),
+                plain.timeout(),
+                plain.successesBeforePassing(),
+                plain.failuresBeforeWarning(),
+                plain.failuresBeforeCritical(),
+                plain.deregisterAfter(),
+                "n1");
     }
 }

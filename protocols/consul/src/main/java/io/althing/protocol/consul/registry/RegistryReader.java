@@ -227,12 +227,15 @@ public final class RegistryReader {
     }
 
     /// Whether the caller gets the credentials in the definition of a check. The agent that runs a check
-    /// needs them, and it may report the health. Members have them without this API.
+    /// needs them, and it may report the health. Those who may change the check get them too. Members have
+    /// them without this API.
     public static boolean showsSecrets(ApiCall call, Check check) {
         var report = new RegistryOperation.ReportHealth(check.id(), check.health(), "");
+        var delete = new RegistryOperation.DeleteCheck(check.id(), RegistryOperation.ANY);
         return !check.definition().agent().isEmpty()
                 && !call.registry().isCopy()
-                && RegistryProposer.isPermitted(call, RegistryRequest.of(report));
+                && (RegistryProposer.isPermitted(call, RegistryRequest.of(report))
+                        || RegistryProposer.isPermitted(call, RegistryRequest.of(delete)));
     }
 
     private boolean isOnWantedNode(String name) {
