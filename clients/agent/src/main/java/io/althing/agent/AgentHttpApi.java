@@ -99,7 +99,10 @@ final class AgentHttpApi implements HttpHandler {
         if (start.length <= SMALL_BYTES_MAX) {
             return responseOrError(exchange, start);
         }
-        if (!memory.tryAcquire(BODY_BYTES_MAX)) {
+        // The server has refused a length that is no number, or that comes with chunks.
+        String length = exchange.getRequestHeaders().getFirst("Content-Length");
+        int reserved = length == null ? BODY_BYTES_MAX : Math.clamp(Long.parseLong(length), 0, BODY_BYTES_MAX);
+        if (!memory.tryAcquire(reserved)) {
             return overloaded();
         }
         try {
@@ -109,7 +112,7 @@ final class AgentHttpApi implements HttpHandler {
                     ? ServerResponse.text(413, "Request body too large, max size: " + BODY_BYTES_MAX + " bytes")
                     : responseOrError(exchange, body);
         } finally {
-            memory.release(BODY_BYTES_MAX);
+            memory.release(reserved);
         }
     }
 

@@ -99,6 +99,27 @@ class AgentProcessTest {
     }
 
     @Test
+    void manyBodiesOfModerateSizeAreReceivedAtOnce() throws IOException {
+        int http = start("n1", 0).http();
+        String allButOneByte =
+                "PUT /v1/kv/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 20001\r\n\r\n" + "x".repeat(20_000);
+        List<Socket> sockets = new ArrayList<>();
+        for (int i = 0; i < 64; i++) {
+            var socket = new Socket(InetAddress.getLoopbackAddress(), http);
+            open.add(socket);
+            sockets.add(socket);
+            socket.setSoTimeout(30_000);
+            socket.getOutputStream().write(allButOneByte.getBytes(StandardCharsets.US_ASCII));
+        }
+        for (Socket socket : sockets.reversed()) {
+            socket.getOutputStream().write('x');
+            assertThat(socket.getInputStream().readNBytes("HTTP/1.1 200".length()))
+                    .asString()
+                    .endsWith("200");
+        }
+    }
+
+    @Test
     void aTransferToAClientThatDoesNotReadEnds() throws Exception {
         try (var port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 var socket = new Socket(port.getInetAddress(), port.getLocalPort());
