@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.UserLimit;
+import io.althing.store.auth.UserLimits;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -31,6 +34,7 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.proto.AddWatchRequest;
 import org.apache.zookeeper.proto.AuthPacket;
+import org.apache.zookeeper.proto.ExistsRequest;
 import org.apache.zookeeper.proto.SetWatches2;
 import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 import org.apache.zookeeper.server.auth.DigestLoginModule;
@@ -106,6 +110,55 @@ class LoginTest {
                 wrong.send(-4, ZooDefs.OpCode.auth, new AuthPacket(0, "digest", "ann:2".getBytes(UTF_8)));
                 assertThat(wrong.header().getErr()).isEqualTo(KeeperException.Code.AUTHFAILED.intValue());
             }
+        }
+    }
+
+    @Test
+    void withAnonymousClientsWrongPasswordsFailNoDigestAndCostNoUserItsRoles() throws Exception {
+        try (var server = new ZooKeeperFixture()) {
+            enableAuthentication(server);
+            apply(server, new AuthChange.AddUser("anonymous@zookeeper", "").onBehalfOf(Caller.of("root")));
+            var ann = server.client();
+            // Were each of the first ones a guess, they would take minutes.
+            for (char password : ("a".repeat(30) + "bcde").toCharArray()) {
+                try (var other = RawClient.connected(server.port())) {
+                    other.send(
+                            -4, ZooDefs.OpCode.auth, new AuthPacket(0, "digest", ("ann:" + password).getBytes(UTF_8)));
+                    assertThat(other.header().getErr()).isZero();
+                }
+            }
+
+            ann.addAuthInfo("digest", "ann:1".getBytes(UTF_8));
+
+            create(ann, "/app", CreateMode.PERSISTENT);
+        }
+    }
+
+    /// Such as node-zookeeper-client, which sends pings only while it receives nothing.
+    @Test
+    void aSilentClientKeepsItsSessionWhileItsRequestsWaitForARate() throws Exception {
+        try (var server = new ZooKeeperFixture();
+                var client = new RawClient(server.port())) {
+            enableAuthentication(server);
+            apply(
+                    server,
+                    new AuthChange.LimitUser("ann", UserLimits.of(UserLimit.REQUESTS_PER_SECOND, 1))
+                            .onBehalfOf(Caller.of("root")));
+            client.connect(0, 0, new byte[16], 4_000);
+            client.send(-4, ZooDefs.OpCode.auth, new AuthPacket(0, "digest", "ann:1".getBytes(UTF_8)));
+            int last = 8;
+            long began = System.nanoTime();
+            for (int xid = 1; xid <= last; xid++) {
+                client.send(xid, ZooDefs.OpCode.exists, new ExistsRequest("/app", false));
+            }
+
+            var header = client.header();
+            while (header.getXid() != last) {
+                header = client.header();
+            }
+
+            assertThat(header.getErr()).isEqualTo(KeeperException.Code.NONODE.intValue());
+            assertThat(System.nanoTime() - began).isGreaterThan(TimeUnit.SECONDS.toNanos(5));
         }
     }
 

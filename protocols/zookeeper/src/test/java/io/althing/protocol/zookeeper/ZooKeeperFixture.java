@@ -62,7 +62,9 @@ final class ZooKeeperFixture implements AutoCloseable {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        handlers.apply(new ClientConnection("127.0.0.1", "")).forEach(channel.pipeline()::addLast);
+                        handlers.apply(new ClientConnection(
+                                        "127.0.0.1", "", context.userMeters().connect()))
+                                .forEach(channel.pipeline()::addLast);
                         // As the server does.
                         channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
                             @Override

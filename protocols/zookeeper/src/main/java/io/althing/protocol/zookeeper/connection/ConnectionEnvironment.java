@@ -26,6 +26,7 @@ public record ConnectionEnvironment(
         ConnectionRegistry connections,
         ReadOnlyMode readOnlyMode,
         FollowerCounts followers,
+        WrongDigests wrongDigests,
         RequestCounts counts)
         implements AutoCloseable {
     public static ConnectionEnvironment start(
@@ -48,6 +49,7 @@ public record ConnectionEnvironment(
                 connections,
                 new ReadOnlyMode(member),
                 new FollowerCounts(member),
+                new WrongDigests(),
                 new RequestCounts());
     }
 

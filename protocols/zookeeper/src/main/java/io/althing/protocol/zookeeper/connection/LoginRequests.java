@@ -2,7 +2,6 @@ package io.althing.protocol.zookeeper.connection;
 
 import io.althing.feature.zookeeper.state.AclCheck;
 import io.althing.feature.zookeeper.state.Identity;
-import io.althing.node.Outcome;
 import io.althing.platform.authentication.PasswordHasher.PasswordCheck;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.protocol.zookeeper.wire.ErrorCode;
@@ -11,10 +10,13 @@ import io.althing.protocol.zookeeper.wire.Request;
 import io.althing.protocol.zookeeper.wire.Response;
 import io.althing.store.auth.User;
 import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.data.Limit;
+import io.netty.channel.Channel;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.zookeeper.proto.AuthPacket;
 import org.apache.zookeeper.proto.GetSASLRequest;
@@ -29,12 +31,30 @@ final class LoginRequests {
 
     private static final Response FAILED = Response.failed(ErrorCode.AUTH_FAILED);
 
+    @Limit(
+            of = "wait of a digest after wrong passwords from its address",
+            unit = Limit.Unit.MILLISECONDS,
+            beyond = "the connection is closed")
+    private static final int WAIT_MILLIS_MAX = 10_000;
+
+    private static final int RETRY_MILLIS = 250;
+    private static final int RETRIES_MAX = WAIT_MILLIS_MAX / RETRY_MILLIS;
+
     private final ConnectionEnvironment environment;
+    private final SessionConnection connection;
+    private final Channel channel;
     private final ClientConnection client;
     private final Credentials credentials;
     private @Nullable SaslLogin saslLogin;
 
-    LoginRequests(ConnectionEnvironment environment, ClientConnection client, Credentials credentials) {
+    LoginRequests(
+            ConnectionEnvironment environment,
+            SessionConnection connection,
+            Channel channel,
+            ClientConnection client,
+            Credentials credentials) {
+        this.connection = connection;
+        this.channel = channel;
         this.environment = environment;
         this.client = client;
         this.credentials = credentials;
@@ -65,20 +85,12 @@ final class LoginRequests {
         if (identity.id().equals(environment.options().superDigest())) {
             credentials.logIn(User.ROOT);
             reply.accept(credentials.add(SUPER) && credentials.add(identity) ? Response.EMPTY : FAILED);
-        } else if (!auth.isEnabled() || admitsAnonymous() && auth.user(user) == null) {
+        } else if (!auth.isEnabled() || admitsAnonymous() && (auth.user(user) == null || userAndPassword.length == 1)) {
             reply.accept(credentials.add(identity) ? Response.EMPTY : FAILED);
         } else if (userAndPassword.length == 1) {
             reply.accept(FAILED);
         } else {
-            environment
-                    .authentication()
-                    .checkPassword(
-                            user,
-                            client.address(),
-                            userAndPassword[1],
-                            outcome -> environment
-                                    .eventLoop()
-                                    .execute(() -> reply.accept(loggedIn(user, identity, outcome))));
+            compare(user, userAndPassword[1], identity, RETRIES_MAX, reply);
         }
     }
 
@@ -86,13 +98,35 @@ final class LoginRequests {
         return environment.authentication().anonymous().user() != null;
     }
 
-    private Response loggedIn(String user, Identity identity, Outcome<PasswordCheck> outcome) {
-        if (outcome.equals(new Outcome.Answered<>(PasswordCheck.WRONG)) && admitsAnonymous()) {
-            return credentials.add(identity) ? Response.EMPTY : FAILED;
+    /// Where any digest is accepted, one that is not compared yet can neither be refused nor be taken for a
+    /// wrong password, so it waits. Clients connect again after a close, but give up after an error.
+    private void compare(String user, String password, Identity identity, int retries, Consumer<Response> reply) {
+        User known = environment.member().store().auth().user(user);
+        var attempt =
+                new WrongDigests.Attempt(client.address(), identity.id(), known == null ? "" : known.passwordHash());
+        if (admitsAnonymous() && environment.wrongDigests().contains(attempt)) {
+            reply.accept(credentials.add(identity) ? Response.EMPTY : FAILED);
+            return;
         }
-        if (!(outcome instanceof Outcome.Answered<PasswordCheck>(var check)) || check != PasswordCheck.CORRECT) {
-            return FAILED;
-        }
+        connection.<PasswordCheck>submit(
+                then -> environment.authentication().checkPassword(user, client.address(), password, then), check -> {
+                    if (check == PasswordCheck.CORRECT) {
+                        reply.accept(loggedIn(user, identity));
+                    } else if (!admitsAnonymous()) {
+                        reply.accept(FAILED);
+                    } else if (check == PasswordCheck.WRONG) {
+                        environment.wrongDigests().add(attempt);
+                        reply.accept(credentials.add(identity) ? Response.EMPTY : FAILED);
+                    } else if (retries > 0 && connection.isOpen()) {
+                        Runnable again = () -> compare(user, password, identity, retries - 1, reply);
+                        channel.eventLoop().schedule(again, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                    } else {
+                        connection.close();
+                    }
+                });
+    }
+
+    private Response loggedIn(String user, Identity identity) {
         credentials.logIn(user);
         // Members without this level compare hashes only.
         boolean isKnown = environment.member().store().membership().featureLevel() >= FeatureLevel.BOUNDED_WORK;

@@ -1,5 +1,7 @@
 package io.althing.protocol.zookeeper.connection;
 
+import io.althing.node.metrics.LogThrottle;
+import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.usage.ClientMeter;
 import io.althing.protocol.zookeeper.wire.OpCode;
 import io.althing.protocol.zookeeper.wire.Request;
@@ -15,6 +17,9 @@ import java.util.concurrent.TimeUnit;
 final class RequestThrottle {
     private static final System.Logger LOG = System.getLogger(RequestThrottle.class.getName());
     private static final int PING_XID = -2;
+
+    /// Guarded by itself.
+    private static final LogThrottle REFUSALS = new LogThrottle();
 
     /// These keep a session alive, or come before its user is known.
     private static final Set<Integer> FREE = Set.of(OpCode.PING, OpCode.AUTH, OpCode.SASL, OpCode.CLOSE_SESSION);
@@ -72,17 +77,32 @@ final class RequestThrottle {
             meter.admit(credentials.chargedCaller());
             return true;
         } catch (StatusRuntimeException e) {
-            LOG.log(System.Logger.Level.DEBUG, "event=zookeeper_client_refused reason=\"{0}\"", e.getMessage());
+            logRefusal(e);
             connection.close();
             return false;
         }
     }
 
-    /// The client's pings wait behind its requests, or are not even read. Neither side must take the other
-    /// for dead; clients accept the response to a ping at any time.
+    /// The protocol cannot tell the client why its connection ends.
+    private void logRefusal(StatusRuntimeException refusal) {
+        String reason = GrpcErrors.plainText(refusal);
+        synchronized (REFUSALS) {
+            if (REFUSALS.admit(reason, System.nanoTime()) >= 0) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "event=zookeeper_client_refused client={0} reason=\"{1}\"",
+                        channel.remoteAddress(),
+                        reason);
+            }
+        }
+    }
+
+    /// The client's pings wait behind its requests or are not read, and some clients send none while they
+    /// receive something. Neither side must take the other for dead; clients accept the response to a ping
+    /// at any time.
     private void waited(Runnable resume) {
         isWaiting = false;
-        if (!channel.config().isAutoRead() && connection.isOpen()) {
+        if (connection.isOpen()) {
             connection.session().heard();
         }
         if (meter.pauseNanos() > 0) {

@@ -79,7 +79,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         this.watches = new ConnectionWatches(environment, this, credentials, client.address());
         this.reads = new ReadRequests(environment, credentials, watches);
         this.throttle = new RequestThrottle(environment, this, channel, client.meter(), credentials);
-        this.logins = new LoginRequests(environment, client, credentials);
+        this.logins = new LoginRequests(environment, this, channel, client, credentials);
         this.session = new ClientSession(environment, this, client.address());
         channel.eventLoop().schedule(this::closeWithoutSession, CONNECT_SECONDS_MAX, TimeUnit.SECONDS);
     }
