@@ -27,6 +27,12 @@ public final class ClientMeter implements AutoCloseable {
 
     private static final long DELAY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(DELAY_MILLIS_MAX);
 
+    @Limit(
+            of = "delay of a blocking query of a user above a rate",
+            unit = MILLISECONDS,
+            beyond = "the query is refused")
+    private static final long BLOCKING_DELAY_MILLIS_MAX = 10_000;
+
     /// Counts nothing: for clients of a server without users.
     public static final ClientMeter NONE = new ClientMeter(null, null, true);
 
@@ -42,6 +48,7 @@ public final class ClientMeter implements AutoCloseable {
 
     private volatile @Nullable UserMeter user;
     private volatile boolean isRenewal;
+    private volatile long delayNanosMax = DELAY_NANOS_MAX;
 
     /// Bytes from before the user was known.
     private long unchargedBytes;
@@ -61,10 +68,18 @@ public final class ClientMeter implements AutoCloseable {
         return all == null ? NONE : new ClientMeter(all, connection, false);
     }
 
-    /// Declares, before [#admit], that this request only keeps a lease, a session or a check alive. The
-    /// user's other requests, bytes and connections then do not delay it.
+    /// Declares, before [#admit], that this request only keeps a lease, a session or a check alive, or
+    /// releases what it holds. The user's other requests, bytes and connections then do not delay it.
     public void markRenewal() {
         isRenewal = true;
+    }
+
+    /// Declares, before [#admit], that the client expects this request to wait. It is then delayed for
+    /// longer before it is refused, so it gets its turn while the user's other requests are refused.
+    public void markBlocking() {
+        if (!isStream) {
+            delayNanosMax = TimeUnit.MILLISECONDS.toNanos(BLOCKING_DELAY_MILLIS_MAX);
+        }
     }
 
     /// Charges a request to its caller. The meter of one request does so only once.
@@ -99,11 +114,11 @@ public final class ClientMeter implements AutoCloseable {
         UserLimits limits = found.limits();
         if (!limits.isEmpty()) {
             long now = nanoTime();
-            if (!isStream && !isRenewal && found.takeBytes(0, limits, now) > DELAY_NANOS_MAX) {
+            if (!isStream && !isRenewal && found.takeBytes(0, limits, now) > delayNanosMax) {
                 throw found.refuse(UserLimit.BYTES_PER_SECOND, limits.get(UserLimit.BYTES_PER_SECOND));
             }
             long debtNanos = found.takeRequests(1, isRenewal, limits, now);
-            if (!isStream && debtNanos > DELAY_NANOS_MAX) {
+            if (!isStream && debtNanos > delayNanosMax) {
                 found.takeRequests(-1, isRenewal, limits, now);
                 throw found.refuse(UserLimit.REQUESTS_PER_SECOND, limits.get(UserLimit.REQUESTS_PER_SECOND));
             }
@@ -151,9 +166,10 @@ public final class ClientMeter implements AutoCloseable {
     }
 
     /// Returns how long to wait before the response, or before the next request of a stream; 0 not to
-    /// wait. It is at most a second, so that a raised limit takes effect: a stream then asks again.
+    /// wait. Without [#markBlocking] it is at most a second, so that a raised limit takes effect: a stream
+    /// then asks again.
     public long pauseNanos() {
-        return Math.min(wholePauseNanos(), DELAY_NANOS_MAX);
+        return Math.min(wholePauseNanos(), delayNanosMax);
     }
 
     /// As [#pauseNanos], for a request that waits by itself and does not ask again.

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /// What one user uses at this member. Any thread.
 final class UserMeter {
     @Limit(
-            of = "renewals a second of a user at a member, on top of its requests-per-second",
+            of = "renewals and releases a second of a user at a member, on top of its requests-per-second",
             beyond = "delayed, then refused")
     private static final long MORE_RENEWALS = 1_000;
 

@@ -184,4 +184,24 @@ class UserMetersTest {
                 .hasSize(101)
                 .contains("althing_user_requests_total{user=\"(other)\"} 30");
     }
+
+    @Test
+    void aBlockingQueryWaitsLongerBeforeItIsRefused() {
+        limit(UserLimit.REQUESTS_PER_SECOND, 1);
+        request(ANN);
+        request(ANN);
+        assertThatThrownBy(() -> request(ANN)).hasMessageContaining("requests-per-second");
+
+        for (long seconds = 2; seconds <= 10; seconds++) {
+            assertThat(blockingQuery().pauseNanos()).isEqualTo(seconds * SECOND);
+        }
+        assertThatThrownBy(this::blockingQuery).hasMessageContaining("requests-per-second");
+    }
+
+    private ClientMeter blockingQuery() {
+        ClientMeter query = connection.request();
+        query.markBlocking();
+        query.admit(ANN);
+        return query;
+    }
 }

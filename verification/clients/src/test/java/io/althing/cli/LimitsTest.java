@@ -189,6 +189,7 @@ class LimitsTest {
                     .hasStackTraceContaining("has reached its limit bytes-per-second of 1 at this member");
             assertThat(etcd.getLeaseClient().keepAliveOnce(lease).get().getTTL())
                     .isEqualTo(60);
+            etcd.getLeaseClient().revoke(lease).get();
             assertThat(use(BYTES_PER_SECOND).refused()).isPositive();
 
             limit(BYTES_PER_SECOND, Limits.REMOVED);
@@ -312,6 +313,12 @@ class LimitsTest {
         assertThat(refused.statusCode()).isEqualTo(429);
         assertThat(refused.body()).contains("limit bytes-per-second of 1");
         assertThat(consul("PUT", "/v1/session/renew/" + session, "").get().statusCode())
+                .isEqualTo(200);
+        String release = "/v1/kv/watched?release=" + session;
+        assertThat(consul("PUT", release, KILOBYTE.repeat(5)).get().statusCode())
+                .isEqualTo(429);
+        assertThat(consul("PUT", release, "").get().statusCode()).isEqualTo(200);
+        assertThat(consul("PUT", "/v1/session/destroy/" + session, "").get().statusCode())
                 .isEqualTo(200);
     }
 

@@ -39,6 +39,11 @@ final class EtcdMethodPolicy implements GrpcMethodPolicy {
             "etcdserverpb.Maintenance/Hash",
             "etcdserverpb.Maintenance/HashKV",
             "etcdserverpb.Maintenance/MoveLeader");
+    private static final Set<String> RENEWALS = Set.of(
+            "etcdserverpb.Lease/LeaseKeepAlive",
+            "etcdserverpb.Lease/LeaseRevoke",
+            "v3lockpb.Lock/Unlock",
+            "v3electionpb.Election/Resign");
     private static final Set<String> AUDITED = Stream.concat(
                     Stream.of(
                             "etcdserverpb.KV/Compact",
@@ -135,7 +140,7 @@ final class EtcdMethodPolicy implements GrpcMethodPolicy {
 
     @Override
     public boolean isRenewal(String method) {
-        return method.equals("etcdserverpb.Lease/LeaseKeepAlive");
+        return RENEWALS.contains(method);
     }
 
     @Override

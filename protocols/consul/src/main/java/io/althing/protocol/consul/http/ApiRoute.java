@@ -15,7 +15,7 @@ public record ApiRoute(String method, String pattern, RouteAccess access, boolea
         this(method, pattern, access, false, handler);
     }
 
-    /// A write that keeps a session or a check alive.
+    /// A write that keeps a session or a check alive, or ends a session.
     public static ApiRoute renewal(String path, Consumer<ApiCall> handler) {
         return new ApiRoute("PUT", path, RouteAccess.USER, true, handler);
     }

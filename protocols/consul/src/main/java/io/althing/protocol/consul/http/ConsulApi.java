@@ -4,12 +4,20 @@ import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.HttpRouter;
 import io.althing.platform.permission.RouteAccess;
+import io.althing.store.data.Limit;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.List;
 
 /// Finds the route of each request, and checks what is the same for all routes.
 public final class ConsulApi {
+    /// A release also sets the value, so a large one would be a way around the user's rate of bytes.
+    @Limit(
+            of = "value in the release of a lock that counts as a renewal",
+            unit = Limit.Unit.BYTES,
+            beyond = "it counts as any other write")
+    private static final int RELEASE_BYTES_MAX = 4 << 10;
+
     private final ApiEnvironment environment;
     private final HttpRouter<ApiRoute> router;
 
@@ -92,8 +100,10 @@ public final class ConsulApi {
             ApiRoute route,
             RegistryLocation registry,
             Disconnection disconnection) {
-        if (route.isRenewal()) {
+        if (route.isRenewal() || isRelease(route, request)) {
             exchange.client().meter().markRenewal();
+        } else if (route.method().equals("GET") && request.parameters().containsKey("index")) {
+            exchange.client().meter().markBlocking();
         }
         environment
                 .authenticator()
@@ -106,6 +116,13 @@ public final class ConsulApi {
                             call.run(() -> route.handler().accept(call));
                         },
                         refusal -> refuse(exchange, refusal));
+    }
+
+    private static boolean isRelease(ApiRoute route, ApiRequest request) {
+        return route.method().equals("PUT")
+                && route.pattern().startsWith("/v1/kv/")
+                && request.parameters().containsKey("release")
+                && request.body().length() <= RELEASE_BYTES_MAX;
     }
 
     private HttpRouter.Found<ApiRoute> find(String method, String path) {

@@ -26,7 +26,7 @@ public final class SessionRoutes {
     public static List<ApiRoute> all() {
         return List.of(
                 ApiRoute.put("/v1/session/create", SessionCreation::create),
-                ApiRoute.put("/v1/session/destroy/{}", SessionRoutes::destroy),
+                ApiRoute.renewal("/v1/session/destroy/{}", SessionRoutes::destroy),
                 ApiRoute.renewal("/v1/session/renew/{}", SessionRoutes::renew),
                 ApiRoute.filtered("/v1/session/info/{}", SessionRoutes::info),
                 ApiRoute.filtered("/v1/session/node/{}", call -> list(call, call.part(0)::equalsIgnoreCase)),
