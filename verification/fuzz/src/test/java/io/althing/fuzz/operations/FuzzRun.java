@@ -14,6 +14,7 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -279,6 +280,9 @@ final class FuzzRun {
 
     /// Returns null for a request that a member would not propose.
     private static @Nullable Command commandOf(Target target, Record request) {
+        if (bytesLeft(request, Generator.REQUEST_BYTES_MAX) < 0) {
+            return null;
+        }
         if (target.machine() == null) {
             // The bytes in a request to a module come from its codec, never from a client.
             boolean isForged = new Facts().with("", request).types().contains(Command.ModuleRequest.class);
@@ -289,6 +293,27 @@ final class FuzzRun {
         } catch (RuntimeException _) {
             return null;
         }
+    }
+
+    /// Subtracts at most the encoded size of a value. A list can repeat a large value that was reused, and would
+    /// fill the memory if it were encoded.
+    private static long bytesLeft(@Nullable Object value, long before) {
+        Iterable<?> parts = switch (value) {
+            case Collection<?> elements -> elements;
+            case Map<?, ?> map -> List.of(map.keySet(), map.values());
+            case Bytes _ -> List.of();
+            case Record record ->
+                RecordType.of(record.getClass()).fields().stream()
+                        .map(field -> field.of(record))
+                        .toList();
+            case null, default -> List.of();
+        };
+        long left = before
+                - (value instanceof String text ? text.length() : value instanceof Bytes bytes ? bytes.length() : 0);
+        for (var each = parts.iterator(); each.hasNext() && left >= 0; ) {
+            left = bytesLeft(each.next(), value instanceof Collection ? left - 1 : left);
+        }
+        return left;
     }
 
     private Facts facts(Target target) {

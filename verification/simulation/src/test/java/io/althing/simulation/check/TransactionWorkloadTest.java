@@ -11,6 +11,7 @@ import io.althing.feature.transactions.state.TransactionOperation;
 import io.althing.feature.transactions.state.TransactionReader;
 import io.althing.feature.transactions.state.TransactionRequest;
 import io.althing.feature.transactions.state.TransactionsModule;
+import io.althing.node.ClockStatus;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.controller.ControllerEnvironment;
@@ -56,6 +57,7 @@ class TransactionWorkloadTest implements TransactionMembers, SimProcess.ExitHand
         InvocationHandler member = (_, method, arguments) -> switch (method.getName()) {
             case "store" -> store;
             case "clusterClock" -> (InstantSource) () -> Instant.ofEpochMilli(scheduler.nowMillis());
+            case "clockStatus" -> new ClockStatus(scheduler.nowMillis(), 0, 0, 0);
             case "status" -> status(id);
             case "awaitLinearizable" -> reply(arguments[0], store);
             case "write" -> {

@@ -92,7 +92,7 @@ final class AcquireCall {
         if (outcome instanceof CoordinationResponse.Waiting) {
             return true;
         }
-        if (checkPermission(member.store().authorizer(), caller) instanceof Failure failure) {
+        if (checkPermission(Authorizer.forReads(member.store().auth()), caller) instanceof Failure failure) {
             revoke(failure);
         } else {
             respond(outcome, keys.revision());
