@@ -1,7 +1,6 @@
 package io.althing.feature.registry.simulation;
 
 import io.althing.feature.registry.service.healthcheck.CheckProbes;
-import io.althing.feature.registry.service.healthcheck.MemberNode;
 import io.althing.feature.registry.service.healthcheck.NodeRegistration;
 import io.althing.feature.registry.service.healthcheck.probe.CheckResult;
 import io.althing.feature.registry.state.Registered;
