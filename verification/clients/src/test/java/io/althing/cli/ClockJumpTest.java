@@ -71,7 +71,7 @@ class ClockJumpTest {
             assertShortDelayIsKept(althing, Duration.ZERO);
             assertThat(messages(althing, "old")).isOne();
             assertThat(state(althing, transaction)).isEqualTo(State.ACTIVE);
-            assertThat(CliRunner.of(cluster).run("doctor").out()).contains("s ahead of those of the majority");
+            assertThat(CliRunner.of(cluster).run("doctor").out()).contains("h ahead of those of the majority");
         }
     }
 

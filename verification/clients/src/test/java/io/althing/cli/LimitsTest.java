@@ -406,7 +406,7 @@ class LimitsTest {
         assertThat(ctl.run("limit", "set", "user", "root", "--watches", "1").err())
                 .contains("root has no limits");
         assertThat(ctl.run("limit", "set", "user", "unknown", "--watches", "1").err())
-                .contains("not found");
+                .contains("there is no user unknown");
         assertThat(ctl.run("limit", "set", "user", user, "--watches", "1MB").code())
                 .isEqualTo(2);
         assertThat(ctl.as(user).run("limit", "remove", "user", user).err()).contains("permission denied");
