@@ -122,7 +122,7 @@ install_artifacts() {
     # Maven expands the location of the local repository, which can be configured in several ways.
     # shellcheck disable=SC2016
     package build/repository '-Dinstall.folder=${settings.localRepository}'
-    echo "Installed version $(version) of the SDK, the testkit and the Spring Boot starter; docs/client.md shows how to depend on them."
+    echo "Installed version $(version) of the SDK, the testkit and the Spring Boot starter; docs/use/java-sdk.md shows how to depend on them."
 }
 
 run_tests() {

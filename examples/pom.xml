@@ -12,7 +12,7 @@
   <name>Althing: small programs to learn from</name>
 
   <properties>
-    <tests.read>docs/transactions.md</tests.read>
+    <tests.read>docs/use/transactions.md</tests.read>
     <tests.forks>2</tests.forks>
   </properties>
 

@@ -13,7 +13,7 @@
 
   <properties>
     <!-- Files outside this module that its tests read. -->
-    <tests.read>docs/client.md</tests.read>
+    <tests.read>docs/use/java-sdk.md</tests.read>
   </properties>
 
   <dependencies>

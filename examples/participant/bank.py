@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A bank that takes part in sagas and TCC over HTTP, with the barrier of docs/transactions.md.
+"""A bank that takes part in sagas and TCC over HTTP, with the barrier of docs/use/transactions.md.
 
 It needs no SDK and no library. Usage: bank.py PORT DATABASE-FILE
 

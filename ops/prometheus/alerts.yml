@@ -1,4 +1,4 @@
-# Alerts for members of Althing. docs/metrics.md explains the metrics; the annotation `runbook` says what to do.
+# Alerts for members of Althing. docs/operate/metrics.md explains the metrics; the annotation `runbook` says what to do.
 # The selector assumes scrape jobs whose names begin with "althing".
 groups:
   - name: althing-availability
@@ -139,7 +139,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.job }}: the cluster's time is ahead of the members' clocks"
-          runbook: "The clocks were set back: check NTP. Delays and time-outs keep their length; see docs/operations.md."
+          runbook: "The clocks were set back: check NTP. Delays and time-outs keep their length; see docs/operate/operations.md."
       - alert: AlthingDatacenterOutdated
         expr: althing_datacenter_age_seconds{job=~"althing.*"} > 120
         for: 1m
@@ -182,4 +182,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} refuses clients to protect its resources"
-          runbook: "docs/operations.md lists the limits; the log contains the client's address."
+          runbook: "docs/operate/operations.md lists the limits; the log contains the client's address."

@@ -14,7 +14,7 @@
   <properties>
     <tests.forks>2</tests.forks>
     <!-- Files outside this module that its tests read. -->
-    <tests.read>docs/spring.md</tests.read>
+    <tests.read>docs/use/spring.md</tests.read>
     <!-- For Spring Boot 4.1, the newest that is published as a whole. -->
     <spring-cloud.version>5.0.2</spring-cloud.version>
   </properties>

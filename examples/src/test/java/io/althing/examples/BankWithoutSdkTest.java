@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The barrier and the requests that docs/transactions.md gives for other languages, with
+/// The barrier and the requests that docs/use/transactions.md gives for other languages, with
 /// `participant/bank.py`.
 @AlthingTest(members = 1, flags = "--participant-networks=127.0.0.0/8")
 @Timeout(120)
@@ -92,7 +92,7 @@ class BankWithoutSdkTest {
 
     /// Runs the saga of the document with another amount, and returns its description.
     private String transfer(TestCluster cluster, String to, int amount) throws Exception {
-        var documented = DOCUMENTED_SAGA.matcher(Files.readString(Path.of("../docs/transactions.md")));
+        var documented = DOCUMENTED_SAGA.matcher(Files.readString(Path.of("../docs/use/transactions.md")));
         assertThat(documented.find()).isTrue();
         String id = "transfer-of-" + amount;
         String saga = documented

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Bodies correspond to values, order keys to keys, and properties to headers. What the other side
 /// has no field for is kept in headers that begin with `althing.` and in properties that begin with
-/// `kafka.`; docs/messaging.md lists them.
+/// `kafka.`; docs/use/messaging.md lists them.
 public final class KafkaBridge implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(KafkaBridge.class.getName());
     private static final long PAUSE_MILLIS_MIN = 1_000;

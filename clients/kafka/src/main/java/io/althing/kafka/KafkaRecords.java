@@ -19,7 +19,7 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
 
 /// Converts between messages and Kafka's records. What one side has no field for travels in headers
-/// or properties, and the other direction restores it. docs/messaging.md lists them.
+/// or properties, and the other direction restores it. docs/use/messaging.md lists them.
 final class KafkaRecords {
     private static final String ID = "althing.id";
     private static final String TAG = "althing.tag";

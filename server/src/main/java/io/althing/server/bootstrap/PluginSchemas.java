@@ -73,7 +73,7 @@ public final class PluginSchemas {
         List<String> violations = Schema.violations(stored, 0, current, FeatureLevel.NEWEST);
         if (!violations.isEmpty()) {
             throw new MemberStartException(refusal + violations.getFirst() + "; see \"Change what is stored\" in"
-                    + " docs/extending.md, or edit " + file + " if a class or a field was only renamed");
+                    + " docs/contribute/extending.md, or edit " + file + " if a class or a field was only renamed");
         }
         if (!current.equals(stored)) {
             changed.put(file, current);

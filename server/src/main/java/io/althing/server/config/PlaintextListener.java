@@ -59,7 +59,7 @@ public record PlaintextListener(String side, String url) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "event=plaintext_listener urls={0} note=\"others on the network can read and change what is sent"
-                            + " there; listen on https or tls (docs/tls.md) or on loopback\"",
+                            + " there; listen on https or tls (docs/operate/tls.md) or on loopback\"",
                     String.join(",", urls));
         }
     }

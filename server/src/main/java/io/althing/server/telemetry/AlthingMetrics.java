@@ -30,7 +30,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Metrics that etcd has no name for: queues, and where the time of requests goes. docs/metrics.md
+/// Metrics that etcd has no name for: queues, and where the time of requests goes. docs/operate/metrics.md
 /// has a line for each, and what to do about it.
 public final class AlthingMetrics implements MetricsSource {
     private final Member member;

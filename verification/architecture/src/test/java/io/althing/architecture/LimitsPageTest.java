@@ -18,9 +18,9 @@ import java.util.Locale;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/// `docs/limits.md` is made from the constants that have a [Limit], and from the settings for a maximum.
+/// `docs/operate/limits.md` is made from the constants that have a [Limit], and from the settings for a maximum.
 class LimitsPageTest {
-    private static final Path PAGE = Path.of("../../docs/limits.md");
+    private static final Path PAGE = Path.of("../../docs/operate/limits.md");
     private static final String REWRITE = "./althing test --only LimitsPageTest -Dlimits.rewrite=true";
     private static final String HEAD = """
         # Limits

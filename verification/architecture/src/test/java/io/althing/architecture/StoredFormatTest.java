@@ -41,7 +41,8 @@ class StoredFormatTest {
         int level = Integer.parseInt(lines.getFirst().substring(LEVEL.length()));
 
         assertThat(Schema.violations(committed, level, current, FeatureLevel.NEWEST))
-                .as("see \"Change what is stored\" in docs/extending.md; after a mere renaming, edit " + file)
+                .as("see \"Change what is stored\" in docs/contribute/extending.md; after a mere renaming, edit "
+                        + file)
                 .isEmpty();
         if (IS_REWRITE) {
             Files.write(

@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// Runs the commands of docs/ctl.md in order, and compares their output with the page.
+/// Runs the commands of docs/use/ctl.md in order, and compares their output with the page.
 class CtlPageTest {
     private static final String PROMPT = "    $ ./althing ctl ";
     private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
@@ -23,7 +23,7 @@ class CtlPageTest {
 
     @Test
     void everyCommandOnThePageIsTried() throws IOException {
-        List<Shown> all = read(Path.of("../..", "docs", "ctl.md"));
+        List<Shown> all = read(Path.of("../..", "docs/use/ctl.md"));
         assertThat(all).hasSizeGreaterThan(12);
         try (TestCluster cluster = TestCluster.start(1)) {
             CliRunner cliRunner = CliRunner.of(cluster);

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Runs the Java code of docs/client.md.
+/// Runs the Java code of docs/use/java-sdk.md.
 @AlthingTest
 @Timeout(120)
 class CookbookTest {
@@ -96,7 +96,7 @@ class CookbookTest {
     void everyRecipeIsTried() throws IOException {
         String tried = plain(Files.readString(
                 root().resolve("verification/clients/src/test/java/io/althing/client/CookbookTest.java")));
-        Matcher recipes = RECIPE.matcher(Files.readString(root().resolve("docs/client.md")));
+        Matcher recipes = RECIPE.matcher(Files.readString(root().resolve("docs/use/java-sdk.md")));
         int count = 0;
         while (recipes.find()) {
             count++;

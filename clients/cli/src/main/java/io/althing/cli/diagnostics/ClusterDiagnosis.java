@@ -240,7 +240,7 @@ record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isAuthOn, 
                         "encryption",
                         memberReport.name(),
                         "it listens without TLS on " + String.join(", ", urls),
-                        "others on the network can read and change the traffic: listen on https, as docs/tls.md"
+                        "others on the network can read and change the traffic: listen on https, as docs/operate/tls.md"
                                 + " shows, or on loopback");
     }
 

@@ -47,7 +47,7 @@ final class MemberHttpClient implements AutoCloseable {
         return MetricsSample.read(send(endpoint, "/metrics", "", ""));
     }
 
-    /// Returns the response of `/ui/cluster`, which docs/console.md describes.
+    /// Returns the response of `/ui/cluster`, which docs/use/console.md describes.
     ///
     /// @throws IOException if it cannot be read, for example from a member without the console
     JsonObject cluster(String endpoint) throws IOException {

@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /// Users, roles and the state of authentication. Changes complete with the store's revision. See
-/// docs/access.md.
+/// docs/operate/access.md.
 public final class Access {
     private static final int ENABLED_FIELD = 2;
     private static final int REVISION_FIELD = 3;

@@ -9,7 +9,7 @@ import java.util.List;
 
 /// The log of administrative changes: users, roles, members, forced releases. Changes of keys are
 /// not in it. With authentication enabled, reading it needs the role `root` or read permission for
-/// the prefix `althing/audit/`. See docs/access.md.
+/// the prefix `althing/audit/`. See docs/operate/access.md.
 public final class AuditLog {
     private final Rpc rpc;
 

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// session's TTL plus the delay between the client's member and the leader. The result is valid at
 /// the moment of the call only: a process that is paused right after it does not notice a loss. So
 /// send the [#token()] with each access to the protected resource, and let the resource refuse
-/// smaller tokens; docs/client.md describes helpers.
+/// smaller tokens; docs/use/java-sdk.md describes helpers.
 ///
 /// A grant is not bound to a thread.
 public final class Grant implements AutoCloseable {

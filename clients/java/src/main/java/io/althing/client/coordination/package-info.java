@@ -1,4 +1,4 @@
-/// Locks, semaphores, elections, barriers and counters. docs/coordination.md describes their
+/// Locks, semaphores, elections, barriers and counters. docs/use/coordination.md describes their
 /// guarantees.
 @NullMarked
 package io.althing.client.coordination;

@@ -19,7 +19,7 @@ public final class RefusedException extends AlthingException {
     }
 
     /// Returns the cluster's code for the reason, such as `NO_UPGRADE`, or null if it has none.
-    /// docs/coordination.md lists the codes.
+    /// docs/use/coordination.md lists the codes.
     public @Nullable String reason() {
         return reason;
     }

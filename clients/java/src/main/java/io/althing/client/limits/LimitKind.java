@@ -5,7 +5,7 @@ import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 
-/// What can be limited for a user. See docs/access.md.
+/// What can be limited for a user. See docs/operate/access.md.
 public enum LimitKind {
     /// Requests a second at each member.
     REQUESTS_PER_SECOND,

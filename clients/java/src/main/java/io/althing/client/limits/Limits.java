@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /// The limits of users and roles. For a user, its own value is in force, else the greatest that one of
 /// its roles sets. With authentication enabled, all methods need the role `root`, whose users have no
-/// limits. [io.althing.client.admin.Maintenance#activity()] shows the use. See docs/access.md.
+/// limits. [io.althing.client.admin.Maintenance#activity()] shows the use. See docs/operate/access.md.
 public final class Limits {
     /// The value that removes a limit.
     public static final long REMOVED = 0;

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// burst plus the permits of the elapsed time. A permit is used within 200 ms of its grant, is kept
 /// for a caller that was already waiting for it, or is dropped. So in any period of time, clients
 /// use at most one burst plus the permits of that period, of the 200 ms before it, and of the time
-/// of one response. The clocks of the members measure the time: see docs/coordination.md. A process
+/// of one response. The clocks of the members measure the time: see docs/use/coordination.md. A process
 /// that pauses after it received a permit acts late: a rate bounds the number of actions, not their
 /// time.
 ///

@@ -20,7 +20,7 @@ public record Target(String address, String action, Duration timeout) {
         }
     }
 
-    /// A POST request to this URL. docs/transactions.md describes its headers and responses.
+    /// A POST request to this URL. docs/use/transactions.md describes its headers and responses.
     public static Target url(String url) {
         if (!URL.matcher(url).matches()) {
             throw new IllegalArgumentException("not a URL that the cluster can call: '" + url

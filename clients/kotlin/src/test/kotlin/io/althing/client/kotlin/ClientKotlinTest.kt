@@ -136,7 +136,7 @@ class ClientKotlinTest {
     @Test
     fun `the code of the client page works`(althing: Althing): Unit = runBlocking {
         althing.kv().put("orders/1", "new").awaitSuspending()
-        // The code from here on is in docs/client.md.
+        // The code from here on is in docs/use/java-sdk.md.
         val kv = althing.kv()
         val greeting: String? = kv.find("greeting")?.value()?.utf8()
         althing.locks().lock("stock/42").withLock { grant ->
@@ -152,7 +152,7 @@ class ClientKotlinTest {
         val source = "clients/kotlin/src/test/kotlin/io/althing/client/kotlin/ClientKotlinTest.kt"
         val tried = plain(Files.readString(root.resolve(source)))
         val recipes = Regex("```kotlin\n(.*?)```", RegexOption.DOT_MATCHES_ALL)
-            .findAll(Files.readString(root.resolve("docs/client.md")))
+            .findAll(Files.readString(root.resolve("docs/use/java-sdk.md")))
             .map { plain(it.groupValues[1]) }
             .toList()
         assertThat(recipes).isNotEmpty().allMatch { it in tried }

@@ -1,4 +1,4 @@
-/// A shared to-do list: state, a native service and a timer, which docs/extending.md explains.
+/// A shared to-do list: state, a native service and a timer, which docs/contribute/extending.md explains.
 @NullMarked
 package io.althing.example.todo;
 

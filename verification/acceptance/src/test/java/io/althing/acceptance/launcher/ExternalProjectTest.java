@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A separate project depends on the SDK, the testkit and the starter as docs/client.md describes,
+/// A separate project depends on the SDK, the testkit and the starter as docs/use/java-sdk.md describes,
 /// and finds them where `./althing install` puts them.
 @Timeout(300)
 class ExternalProjectTest {
@@ -76,7 +76,7 @@ class ExternalProjectTest {
     }
 
     private static String pom() throws IOException {
-        String dependencies = match(LauncherTest.CHECKOUT.resolve("docs/client.md"), "```xml\n(.*?)```");
+        String dependencies = match(LauncherTest.CHECKOUT.resolve("docs/use/java-sdk.md"), "```xml\n(.*?)```");
         String others = Stream.of("althing-client-kotlin", "althing-spring-boot-starter")
                 .map("<dependency><groupId>io.althing</groupId><artifactId>%s</artifactId></dependency>"::formatted)
                 .reduce("", String::concat);

@@ -11,10 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Executes the first section of docs/operations.md.
+/// Executes the first section of docs/operate/operations.md.
 @ExtendWith(LauncherPorts.class)
 class TutorialTest {
-    private static final Path PAGE = LauncherTest.CHECKOUT.resolve("docs/operations.md");
+    private static final Path PAGE = LauncherTest.CHECKOUT.resolve("docs/operate/operations.md");
 
     @TempDir
     Path root;

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Writes `docs/reliability.md` from the results of runs.
+/// Writes `docs/understand/reliability.md` from the results of runs.
 final class ReliabilityReport {
     private final List<String> lines = new ArrayList<>();
 
@@ -36,7 +36,7 @@ final class ReliabilityReport {
         say(
                 "# Reliability",
                 "",
-                "<!-- Written by `./althing sim --seeds N --mutants --report docs/reliability.md`. Do not edit. -->",
+                "<!-- Written by `./althing sim --seeds N --mutants --report docs/understand/reliability.md`. -->",
                 "",
                 "Each run simulates a whole cluster: the production code of consensus, journal, store, leases and",
                 "members runs on one thread in virtual time. Disks and network have faults while clients write, read,",

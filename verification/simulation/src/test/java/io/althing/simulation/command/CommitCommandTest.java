@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// `docs/two-phase-commit.md` describes what the scenarios show.
+/// `docs/understand/two-phase-commit.md` describes what the scenarios show.
 class CommitCommandTest {
     private static String run(int code, String... scenarios) {
         SilentLogs.disable();

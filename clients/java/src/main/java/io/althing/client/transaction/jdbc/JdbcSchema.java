@@ -11,7 +11,7 @@ import javax.sql.DataSource;
 
 /// The tables that this package needs: `althing_barriers` and `althing_outbox`.
 ///
-/// In production, add the statements to your migrations: docs/transactions.md has them, and they
+/// In production, add the statements to your migrations: docs/use/transactions.md has them, and they
 /// are the files `postgresql.sql`, `mysql.sql` and `h2.sql` beside this class.
 public final class JdbcSchema {
     private JdbcSchema() {}

@@ -9,7 +9,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
-/// The properties `althing.*`. docs/spring.md lists them.
+/// The properties `althing.*`. docs/use/spring.md lists them.
 ///
 /// @param enabled Whether to create a client.
 /// @param endpoints Addresses of the members, one each: host:port, or https://host:port for TLS.

@@ -65,7 +65,7 @@ class MetadataTest {
     /// The page must list exactly the existing properties.
     @Test
     void thePageListsEveryProperty() throws IOException {
-        String page = Files.readString(root().resolve("docs/spring.md"));
+        String page = Files.readString(root().resolve("docs/use/spring.md"));
         List<String> listed = page.lines()
                 .filter(line -> line.startsWith("| `althing.") || line.startsWith("| `management."))
                 .map(line -> line.substring(3, line.indexOf('`', 3)))

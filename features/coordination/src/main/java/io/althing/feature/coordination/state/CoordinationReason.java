@@ -2,7 +2,7 @@ package io.althing.feature.coordination.state;
 
 import io.althing.platform.state.Refusal;
 
-/// Why a request is refused. The names are part of the API: see docs/coordination.md.
+/// Why a request is refused. The names are part of the API: see docs/use/coordination.md.
 public enum CoordinationReason implements Refusal.Reason {
     /// The request is invalid in any state.
     INVALID(Refusal.Kind.INVALID_ARGUMENT),

@@ -14,7 +14,7 @@ class JdbcSchemaTest {
     @EnumSource
     void theDocumentationHasTheStatementsOfEachDatabase(Dialect dialect) throws Exception {
         try (InputStream script = JdbcSchema.class.getResourceAsStream(dialect.script())) {
-            assertThat(Files.readString(Path.of("../../docs/transactions.md")))
+            assertThat(Files.readString(Path.of("../../docs/use/transactions.md")))
                     .contains(new String(script.readAllBytes(), StandardCharsets.UTF_8).strip());
         }
     }
