@@ -21,7 +21,7 @@ class LimitErrorsTest {
             }) {
                 assertThat(ctl.run(command.split(" ", -1)).code()).as(command).isZero();
             }
-            assertThat(ctl.run("doctor", "--all").out()).contains("it uses feature level 2");
+            assertThat(ctl.run("doctor", "--all").out()).contains("it uses feature level 3");
             assertThat(ctl.run("limit", "set", "role", "smal", "--watches", "1").err())
                     .contains("there is no role smal: `ctl role list`");
             assertThat(ctl.run("auth", "enable").code()).isZero();

@@ -10,8 +10,12 @@ public final class FeatureLevel {
     /// Adds budgets at apply, limits of users, owners of leases, and the time of a majority.
     public static final int BOUNDED_WORK = 2;
 
+    /// Counts memory and leases as stored bytes, shares the audit log among users, and protects Consul's
+    /// sessions and Seata's row locks.
+    public static final int ISOLATED_USERS = 3;
+
     /// The level that this version of the program supports.
-    public static final int NEWEST = BOUNDED_WORK;
+    public static final int NEWEST = ISOLATED_USERS;
 
     private FeatureLevel() {}
 }
