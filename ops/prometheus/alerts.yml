@@ -139,7 +139,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.job }}: the cluster's time is ahead of the members' clocks"
-          runbook: "The clocks were set back: check NTP. Delays and time-outs keep their length; see docs/operate/operations.md."
+          runbook: "The clocks were set back: check NTP. Delays and time-outs keep their length; see docs/operate/troubleshooting.md."
       - alert: AlthingDatacenterOutdated
         expr: althing_datacenter_age_seconds{job=~"althing.*"} > 120
         for: 1m
@@ -182,4 +182,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} refuses clients to protect its resources"
-          runbook: "docs/operate/operations.md lists the limits; the log contains the client's address."
+          runbook: "docs/operate/limits.md lists the limits; the log contains the client's address."

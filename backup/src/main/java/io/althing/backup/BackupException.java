@@ -30,7 +30,7 @@ public final class BackupException extends IOException {
                     what + " was written by another build of Althing, in format " + (found & 0xFF)
                             + ", and this build reads format " + (expected & 0xFF)
                             + " only: restore it with that build, and give"
-                            + " this one another place for backups (docs/operate/operations.md, Upgrade)",
+                            + " this one another place for backups (docs/operate/upgrade.md)",
                     true);
         }
     }

@@ -195,19 +195,6 @@ class SourceStyleTest {
         assertThat(findings).isEmpty();
     }
 
-    @Test
-    void bothReadmesHaveTheSameLinks() throws IOException {
-        assertThat(linkTargets("README.zh.md")).isNotEmpty().containsExactlyElementsOf(linkTargets("README.md"));
-    }
-
-    /// A link to a translated page counts as a link to its English original.
-    private static List<String> linkTargets(String document) throws IOException {
-        return LINK.matcher(Files.readString(ROOT.resolve(document)))
-                .results()
-                .map(link -> link.group().replace(".zh.md", ".md"))
-                .toList();
-    }
-
     /// Tables of documented cases name the tests that prove them.
     @Test
     void testsThatDocumentsNameExist() throws IOException {

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /// The members of the cluster. It refuses changes that could cost it its majority; see
-/// docs/operate/operations.md.
+/// docs/operate/members.md.
 public final class Membership {
     private final Rpc rpc;
 

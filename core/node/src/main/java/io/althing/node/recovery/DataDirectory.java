@@ -257,7 +257,7 @@ public record DataDirectory(
                     + " only; its data was not changed: start that build on it"
                     + (format < FORMAT
                             ? ", and copy the keys to a new cluster with ctl get --prefix '' -o json and ctl import"
-                                    + " (docs/operate/operations.md, Upgrade)"
+                                    + " (docs/operate/upgrade.md)"
                             : ""));
         }
     }

@@ -186,7 +186,7 @@ final class ApplyMonitor implements ApplySupervisor {
                 "event=" + event + " " + placeOf(step) + " note=\"" + what + "; if all members report the same after a"
                         + " restart, kill them and start each with --skip-command=" + step + " which loses only "
                         + (step.module() == 0 ? "this command" : "what one feature does at the end of one lease")
-                        + " (docs/operate/operations.md)\"");
+                        + " (docs/operate/troubleshooting.md)\"");
     }
 
     private static String placeOf(ApplyStep step) {

@@ -156,7 +156,7 @@ public final class SnapshotReader {
         return new SnapshotException(path + " was written by another build of Althing, and holds data of features"
                 + " (such as locks, services or configuration) in a format that this build does not read:"
                 + " restore it with that build, and copy the keys to a new cluster with"
-                + " ctl get --prefix '' -o json and ctl import (docs/operate/operations.md, Upgrade)");
+                + " ctl get --prefix '' -o json and ctl import (docs/operate/upgrade.md)");
     }
 
     private void module(int number, BoltCursor boltCursor) throws IOException {

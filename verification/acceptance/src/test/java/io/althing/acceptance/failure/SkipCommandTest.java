@@ -20,7 +20,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The steps of `docs/operate/operations.md` for a command that stops all members, with [HaltingFeature].
+/// The steps of `docs/operate/troubleshooting.md` for a command that stops all members, with
+/// [HaltingFeature].
 class SkipCommandTest {
     private static final int HALTED = 70;
 

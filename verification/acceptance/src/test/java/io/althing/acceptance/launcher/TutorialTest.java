@@ -11,10 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Executes the first section of docs/operate/operations.md.
+/// Executes the commands of docs/start/try-failures.md.
 @ExtendWith(LauncherPorts.class)
 class TutorialTest {
-    private static final Path PAGE = LauncherTest.CHECKOUT.resolve("docs/operate/operations.md");
+    private static final Path PAGE = LauncherTest.CHECKOUT.resolve("docs/start/try-failures.md");
 
     @TempDir
     Path root;
