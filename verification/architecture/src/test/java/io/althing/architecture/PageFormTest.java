@@ -96,7 +96,9 @@ class PageFormTest {
     @ParameterizedTest
     @MethodSource("translatedPages")
     void bothLanguagesLinkToEachOther(Path page) throws IOException {
-        assertThat(page).content().contains("English | [中文](" + translation(page).getFileName() + ")");
+        assertThat(page)
+                .content()
+                .contains("English | [中文](" + translation(page).getFileName() + ")");
         assertThat(translation(page)).content().contains("[English](" + page.getFileName() + ") | 中文");
     }
 

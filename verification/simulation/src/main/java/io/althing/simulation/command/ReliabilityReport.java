@@ -95,20 +95,15 @@ final class ReliabilityReport {
 
     private void marks(RunStatistics.Totals totals) {
         List<Patch> marks = PatchFile.of(Patch.Kind.MARK);
-        long reached = marks.stream()
-                .filter(mark -> totals.marks().containsKey(mark.name()))
-                .count();
+        List<Patch> missed = marks.stream()
+                .filter(mark -> !totals.marks().containsKey(mark.name()))
+                .toList();
         say(
                 "## Rare states",
                 "",
-                reached + " of " + marks.size() + " named states were reached.",
-                "",
-                "| state | what it means | times |",
-                "|---|---|---:|");
-        for (Patch mark : marks) {
-            say("| " + mark.name() + " | " + mark.description() + " | "
-                    + String.format(Locale.ROOT, "%,d", totals.marks().getOrDefault(mark.name(), 0L)) + " |");
-        }
+                (marks.size() - missed.size()) + " of " + marks.size() + " named states were reached.");
+        say("");
+        missed.forEach(mark -> say("- Not reached: " + mark.name() + " (" + mark.description() + ")"));
         say("");
     }
 
@@ -127,24 +122,15 @@ final class ReliabilityReport {
                         + " more were not run, because a test covers them.",
                 "Letters and numbers are those of [invariants.md](invariants.md).",
                 "",
-                "| bug | what it breaks | found by | failure |",
-                "|---|---|---|---|");
+                "| bug | what it breaks | found by |",
+                "|---|---|---|");
         for (MutationAnalysis.MutantResult mutantResult : mutantResults) {
-            String by = mutantResult.failure();
             String without = mutantResult.isLeftToItsTest()
                     ? "left to " + mutantResult.mutant().test()
                     : "**not found**";
             say("| " + mutantResult.mutant().name() + " | "
                     + mutantResult.mutant().description() + " | "
-                    + (by == null ? without + " | " : mutantResult.foundBy() + " | " + brief(by)) + " |");
+                    + (mutantResult.failure() == null ? without : mutantResult.foundBy()) + " |");
         }
-    }
-
-    /// The beginning of a failure, without the parts that differ from run to run.
-    private static String brief(String failure) {
-        String text = failure.lines().findFirst().orElse("").replace('|', '/');
-        int end = text.indexOf(": [");
-        String head = end > 0 ? text.substring(0, end) : text;
-        return head.length() <= 90 ? head : head.substring(0, 87) + "...";
     }
 }
