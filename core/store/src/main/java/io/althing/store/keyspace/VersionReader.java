@@ -47,10 +47,18 @@ public final class VersionReader {
         return pairs;
     }
 
-    /// Reads one version and does not cache it; null if it does not exist or is a deletion.
+    /// Reads one version for a command; null if it does not exist or is a deletion. A client's key is
+    /// about to be overwritten, and is not cached. A module reads the same rows for many commands, such as
+    /// the settings of a topic.
     @Nullable
     public KeyValue pair(Bytes key, long modRevision) {
         KeyValue version = recent.find(key, modRevision);
-        return version == null ? ChangeRows.pair(engine, keyspace, key, modRevision) : version;
+        if (version == null) {
+            version = ChangeRows.pair(engine, keyspace, key, modRevision);
+            if (version != null && keyspace != KeyspaceId.CLIENTS) {
+                recent.keep(version);
+            }
+        }
+        return version;
     }
 }
