@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Measures how much a flood of one user delays the lock of another, and how two floods share the
 /// cluster. Authentication is on.
@@ -34,6 +35,8 @@ public final class FloodTrial implements Trial {
     /// The warm-up of all loads but the first.
     private static final double WARM_SECONDS = 1;
 
+    private static final double WARM_UP_TURN_SECONDS = 4;
+
     private static final Flood SMALL_MESSAGES = messages("2,000 of 1 KiB", 2_000, 1 << 10);
     private static final Flood PUTS = new Flood(
             "2,000 puts",
@@ -43,6 +46,11 @@ public final class FloodTrial implements Trial {
                     .future());
     private static final List<Flood> FLOODS = List.of(
             SMALL_MESSAGES, messages("256 of 64 KiB", 256, 64 << 10), messages("64 of 1 MB", 64, 1_000_000), PUTS);
+
+    /// Small requests come more often, since code is compiled by the number of its calls.
+    private static final List<Flood> WARM_UP = Stream.concat(
+                    FLOODS.stream(), Stream.of(SMALL_MESSAGES, PUTS, SMALL_MESSAGES, PUTS))
+            .toList();
 
     private record Flood(String name, int outstanding, Function<Althing, CompletableFuture<?>> request) {}
 
@@ -123,8 +131,7 @@ public final class FloodTrial implements Trial {
                         .acquire()
                         .future()
                         .thenCompose(grant -> grant.release().future()));
-        // Lets the JVMs compile their code.
-        Loop.measure(0, profile.warmUpSeconds(), List.of(lock.get(), loop(SMALL_MESSAGES, 1, List.of(light))));
+        warmUp(profile.warmUpSeconds(), lock, light, heavy);
         double warmUp = Math.min(profile.warmUpSeconds(), WARM_SECONDS);
         Loop alone = lock.get();
         Loop.measure(warmUp, profile.seconds(), List.of(alone));
@@ -156,6 +163,17 @@ public final class FloodTrial implements Trial {
                     many.latencies.perSecond() / few.latencies.perSecond()));
         }
         return all;
+    }
+
+    /// Runs all loads in short turns at all members. The JVMs compile their code again for each kind of
+    /// request that is new to them, and on few cores that takes more time than the requests.
+    private static void warmUp(double seconds, Supplier<Loop> lock, Althing light, List<Althing> heavy)
+            throws IOException {
+        for (int turn = 0; turn * WARM_UP_TURN_SECONDS <= seconds; turn++) {
+            Flood flood = WARM_UP.get(turn % WARM_UP.size());
+            List<Loop> loops = List.of(lock.get(), loop(flood, 1, heavy), loop(flood, 5, List.of(light)));
+            Loop.measure(0, Math.min(WARM_UP_TURN_SECONDS, seconds), loops);
+        }
     }
 
     /// @param divisor of the number of outstanding requests
