@@ -1,7 +1,6 @@
 package io.althing.platform.encoding;
 
 import io.althing.store.data.ByteReader;
-import io.althing.store.data.Bytes;
 import java.util.AbstractList;
 import java.util.List;
 
@@ -13,13 +12,11 @@ record LazyListShape(Shape element) implements Shape {
     public void write(Object value, Encoder out) {
         List<?> elements = (List<?>) value;
         out.bytes.writeVarint(elements.size());
-        var one = new Encoder(out.isValidating);
         for (Object each : elements) {
-            one.bytes.clear();
-            element.write(each, one);
-            out.bytes.writeBytes(Bytes.wrap(one.bytes.toByteArray()));
+            int position = out.bytes.size();
+            element.write(each, out);
+            out.bytes.insertLength(position);
         }
-        out.uses(one.level);
     }
 
     @Override

@@ -5,6 +5,9 @@ import java.util.Arrays;
 
 /// Builds a byte array; numbers are little-endian base-128 varints, small ones in one byte.
 public final class ByteWriter {
+    /// Room after a large value: the few bytes that follow it would double the buffer otherwise.
+    private static final int SPARE_BYTES = 256;
+
     private byte[] buffer;
     private int size;
 
@@ -65,13 +68,25 @@ public final class ByteWriter {
         return writeVarint(bytes.length).writeRaw(bytes);
     }
 
+    /// Makes the bytes from a position on what [#writeBytes] would have written for them.
+    public ByteWriter insertLength(int position) {
+        int length = size - position;
+        int end = size;
+        int lengthBytes = writeVarint(length).size - end;
+        System.arraycopy(buffer, position, buffer, position + lengthBytes, length);
+        size = position;
+        writeVarint(length);
+        size += length;
+        return this;
+    }
+
     public byte[] toByteArray() {
         return Arrays.copyOf(buffer, size);
     }
 
     private void reserve(int more) {
         if (buffer.length - size < more) {
-            buffer = Arrays.copyOf(buffer, Math.max(buffer.length * 2, size + more));
+            buffer = Arrays.copyOf(buffer, Math.max(buffer.length * 2, size + more + SPARE_BYTES));
         }
     }
 }
