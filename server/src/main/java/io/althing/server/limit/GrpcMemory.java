@@ -8,6 +8,7 @@ import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2Stream;
+import java.util.ArrayDeque;
 
 /// Counts what a connection with gRPC holds besides its socket: open calls, and messages that wait for
 /// the client to open a window of HTTP/2. The last handler, where gRPC passes its messages in.
@@ -17,7 +18,10 @@ public final class GrpcMemory extends ChannelOutboundHandlerAdapter {
 
     private static final int MESSAGE_BYTES = 256;
 
+    private record Written(ChannelPromise promise, long bytes) {}
+
     private final FlowControl flow;
+    private final ArrayDeque<Written> unflushed = new ArrayDeque<>(2);
 
     private GrpcMemory(FlowControl flow) {
         this.flow = flow;
@@ -43,11 +47,24 @@ public final class GrpcMemory extends ChannelOutboundHandlerAdapter {
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         if (message instanceof ByteBufHolder frame) {
-            long bytes = (long) frame.content().capacity() + MESSAGE_BYTES;
-            flow.queued(bytes);
-            context.write(message, promise.unvoid().addListener(_ -> flow.queued(-bytes)));
+            var written = new Written(promise.unvoid(), (long) frame.content().capacity() + MESSAGE_BYTES);
+            unflushed.add(written);
+            context.write(message, written.promise);
         } else {
             context.write(message, promise);
+        }
+    }
+
+    /// Most messages leave with the flush that gRPC makes after some writes. Only the others are counted.
+    @Override
+    public void flush(ChannelHandlerContext context) {
+        context.flush();
+        for (Written each = unflushed.poll(); each != null; each = unflushed.poll()) {
+            if (!each.promise.isDone()) {
+                long bytes = each.bytes;
+                flow.queued(bytes);
+                each.promise.addListener(_ -> flow.queued(-bytes));
+            }
         }
     }
 }
