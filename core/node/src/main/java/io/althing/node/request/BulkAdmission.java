@@ -15,8 +15,8 @@ public final class BulkAdmission {
     @Limit(
             of = "messages and large values in the log that are not applied yet, each counted with 2 KiB more",
             unit = Limit.Unit.BYTES,
-            beyond = "further ones wait for their turn")
-    static final long IN_FLIGHT_COST_MAX = 384 << 10;
+            beyond = "further ones wait for their turn; from half of it while several users write")
+    private static final long IN_FLIGHT_COST_MAX = 384 << 10;
 
     /// Members limit their open batches. So this is reached only if the log stalls, and they give
     /// batches up and send others. Beyond it batches are proposed, and consensus refuses what is too much.
@@ -50,9 +50,17 @@ public final class BulkAdmission {
         heldCost = before + cost;
     }
 
+    /// Several users get half as much. Floods then wait here, where users take turns, and not for the
+    /// processors of members and clients, where the one with more connections gets more.
+    static long inFlightCostMax(boolean isShared) {
+        return isShared ? IN_FLIGHT_COST_MAX / 2 : IN_FLIGHT_COST_MAX;
+    }
+
     /// Proposes batches, as far as the limit allows.
-    public void admit() {
-        while (!held.isEmpty() && (inFlightCost < IN_FLIGHT_COST_MAX || heldCost > HELD_COST_MAX)) {
+    ///
+    /// @param isShared whether several users write to the cluster
+    public void admit(boolean isShared) {
+        while (!held.isEmpty() && (inFlightCost < inFlightCostMax(isShared) || heldCost > HELD_COST_MAX)) {
             Held next = held.remove();
             long before = heldCost;
             heldCost = before - next.cost;

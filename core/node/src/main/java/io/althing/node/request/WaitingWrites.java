@@ -36,8 +36,6 @@ final class WaitingWrites {
     /// More than the leader admits, so that it has the next batch of each user at hand.
     private static final long USER_BULK_COST_MAX = 1 << 20;
 
-    private static final long BULK_BATCH_COST_MAX = BulkAdmission.IN_FLIGHT_COST_MAX / 3;
-
     /// For all users together.
     private static final int BULK_BATCHES_MAX = 64;
 
@@ -48,7 +46,12 @@ final class WaitingWrites {
     @Limit(
             of = "outstanding writes of a user at a member, while other users write too",
             beyond = "they have the priority of messages")
-    private static final int USER_COMMANDS_MAX = 256;
+    private static final int USER_COMMANDS_MAX = 32;
+
+    @Limit(
+            of = "outstanding requests of a user for locks, leases and sessions at a member, while others write",
+            beyond = "they have the priority of messages")
+    private static final int USER_LIVENESS_COMMANDS_MAX = 256;
 
     private record Taken(Flow flow, WorkClass workClass, int commands) {}
 
@@ -93,8 +96,8 @@ final class WaitingWrites {
         boolean isInRotation;
 
         /// Two batches may always be open, and more than [#BATCHES_MAX] only if they are large.
-        boolean mayOpenBulk() {
-            boolean areLarge = bulkCost >= bulkBatches * BULK_BATCH_COST_MAX / 2;
+        boolean mayOpenBulk(long batchCostMax) {
+            boolean areLarge = bulkCost >= bulkBatches * batchCostMax / 2;
             return bulkBatches < 2 || bulkCost < USER_BULK_COST_MAX && (bulkBatches < BATCHES_MAX || areLarge);
         }
 
@@ -169,6 +172,10 @@ final class WaitingWrites {
         isShared = value;
     }
 
+    private long bulkBatchCostMax() {
+        return BulkAdmission.inFlightCostMax(isShared) / 3;
+    }
+
     private void charge(Flow flow, long bytes) {
         flow.waitingBytes += bytes;
         flow.user.waitingBytes += bytes;
@@ -180,9 +187,10 @@ final class WaitingWrites {
         if (first == null) {
             return;
         }
+        int commandsMax = first.workClass() == WorkClass.LIVENESS ? USER_LIVENESS_COMMANDS_MAX : USER_COMMANDS_MAX;
         boolean isFlood = isShared
                 && !flow.sender.user().isEmpty()
-                && flow.user.outstanding.getOrDefault(first.workClass(), 0) > USER_COMMANDS_MAX;
+                && flow.user.outstanding.getOrDefault(first.workClass(), 0) > commandsMax;
         if (first.workClass() == WorkClass.BULK || isFlood || flow.bulkInFlight > 0) {
             flow.user.bulk.add(flow, first.cost(), flow);
             rotate(flow.user);
@@ -193,7 +201,7 @@ final class WaitingWrites {
     }
 
     private void rotate(User user) {
-        if (!user.isInRotation && !user.bulk.isEmpty() && user.mayOpenBulk()) {
+        if (!user.isInRotation && !user.bulk.isEmpty() && user.mayOpenBulk(bulkBatchCostMax())) {
             user.isInRotation = true;
             bulkRotation.add(user);
         }
@@ -239,7 +247,7 @@ final class WaitingWrites {
 
     private Selection nextBulk(User user) {
         var selection = new Selection(WorkClass.BULK);
-        while (fits(user.bulk, selection, BULK_BATCH_COST_MAX)) {
+        while (fits(user.bulk, selection, bulkBatchCostMax())) {
             take(user.bulk.remove(), selection);
         }
         user.bulkBatches++;

@@ -169,9 +169,14 @@ public final class WriteQueue {
         recentUsers.applied(commands, clock.nanoTime());
     }
 
+    /// Whether several users have written to the cluster lately.
+    public boolean isShared(long nowNanos) {
+        return recentUsers.areSeveral(nowNanos);
+    }
+
     /// Sends waiting batches to the leader of `term`, as far as the limits allow.
     public void dispatch(long term, long nowNanos) {
-        queued.setShared(recentUsers.areSeveral(nowNanos));
+        queued.setShared(isShared(nowNanos));
         if (!queued.isEmpty() || isUrgent(nowNanos)) {
             collectArrived();
         }

@@ -270,7 +270,7 @@ final class RaftLoop {
             readIndexQueue.dispatch(nowNanos);
         }
         // After the other batches, which so come first in the log.
-        bulkAdmission.admit();
+        bulkAdmission.admit(writeQueue.isShared(nowNanos));
         if (writeQueue.hasOnlyDeferred()) {
             wakeForDeferred();
         }

@@ -123,7 +123,7 @@ class FloodTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1000, 1000, 400, 1000", "4, 500000, 120, 10000"})
+    @CsvSource({"200, 1000, 100, 1000", "4, 500000, 120, 10000"})
     void aUserAtAllMembersGetsNoMoreThanOneWithFewRequestsAtOne(int many, int manyBytes, int few, int fewBytes) {
         var light = new Client(follower, Caller.of("light"), few, puts(fewBytes));
         List<Client> heavy = atEachMember(Caller.of("heavy"), many, manyBytes);
