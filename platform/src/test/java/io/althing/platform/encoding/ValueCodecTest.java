@@ -145,6 +145,16 @@ class ValueCodecTest {
         assertThatThrownBy(() -> earlier.colours().get(0)).hasMessageContaining("does not know");
     }
 
+    record Pages(@Lazy List<String> texts, String name) {}
+
+    @Test
+    void theLengthOfALazyElementMayTakeAnyNumberOfBytes() {
+        var pages = new Pages(List.of("", "a".repeat(126), "b".repeat(127), "c".repeat(20_000), "d"), "book");
+        var codec = new ValueCodec<>(Pages.class);
+
+        assertThat(codec.decode(codec.encode(pages).bytes())).isEqualTo(pages);
+    }
+
     @Test
     void constantsCanBeReorderedAndRenamed() {
         var earlier = new ValueCodec<>(Colour.class);
