@@ -88,13 +88,30 @@ public final class Cli {
             CommandLine root = root(arguments.get(at));
             code = root.execute(optionOrder.commandFirst(root, arguments).toArray(String[]::new));
         } else if (isHelp(arguments) || arguments.contains(HELP)) {
-            terminal.out().print(Overview.of(all()));
+            terminal.out().print(Overview.of(all(), new CommandHelp(terminal).commonOptions()));
         } else {
             printError("a command is missing after these options; see `althing ctl --help`");
             code = CommandFailure.MISUSED;
         }
         terminal.out().flush();
         return code;
+    }
+
+    /// Reads the command in `arguments` as [#run] does, and does not run it.
+    ///
+    /// @throws ParameterException if the command would be refused as wrong usage
+    public CommandLine.ParseResult parse(List<String> arguments) {
+        OptionOrder optionOrder = new OptionOrder(terminal);
+        int at = optionOrder.commandAt(arguments);
+        CommandLine root = root(at < arguments.size() ? arguments.get(at) : "");
+        return root.parseArgs(optionOrder.commandFirst(root, arguments).toArray(String[]::new));
+    }
+
+    /// Returns all commands with their options, which takes longer than most of them run.
+    public CommandLine commands() {
+        CommandLine root = new CommandLine(CommandSpec.create().name("althing ctl"));
+        all().forEach(each -> each.addTo(root));
+        return root;
     }
 
     private static boolean isHelp(List<String> arguments) {
@@ -131,6 +148,7 @@ public final class Cli {
                 .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF))
                 .setOut(new PrintWriter(terminal.out(), true, StandardCharsets.UTF_8))
                 .setErr(new PrintWriter(terminal.err(), true, StandardCharsets.UTF_8))
+                .setExecutionStrategy(parsed -> CommandHelp.printOrRun(terminal, parsed))
                 .setParameterExceptionHandler(this::misused)
                 .setExecutionExceptionHandler((e, _, _) -> failed(e));
     }
@@ -227,7 +245,7 @@ public final class Cli {
                 Subcommand.of(
                         "topic",
                         () -> TopicCommands.of(terminal),
-                        "Topics of messages: create, list, delete, publish, read."),
+                        "Topics of messages: create, quota, retention, list, delete, publish, read."),
                 Subcommand.of(
                         "group",
                         () -> GroupCommands.of(terminal),
@@ -257,7 +275,7 @@ public final class Cli {
                 Subcommand.of(
                         "endpoint", () -> EndpointCommands.of(terminal), "Single members: health, status, hashkv."),
                 Subcommand.of("alarm", () -> AlarmCommands.of(terminal), "Alarms, which stop writes: list, disarm."),
-                Subcommand.of("auth", () -> AuthCommands.of(terminal), "Authentication: enable, disable, status."),
+                Subcommand.of("auth", () -> AuthCommands.of(terminal), "Authentication: enable, disable, status, allow-anonymous, deny-anonymous."),
                 Subcommand.of(
                         "user",
                         () -> UserCommands.of(terminal),
@@ -307,13 +325,9 @@ public final class Cli {
                         "Named clusters, stored in a file: list, use, set, delete."),
                 Subcommand.of(
                         COMPLETION,
-                        () -> new CompletionCommand(terminal, () -> {
-                            CommandLine complete = new CommandLine(CommandSpec.create());
-                            all().forEach(each -> each.addTo(complete));
-                            return complete;
-                        }),
+                        () -> new CompletionCommand(terminal, this::commands),
                         "Print a script for the shell's completion of commands and options.",
-                        "    source <(althing ctl completion bash)"));
+                        "In ~/.bashrc: source <(althing ctl completion bash)"));
     }
 
     private int misused(ParameterException e, String[] arguments) {

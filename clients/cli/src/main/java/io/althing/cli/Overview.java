@@ -3,15 +3,15 @@ package io.althing.cli;
 import io.althing.cli.command.Subcommand;
 import java.util.List;
 
-/// The help text of `ctl` itself, with one line per command. It does not use picocli, which takes
-/// longer than the start of the JVM to build a model of all commands and to format them.
+/// The help text of `ctl` itself, with one line per command. That list does not use picocli, which
+/// takes longer than the start of the JVM to build a model of all commands and to format them.
 final class Overview {
     private static final int WIDTH = 80;
     private static final String INDENT = "  ";
 
     private Overview() {}
 
-    static String of(List<Subcommand> all) {
+    static String of(List<Subcommand> all, String commonOptions) {
         int names = all.stream().mapToInt(each -> each.name().length()).max().orElse(0);
         StringBuilder out = new StringBuilder("""
             Usage: althing ctl COMMAND [OPTIONS]
@@ -25,9 +25,10 @@ final class Overview {
                     .append(" ".repeat(names - each.name().length()));
             wrap(out, INDENT.length() + names, each.description().getFirst());
         }
-        return out.append("""
+        out.append("\nCommon options of the commands for a cluster, before or after the command:\n");
+        return out.append(commonOptions).append("""
 
-            `althing ctl COMMAND --help` lists the options of a command.
+            `althing ctl COMMAND --help` shows the other options of a command, and examples.
             Exit codes: 0 success; 1 not found, refused or failed; 2 wrong usage.
             """).toString();
     }

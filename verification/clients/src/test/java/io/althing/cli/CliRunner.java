@@ -80,6 +80,13 @@ final class CliRunner {
     Ran run(String... arguments) {
         out.reset();
         err.reset();
+        int code = cli().run(all(arguments));
+        // Members put the name before their errors, and ctl before all.
+        assertThat(err()).doesNotContainPattern("althing: .*althing: ");
+        return new Ran(code, out.toString(StandardCharsets.UTF_8), err());
+    }
+
+    Cli cli() {
         Terminal.Input input = new Terminal.Input() {
             @Override
             public String ask(String question) {
@@ -101,10 +108,7 @@ final class CliRunner {
         PrintStream seen = new PrintStream(out, true, StandardCharsets.UTF_8);
         PrintStream told = new PrintStream(err, true, StandardCharsets.UTF_8);
         Terminal terminal = new Terminal(new ByteArrayInputStream(in), seen, told, environment, input);
-        int code = new Cli(terminal, FileCommands.commands(() -> CliRunner::noMember, terminal)).run(all(arguments));
-        // Members put the name before their errors, and ctl before all.
-        assertThat(err()).doesNotContainPattern("althing: .*althing: ");
-        return new Ran(code, out.toString(StandardCharsets.UTF_8), err());
+        return new Cli(terminal, FileCommands.commands(() -> CliRunner::noMember, terminal));
     }
 
     private List<String> all(String... arguments) {

@@ -3,8 +3,17 @@ package io.althing.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.cli.CliRunner.Ran;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
 
 class HelpTest {
     private final CliRunner cliRunner = new CliRunner();
@@ -17,6 +26,7 @@ class HelpTest {
             return List.of();
         }
         return lines.subList(commands + 1, lines.size()).stream()
+                .takeWhile(line -> !line.isEmpty())
                 .filter(line -> line.matches(" {2}[a-z].*"))
                 .map(line -> line.strip().split("[ ,]")[0])
                 .toList();
@@ -39,6 +49,63 @@ class HelpTest {
                         .contains("Usage: althing ctl " + word + " " + below);
             }
         }
+    }
+
+    @Test
+    void everyCommandShowsAnExampleThatItsParserAccepts() throws IOException {
+        Cli cli = cliRunner.cli();
+        Set<String> shown = new TreeSet<>();
+        for (CommandLine command : below(cli.commands())) {
+            String name = command.getCommandSpec().qualifiedName();
+            List<String> examples = cliRunner.run(words(name + " --help").toArray(String[]::new)).lines().stream()
+                    .dropWhile(line -> !line.matches("Examples?:"))
+                    .filter(line -> line.startsWith("  " + name))
+                    .map(String::strip)
+                    .toList();
+            assertThat(examples).as("examples of `%s` in examples.txt", name).isNotEmpty();
+            for (String example : examples) {
+                CommandLine parsed =
+                        cli.parse(words(example)).asCommandLineList().getLast();
+                assertThat(parsed.getCommandSpec().userObject()).as(example).isInstanceOf(Callable.class);
+            }
+            shown.addAll(examples);
+        }
+        assertThat(Files.readAllLines(Path.of("../../clients/cli/src/main/resources/io/althing/cli/examples.txt")))
+                .filteredOn(line -> !line.isEmpty() && !line.startsWith("#"))
+                .allMatch(line -> shown.contains("althing ctl " + line), "is shown by a command");
+    }
+
+    @Test
+    void commonOptionsAreListedOnlyInTheOverview() {
+        assertThat(cliRunner.run("help").out()).contains("--endpoints=HOST:PORT", "--cacert=FILE", "--escaped");
+        for (CommandLine command : below(cliRunner.cli().commands())) {
+            String name = command.getCommandSpec().qualifiedName();
+            assertThat(cliRunner
+                            .run(words(name + " --help").toArray(String[]::new))
+                            .out())
+                    .as(name)
+                    .doesNotContain("--escaped", "--context=");
+        }
+        assertThat(cliRunner.run("context", "set", "--help").out()).contains("--endpoints=HOST:PORT");
+        assertThat(cliRunner.run("completion", "bash").out()).contains("--cacert", "--escaped");
+    }
+
+    private static List<CommandLine> below(CommandLine parent) {
+        return parent.getSubcommands().values().stream()
+                .distinct()
+                .flatMap(each -> Stream.concat(Stream.of(each), below(each).stream()))
+                .toList();
+    }
+
+    /// Returns the words after `althing ctl`, up to a redirection.
+    private static List<String> words(String line) {
+        return Pattern.compile("'([^']*)'|\\S+")
+                .matcher(line)
+                .results()
+                .skip(2)
+                .takeWhile(word -> !word.group().matches("[<>]"))
+                .map(word -> word.group(1) == null ? word.group() : word.group(1))
+                .toList();
     }
 
     @Test

@@ -1,0 +1,112 @@
+package io.althing.cli;
+
+import io.althing.cli.command.Arguments;
+import io.althing.cli.command.CommonOptions;
+import io.althing.cli.terminal.Terminal;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+
+/// The help text of one command: its own options, and its examples from `examples.txt`.
+public final class CommandHelp {
+    private static final int GROUP_EXAMPLES_MAX = 3;
+
+    private final CommandSpec common;
+
+    public CommandHelp(Terminal terminal) {
+        this.common = Arguments.specOf(new CommonOptions(terminal));
+    }
+
+    /// Prints the help text if the arguments ask for it, and otherwise runs the command.
+    static int printOrRun(Terminal terminal, ParseResult parsed) {
+        for (CommandLine command : parsed.asCommandLineList()) {
+            if (command.isUsageHelpRequested()) {
+                terminal.out().print(new CommandHelp(terminal).text(command));
+                return 0;
+            }
+        }
+        return new CommandLine.RunLast().execute(parsed);
+    }
+
+    /// Returns the list of the options that the commands for a cluster share.
+    String commonOptions() {
+        common.usageMessage().sortOptions(false);
+        return new CommandLine.Help(common, CommandLine.Help.defaultColorScheme(Ansi.OFF)).optionList();
+    }
+
+    /// Returns the options of a command without `--help` and the common ones.
+    public List<OptionSpec> ownOptions(CommandSpec command) {
+        Set<String> shared = hasCommonOptions(command) ? common.optionsMap().keySet() : Set.of("--help");
+        return command.options().stream()
+                .filter(option -> !shared.contains(option.longestName()))
+                .toList();
+    }
+
+    /// A command such as `context set` has options of its own with some of the common names.
+    private boolean hasCommonOptions(CommandSpec command) {
+        return command.optionsMap().keySet().containsAll(common.optionsMap().keySet());
+    }
+
+    private String text(CommandLine command) {
+        CommandSpec spec = command.getCommandSpec();
+        boolean hasCommonOptions = hasCommonOptions(spec);
+        // Hidden options would be missing in the shell's completion, so they are removed only here.
+        List<OptionSpec> own = ownOptions(spec);
+        List.copyOf(spec.options()).stream().filter(each -> !own.contains(each)).forEach(spec::remove);
+        spec.usageMessage().sortOptions(false).sortSynopsis(false);
+        StringBuilder text = new StringBuilder(command.getUsageMessage(Ansi.OFF));
+        List<String> examples = examples(spec);
+        if (!examples.isEmpty()) {
+            text.append(examples.size() == 1 ? "\nExample:\n" : "\nExamples:\n");
+            examples.forEach(each -> text.append("  ").append(each).append('\n'));
+        }
+        if (hasCommonOptions) {
+            text.append("\n`althing ctl --help` lists the common options, such as --endpoints and --output.\n");
+        }
+        return text.toString();
+    }
+
+    /// A group without examples of its own shows those of its first commands.
+    private static List<String> examples(CommandSpec command) {
+        List<String> all = allExamples();
+        List<String> own = examples(command, all).toList();
+        if (!own.isEmpty()) {
+            return own;
+        }
+        return command.subcommands().values().stream()
+                .distinct()
+                .flatMap(each -> examples(each.getCommandSpec(), all).limit(1))
+                .limit(GROUP_EXAMPLES_MAX)
+                .toList();
+    }
+
+    private static Stream<String> examples(CommandSpec command, List<String> all) {
+        String name = command.qualifiedName();
+        return all.stream()
+                .filter(each -> (each + " ").startsWith(name + " "))
+                .filter(each -> command.subcommands().keySet().stream()
+                        .noneMatch(below -> (each + " ").startsWith(name + " " + below + " ")));
+    }
+
+    private static List<String> allExamples() {
+        try (InputStream in = Objects.requireNonNull(CommandHelp.class.getResourceAsStream("examples.txt"))) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                    .map(line -> "althing ctl " + line)
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException("the examples of ctl cannot be read", e);
+        }
+    }
+}
