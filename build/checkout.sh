@@ -27,7 +27,8 @@ commands_of_checkout() {
   chaos [--load L] [--minutes M] [--faults a,b,...]   run a real cluster with injected faults
   fuzz [--minutes M] [--seed S] [--only operations|ports]   send generated requests to all features and ports
   example job|stock|worker|numbers|services|spring [HOST:PORT ...]   run a small program that uses the Java SDK
-  example transfer|order [--transfers N] [--chaos]   transactions over three databases, which it starts itself
+  example transfer [--transfers N] [--chaos]   transactions over three databases, which it starts itself
+  example order [--orders N] [--chaos]       the same for orders, with TCC
 COMMANDS
 }
 

@@ -12,7 +12,7 @@
 
   <properties>
     <!-- Files outside of this module that its tests read. -->
-    <tests.read>althing build verification/suite ops docs/start docs/operate/metrics.md docs/use/java-sdk.md</tests.read>
+    <tests.read>althing build verification/suite ops docs/start docs/use/java-sdk.md</tests.read>
     <skipTests>false</skipTests>
     <tests.forks>3</tests.forks>
   </properties>

@@ -13,7 +13,7 @@
 
   <properties>
     <!-- Files outside this module that its tests read. -->
-    <tests.read>docs/use/java-sdk.md docs/use/ctl.md docs/use/transactions.md</tests.read>
+    <tests.read>docs/use/java-sdk.md docs/use/transactions.md</tests.read>
     <tests.forks>3</tests.forks>
   </properties>
 

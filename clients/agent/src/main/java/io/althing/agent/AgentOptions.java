@@ -48,7 +48,7 @@ record AgentOptions(
               --server URL,...       members of the cluster: where they serve Consul's API, for example
                                      http://10.0.0.1:8500
               --node NAME            the name of this machine in the registry; by default its host name
-              --gossip HOST:PORT     where other agents reach this one, over UDP and TCP
+              --gossip HOST:PORT     where other agents reach this one, over UDP and TCP;
                                      default: 127.0.0.1:8301
               --join HOST:PORT,...   gossip addresses of other agents, one of which must run
               --key-file FILE        keys for gossip, one in each line, the first one encrypts. Make one

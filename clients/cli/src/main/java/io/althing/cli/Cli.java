@@ -275,7 +275,10 @@ public final class Cli {
                 Subcommand.of(
                         "endpoint", () -> EndpointCommands.of(terminal), "Single members: health, status, hashkv."),
                 Subcommand.of("alarm", () -> AlarmCommands.of(terminal), "Alarms, which stop writes: list, disarm."),
-                Subcommand.of("auth", () -> AuthCommands.of(terminal), "Authentication: enable, disable, status, allow-anonymous, deny-anonymous."),
+                Subcommand.of(
+                        "auth",
+                        () -> AuthCommands.of(terminal),
+                        "Authentication: enable, disable, status, allow-anonymous, deny-anonymous."),
                 Subcommand.of(
                         "user",
                         () -> UserCommands.of(terminal),

@@ -79,7 +79,7 @@ public final class AlthingMetrics implements MetricsSource {
     private static void apply(PrometheusText out, ApplyHealth health) {
         out.counter("althing_apply_failures_total", "Commands that failed with an exception or were skipped.")
                 .sample(health.failures.get());
-        out.gauge("althing_apply_last_failure_index", "Log index of the last of them; 0 for none.")
+        out.gauge("althing_apply_last_failure_index", "Log index of the last failed command; 0 for none.")
                 .sample(health.lastFailureIndex);
         out.gauge("althing_apply_stuck", "1 while the apply thread does not finish one step.")
                 .sample(health.isStuck ? 1 : 0);
@@ -232,7 +232,8 @@ public final class AlthingMetrics implements MetricsSource {
     private static void watches(PrometheusText out, WatchHub hub) {
         out.gauge("althing_watch_ring_revisions", "Latest revisions in memory, for watches that lag slightly.")
                 .sample(hub.ringRevisions());
-        out.gauge("althing_watch_ring_bytes", "Memory of these revisions.").sample(hub.ringBytes());
+        out.gauge("althing_watch_ring_bytes", "Memory of the latest revisions, which are kept for watches.")
+                .sample(hub.ringBytes());
     }
 
     private void process(PrometheusText out) {

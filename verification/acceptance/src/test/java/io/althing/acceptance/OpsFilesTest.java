@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/// Checks the files in `ops/` and docs/operate/metrics.md against the program.
+/// Checks the files in `ops/` against the program.
 class OpsFilesTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Path OPS = ROOT.resolve("ops");
@@ -97,19 +97,6 @@ class OpsFilesTest {
             present.addAll(page.types.keySet());
             page.types.keySet().forEach(family -> present.add(family + "_bucket"));
             assertThat(present).containsAll(asked);
-
-            Set<String> own = page.types.keySet().stream()
-                    .filter(name -> name.startsWith("althing_"))
-                    .collect(Collectors.toCollection(TreeSet::new));
-            Set<String> documented = new TreeSet<>();
-            Matcher row = Pattern.compile("(?m)^\\| `(althing_\\w+)` \\|")
-                    .matcher(Files.readString(ROOT.resolve("docs/operate/metrics.md")));
-            while (row.find()) {
-                assertThat(documented.add(row.group(1)))
-                        .as(row.group(1) + " once")
-                        .isTrue();
-            }
-            assertThat(documented).isEqualTo(own);
         }
     }
 

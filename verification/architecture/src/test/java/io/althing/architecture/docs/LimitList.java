@@ -1,44 +1,33 @@
-package io.althing.architecture;
-
-import static org.assertj.core.api.Assertions.assertThat;
+package io.althing.architecture.docs;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
+import io.althing.architecture.docs.GeneratedList.Row;
 import io.althing.server.config.ProtocolFlags;
 import io.althing.server.config.Setting;
 import io.althing.store.data.Limit;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Test;
 
-/// `docs/operate/limits.md` is made from the constants that have a [Limit], and from the settings for a maximum.
-class LimitsPageTest {
-    private static final Path PAGE = Path.of("../../docs/operate/limits.md");
-    private static final String REWRITE = "./althing test --only LimitsPageTest -Dlimits.rewrite=true";
-    private static final String HEAD = """
-        # Limits
+/// Reads the limits from the constants that have a [Limit], and from the settings for a maximum.
+final class LimitList {
+    private LimitList() {}
 
-        <!-- Written by `%s`. Do not edit. -->
-
-        The table has what a client can meet at any cluster. A refused request has no effect. An operator can change
-        a value that has a flag, and add [limits for a user](access.md#limit-what-a-user-may-use).
-
-        | area | limit of | value | beyond it |
-        |---|---|--:|---|
-        """.formatted(REWRITE);
-
-    @Test
-    void thePageHasTheLimitsOfTheCode() throws Exception {
-        var rows = new TreeSet<String>();
+    static GeneratedList read() throws IllegalAccessException {
+        var rows = new TreeSet<Row>(Comparator.comparing(row -> String.join(" | ", row.cells())));
         var classes = new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                .withImportOption(LimitList::namesTheAnnotation)
                 .importPackages("io.althing");
         for (var type : classes) {
             for (var field : type.getFields()) {
@@ -48,19 +37,19 @@ class LimitsPageTest {
             }
         }
         rows.addAll(settings());
-        compare(HEAD + String.join("\n", rows) + "\n");
+        return new GeneratedList("| area | limit of | value | beyond it |\n|---|---|--:|---|", List.copyOf(rows), "");
     }
 
-    private static void compare(String page) throws IOException {
-        if (Boolean.getBoolean("limits.rewrite")) {
-            Files.writeString(PAGE, page);
+    /// To search the bytes of all classes takes a fraction of the time to import them.
+    private static boolean namesTheAnnotation(Location location) {
+        try (InputStream in = location.asURI().toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1).contains(Limit.class.descriptorString());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        assertThat(Files.readString(PAGE))
-                .as("write the page again: " + REWRITE)
-                .isEqualTo(page);
     }
 
-    private static String row(Field field) throws IllegalAccessException {
+    private static Row row(Field field) throws IllegalAccessException {
         field.setAccessible(true);
         Limit limit = field.getAnnotation(Limit.class);
         String[] packages = field.getDeclaringClass().getPackageName().split("\\.", -1);
@@ -71,12 +60,12 @@ class LimitsPageTest {
         return row(area, of, value(field.get(null), limit.unit()), limit.beyond());
     }
 
-    private static String row(String area, String of, String value, String beyond) {
-        return "| " + String.join(" | ", area, of, value, beyond) + " |";
+    private static Row row(String area, String of, String value, String beyond) {
+        return Row.of(area, area, of, value, beyond);
     }
 
-    private static List<String> settings() {
-        var rows = new ArrayList<String>();
+    private static List<Row> settings() {
+        var rows = new ArrayList<Row>();
         for (Setting each : Setting.values()) {
             addSetting(rows, "all", each.flag, each.defaultValue, each.help);
         }
@@ -87,7 +76,7 @@ class LimitsPageTest {
         return rows;
     }
 
-    private static void addSetting(List<String> rows, String area, String flag, String value, String help) {
+    private static void addSetting(List<Row> rows, String area, String flag, String value, String help) {
         if (help.matches("(most|maximum|longest) .*") && !help.contains("per second")) {
             rows.add(row(
                     area, help + " (`--" + flag + "`)", value, help.startsWith("longest") ? "shortened" : "refused"));

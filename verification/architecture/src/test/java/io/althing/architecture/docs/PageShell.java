@@ -1,0 +1,194 @@
+package io.althing.architecture.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.architecture.docs.PageCommands.Command;
+import io.althing.testkit.process.ForeignPrograms;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// Runs the commands of a page in one `bash`, against a new member.
+///
+/// A JVM for each `ctl` would take minutes for all pages, so the shell's `./althing` hands most of
+/// them to this process.
+final class PageShell {
+    private static final long SECONDS_MAX = 120;
+    private static final List<String> FOREIGN = List.of("etcdctl", "curl", "dig", "consul", "jq", "openssl", "python3");
+
+    /// Commands that create files or start programs need the shell's folder and output.
+    private static final String LAUNCHER = """
+            #!/usr/bin/env bash
+            [ "$1" = ctl ] || exit 0
+            case " $* " in *" -- "* | *" snapshot "* | *" export "* | *" --to "*[./]*)
+                exec "$TEST_JAVA" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED \\
+                    --sun-misc-unsafe-memory-access=allow io.althing.server.Main "$@" ;;
+            esac
+            shift
+            call=$(mktemp -d "$TEST_FILES/call.XXXXXX")
+            cat >"$call/in"
+            printf '%s\\0' "$ALTHING_ENDPOINTS" "$ALTHING_PASSWORD" "$PWD" "$@" >"$call/arguments"
+            exec 3<>"/dev/tcp/127.0.0.1/$TEST_PORT"
+            echo "$call" >&3
+            read -r code <&3
+            cat "$call/err" >&2
+            cat "$call/out"
+            exit "${code:-70}"
+            """;
+
+    private final Path files;
+    private final Path folder;
+
+    /// @param files an empty folder
+    PageShell(Path files) throws IOException {
+        this.files = files;
+        this.folder = Files.createDirectory(files.resolve("home"));
+        Files.setPosixFilePermissions(
+                Files.writeString(folder.resolve("althing"), LAUNCHER), PosixFilePermissions.fromString("rwx------"));
+    }
+
+    /// Returns how the results differ from the page. Aborts the test if a program is not installed.
+    List<String> differences(List<Command> commands) throws IOException, InterruptedException {
+        commands.stream()
+                .flatMap(command -> ShellWords.commands(command.text()).stream())
+                .map(List::getFirst)
+                .filter(FOREIGN::contains)
+                .forEach(ForeignPrograms::find);
+        List<String> differences = new ArrayList<>();
+        try (DocsMember member = new DocsMember();
+                ServerSocket calls = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"))) {
+            Thread.ofVirtual().start(() -> serve(calls));
+            run(commands, member, calls.getLocalPort());
+            for (int i = 0; i < commands.size(); i++) {
+                Command command = commands.get(i);
+                String output = read(i + ".out");
+                String code = read(i + ".code").strip();
+                String shown = member.withRealPorts(String.join("\n", command.output()));
+                boolean isCompared = !shown.isBlank() && !startsOrStopsMembers(command);
+                if (code.isEmpty() || (isCompared ? !matches(shown, output) : !code.equals("0"))) {
+                    differences.add("line %d: %s\n%s, with this output:\n%s"
+                            .formatted(
+                                    command.line(),
+                                    command.text(),
+                                    code.isEmpty() ? "did not end" : "exit code " + code,
+                                    output));
+                }
+            }
+        }
+        return differences;
+    }
+
+    static boolean startsOrStopsMembers(Command command) {
+        return ShellWords.commands(command.text()).stream()
+                .flatMap(words -> CommandSyntax.arguments(words).stream())
+                .anyMatch(arguments -> !arguments.getFirst().equals("ctl"));
+    }
+
+    /// Compares without the amount of white space; `…` stands for any text.
+    private static boolean matches(String shown, String output) {
+        String pattern = Arrays.stream(normal(shown).split("\\s?…\\s?", -1))
+                .map(Pattern::quote)
+                .collect(Collectors.joining(".*", "(?s)", ""));
+        return normal(output).matches(pattern);
+    }
+
+    private static String normal(String text) {
+        return text.strip().replaceAll("\\s*\\n\\s*", "\n").replaceAll("[ \\t]+", " ");
+    }
+
+    private String read(String name) throws IOException {
+        Path file = files.resolve(name);
+        return Files.exists(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
+    }
+
+    private void run(List<Command> commands, DocsMember member, int port) throws IOException, InterruptedException {
+        // In a terminal, curl shows no progress. It reports no failure of HTTP unless it is asked to.
+        StringBuilder script = new StringBuilder("curl() { command curl -sS --fail \"$@\"; }\n");
+        for (int i = 0; i < commands.size(); i++) {
+            script.append("{ %s\n} </dev/null >\"$TEST_FILES/%d.out\" 2>&1; echo $? >\"$TEST_FILES/%2$d.code\"\n"
+                    .formatted(member.withRealPorts(commands.get(i).text().replace("bin/althing", "./althing")), i));
+        }
+        ProcessBuilder builder = new ProcessBuilder(
+                "bash", Files.writeString(files.resolve("script"), script).toString());
+        Map<String, String> environment = builder.environment();
+        environment.keySet().retainAll(List.of("PATH", "PYTHONPATH", "NODE_PATH"));
+        environment.putAll(Map.of(
+                "TEST_JAVA", ProcessHandle.current().info().command().orElseThrow(),
+                "TEST_FILES", files.toString(),
+                "TEST_PORT", Integer.toString(port),
+                "CLASSPATH", System.getProperty("java.class.path"),
+                "HOME", folder.toString(),
+                "LC_ALL", "C.UTF-8",
+                "ALTHING_PASSWORD", Ctl.PASSWORD));
+        for (String variable : List.of("ALTHING_ENDPOINTS", "ETCDCTL_ENDPOINTS")) {
+            environment.put(variable, member.withRealPorts("127.0.0.1:2379"));
+        }
+        environment.put("CONSUL_HTTP_ADDR", member.withRealPorts("127.0.0.1:8500"));
+        Process shell = builder.directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(files.resolve("shell").toFile())
+                .start();
+        if (!shell.waitFor(SECONDS_MAX, TimeUnit.SECONDS)) {
+            List<ProcessHandle> started = shell.descendants().toList();
+            shell.destroyForcibly();
+            started.forEach(ProcessHandle::destroyForcibly);
+        }
+        assertThat(read("shell")).as("errors of the shell").isEmpty();
+    }
+
+    private void serve(ServerSocket calls) {
+        try {
+            while (true) {
+                Socket call = calls.accept();
+                Thread.ofPlatform().daemon().start(() -> answer(call));
+            }
+        } catch (IOException _) {
+            // The socket is closed when the page has ended.
+        }
+    }
+
+    private void answer(Socket socket) {
+        try (socket) {
+            var reader = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
+            int code = ctl(Path.of(reader.readLine()));
+            socket.getOutputStream().write((code + "\n").getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private int ctl(Path call) throws IOException {
+        List<String> given = List.of(Files.readString(call.resolve("arguments")).split("\0", -1));
+        Map<String, String> environment =
+                Map.of("ALTHING_ENDPOINTS", given.get(0), "ALTHING_PASSWORD", given.get(1), "HOME", folder.toString());
+        Path here = Path.of(given.get(2));
+        // This process has another working directory than the shell.
+        List<String> arguments = given.subList(3, given.size() - 1).stream()
+                .map(word -> word.matches("\\w[\\w./-]*[./][\\w-]*") && Files.exists(here.resolve(word))
+                        ? here.resolve(word).toString()
+                        : word)
+                .toList();
+        try (InputStream in = Files.newInputStream(call.resolve("in"));
+                OutputStream out = Files.newOutputStream(call.resolve("out"));
+                OutputStream err = Files.newOutputStream(call.resolve("err"))) {
+            return Ctl.of(in, out, err, environment).cli().run(arguments);
+        }
+    }
+}
