@@ -1,6 +1,7 @@
 import { render } from 'preact';
 import 'uplot/dist/uPlot.min.css';
 import './console.css';
+import './views.css';
 import { App } from './app/App';
 import { watchCluster } from './app/state';
 

@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks';
 import { api, type NamedLimits } from '#api';
 import { visible } from '../api/bytes';
 import { InputDialog } from '../parts/InputDialog';
+import { Empty } from '../parts/Empty';
 import { t } from '../text';
 import type { AccessData } from './Access';
 import { amount, KINDS } from './limitKinds';
@@ -47,7 +48,7 @@ export function Limits(props: { data: AccessData; change: (action: () => Promise
           {t('limits.set')}
         </button>
       </h2>
-      {users.length + roles.length === 0 && <p class="quiet">{t('limits.none')}</p>}
+      {users.length + roles.length === 0 && <Empty text={t('limits.none')} commands="limits" />}
       {users.length + roles.length > 0 && (
         <div class="wide-table">
           <table>

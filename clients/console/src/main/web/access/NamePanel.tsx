@@ -1,6 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { Confirm } from '../parts/Dialog';
+import { Empty } from '../parts/Empty';
 import { t } from '../text';
 import { InputDialog, type Field } from '../parts/InputDialog';
 
@@ -39,7 +40,7 @@ export function NamePanel<T>(props: {
         {t(`${texts}.title`)}
         <button type="button" class="aside" onClick={() => setOpen({ kind: 'add' })}>{t(`${texts}.add`)}</button>
       </h2>
-      {entries.size === 0 && <p class="quiet">{t(`${texts}.none`)}</p>}
+      {entries.size === 0 && <Empty text={t(`${texts}.none`)} commands={texts} />}
       <table>
         <tbody>
           {[...entries].map(([name, entry]) => (

@@ -4,6 +4,7 @@ import { visible } from '../api/bytes';
 import { Refusal, reason, user } from '../api/gateway';
 import { nameOf } from '../api/cluster';
 import { picture } from '../app/state';
+import { Empty } from '../parts/Empty';
 import { t } from '../text';
 
 const STEP = 100;
@@ -141,7 +142,9 @@ export function Audit() {
         </label>
       </div>
       {failure && <p class="failure" role="alert">{failure}</p>}
-      {records?.length === 0 && <p class="quiet">{t('audit.none')}</p>}
+      {records?.length === 0 && (name || group || from || to
+        ? <p class="quiet">{t('audit.none')}</p>
+        : <Empty text={t('audit.empty')} commands="audit" />)}
       {records && records.length > 0 && <Rows records={records} />}
       {hasMore && (
         <button type="button" onClick={() => void load(records ?? [], () => false)}>

@@ -1,13 +1,20 @@
 import { useState } from 'preact/hooks';
-import { api, type ListedNamespace } from '#api';
+import { api, type ConfigNamespace, type ListedNamespace } from '#api';
 import { visible } from '../api/bytes';
 import { parameters, replace } from '../app/route';
 import { usePages, type Page } from '../coordination/usePages';
+import { Empty } from '../parts/Empty';
 import { count, t } from '../text';
+import { ImportDialog } from './ImportDialog';
 import { NamespaceView } from './NamespaceView';
+import { NewNamespace } from './NewNamespace';
 import { namespaceOf, pathOf } from './path';
+import { DEFAULT, treeOf, type Application } from './tree';
 
-const STEP = 100;
+const STEP = 300;
+
+/** With more namespaces, applications are closed at first. */
+const OPEN_MAX = 40;
 
 /** Returns the namespaces whose path contains a text. A page can have fewer than `limit`. */
 async function namespaces(part: string, limit: number, page: string): Promise<Page<ListedNamespace>> {
@@ -15,80 +22,100 @@ async function namespaces(part: string, limit: number, page: string): Promise<Pa
   return { items: found.namespaces.filter((each) => pathOf(each.namespace).includes(part)), next: found.nextPage };
 }
 
-function Row(props: { of: ListedNamespace; isChosen: boolean; choose: () => void }) {
+function choose(namespace: ConfigNamespace): void {
+  replace('configs', { name: pathOf(namespace) });
+}
+
+function Leaf(props: { of: ListedNamespace; chosen: string }) {
   const { of } = props;
-  const notes = [...(of.hasDraft ? [t('configs.draft')] : []), ...(of.canaries > 0 ? [t('configs.canary')] : [])];
+  const path = pathOf(of.namespace);
   return (
-    <tr class={props.isChosen ? 'chosen' : ''} data-namespace={pathOf(of.namespace)}>
-      <td class="mono">
-        <button type="button" class="link" aria-pressed={props.isChosen} onClick={props.choose}>
-          <bdi>{visible(pathOf(of.namespace))}</bdi>
-        </button>
-      </td>
-      <td class="number">{of.release || '–'}</td>
-      <td class="number">{count(of.clients)}</td>
-      <td>{notes.join(', ')}</td>
-    </tr>
+    <li class={path === props.chosen ? 'chosen' : ''} data-namespace={path}>
+      <button type="button" class="link mono" aria-current={path === props.chosen} onClick={() => choose(of.namespace)}>
+        <bdi>{visible(of.namespace.name)}</bdi>
+      </button>
+      {of.namespace.cluster !== DEFAULT && (
+        <bdi class="mark">{t('configs.inCluster', { name: visible(of.namespace.cluster) })}</bdi>
+      )}
+      {of.hasDraft && <span class="mark">{t('configs.draft')}</span>}
+      {of.canaries > 0 && <span class="mark warn">{t('configs.canary')}</span>}
+      <small class="quiet aside">
+        {of.clients > 0 && `${t('configs.clientCount', { count: count(of.clients) })} · `}
+        {of.release > 0 ? t('configs.current', { release: of.release }) : t('configs.unreleased')}
+      </small>
+    </li>
   );
 }
 
-/** The namespaces with their releases, and which client has which. */
+function Branch(props: { of: Application; chosen: string; isOpen: boolean }) {
+  const { organisation, name, environments } = props.of;
+  return (
+    <details open={props.isOpen || props.chosen.startsWith(`${organisation}/${name}/`)} data-application={name}>
+      <summary title={t('configs.application')}>
+        {organisation !== DEFAULT && <bdi class="quiet">{visible(organisation)} / </bdi>}
+        <bdi><strong>{visible(name)}</strong></bdi>
+      </summary>
+      {environments.map((each) => (
+        <details key={each.name} open data-environment={each.name}>
+          <summary title={t('configs.environment')}><bdi>{visible(each.name)}</bdi></summary>
+          <ul>{each.namespaces.map((of) => <Leaf key={pathOf(of.namespace)} of={of} chosen={props.chosen} />)}</ul>
+        </details>
+      ))}
+    </details>
+  );
+}
+
+/** The namespaces by application and environment, and the selected one. */
 export function Configs() {
-  const [chosen, setChosen] = useState(parameters.peek().get('name') ?? '');
+  const chosen = parameters.value.get('name') ?? '';
   const [part, setPart] = useState('');
+  const [dialog, setDialog] = useState<'new' | 'import' | null>(null);
   const found = usePages((limit, page) => namespaces(part, limit, page), part, STEP);
   const namespace = namespaceOf(chosen);
-  function choose(path: string): void {
-    setChosen(path);
-    replace('configs', path ? { name: path } : {});
-  }
+  const listed = found.items ?? [];
+  const isEmpty = found.items?.length === 0 && !part;
+  const ofDialog = {
+    beside: namespace,
+    close: () => setDialog(null),
+    released: (first: ConfigNamespace) => {
+      setDialog(null);
+      choose(first);
+      void found.reload();
+    },
+  };
   return (
-    <>
-      <section class="panel" data-test="configs">
-        <h2>{t('configs.title')}</h2>
+    <div class={isEmpty && !namespace ? '' : 'columns config-columns'}>
+      <section class="panel config-tree" data-test="configs">
         <div class="bar">
-          <label>
-            {t('configs.filter')}
-            <input
-              class="mono"
-              value={part}
-              spellcheck={false}
-              onInput={(event) => setPart(event.currentTarget.value)}
-            />
-          </label>
+          <input
+            type="search"
+            aria-label={t('configs.filter')}
+            placeholder={t('configs.filter')}
+            value={part}
+            spellcheck={false}
+            onInput={(event) => setPart(event.currentTarget.value)}
+          />
+          <button type="button" onClick={() => setDialog('import')}>{t('import.open')}</button>
+          <button type="button" class="primary" onClick={() => setDialog('new')}>{t('configs.new')}</button>
         </div>
         {found.failure && <p class="failure" role="alert">{found.failure}</p>}
-        {found.items?.length === 0 && <p class="quiet">{t('configs.none')}</p>}
-        {found.items && found.items.length > 0 && (
-          <div class="wide-table">
-            <table>
-              <thead>
-                <tr>
-                  <th>{t('configs.namespace')}</th>
-                  <th class="number">{t('configs.release')}</th>
-                  <th class="number">{t('configs.clients')}</th>
-                  <th>{t('configs.notes')}</th>
-                </tr>
-              </thead>
-              <tbody>
-                {found.items.map((each) => {
-                  const path = pathOf(each.namespace);
-                  return (
-                    <Row
-                      key={path}
-                      of={each}
-                      isChosen={path === chosen}
-                      choose={() => choose(path === chosen ? '' : path)}
-                    />
-                  );
-                })}
-              </tbody>
-            </table>
-          </div>
-        )}
+        {isEmpty && <Empty text={t('configs.none')} commands="configs" />}
+        {found.items?.length === 0 && part && <p class="quiet">{t('configs.noMatch')}</p>}
+        {listed.length > 0 && <h3>{t('configs.levels')}</h3>}
+        {treeOf(listed).map((each) => (
+          <Branch
+            key={`${each.organisation}/${each.name}`}
+            of={each}
+            chosen={chosen}
+            isOpen={listed.length <= OPEN_MAX}
+          />
+        ))}
         {found.hasMore && <button type="button" onClick={found.more}>{t('leases.show', { count: STEP })}</button>}
       </section>
       {namespace && <NamespaceView key={chosen} namespace={namespace} />}
-    </>
+      {!namespace && !isEmpty && <section class="panel"><p class="quiet">{t('configs.choose')}</p></section>}
+      {dialog === 'new' && <NewNamespace {...ofDialog} />}
+      {dialog === 'import' && <ImportDialog {...ofDialog} />}
+    </div>
   );
 }

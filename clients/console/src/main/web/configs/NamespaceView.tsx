@@ -9,7 +9,7 @@ import { t } from '../text';
 import { DraftView } from './DraftView';
 import { FileEditor } from './FileEditor';
 import { NoteLine } from './NoteLine';
-import { pathOf } from './path';
+import { PARTS, pathOf } from './path';
 import { ReleaseHistory } from './ReleaseHistory';
 
 const FOLLOW_MILLIS = 1_000;
@@ -128,7 +128,13 @@ export function NamespaceView(props: { namespace: ConfigNamespace }) {
   const release = found?.release ?? null;
   return (
     <section class="panel" data-test="namespace">
-      <h2><bdi class="mono key-name">{visible(pathOf(namespace))}</bdi></h2>
+      <h2><bdi class="mono key-name">{visible(namespace.name)}</bdi></h2>
+      <dl class="facts">
+        {PARTS.map((each) => (
+          <div key={each}><dt>{t(`configs.${each}`)}</dt><dd><bdi>{visible(namespace[each])}</bdi></dd></div>
+        ))}
+        {release && <div><dt>{t('configs.format')}</dt><dd>{release.file.format.toLowerCase()}</dd></div>}
+      </dl>
       {failure && <p class="failure" role="alert">{failure}</p>}
       {found && <Settings of={found.settings} />}
       {found && !release && <p class="quiet">{t('configs.noRelease')}</p>}

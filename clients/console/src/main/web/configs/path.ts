@@ -1,5 +1,9 @@
 import type { ConfigNamespace } from '#api';
 
+/** The names that say where a namespace is, the most important one first. */
+export const PARTS = ['application', 'environment', 'cluster', 'organisation'] as const;
+export type Place = Pick<ConfigNamespace, (typeof PARTS)[number]>;
+
 export function pathOf(of: ConfigNamespace): string {
   return [of.organisation, of.application, of.environment, of.cluster, of.name].join('/');
 }

@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks';
 import { api, ResourceKind, type ListedResource } from '#api';
 import { visible } from '../api/bytes';
 import { parameters, replace } from '../app/route';
+import { Empty } from '../parts/Empty';
 import { count, t } from '../text';
 import { ClaimantLabel, StartTime } from './Holders';
 import { Counters } from './Counters';
@@ -74,7 +75,9 @@ function Resources(props: { chosen: Named | null; choose: (of: ListedResource | 
         </label>
       </div>
       {found.failure && <p class="failure" role="alert">{found.failure}</p>}
-      {found.items?.length === 0 && <p class="quiet">{t('locks.none')}</p>}
+      {found.items?.length === 0 && (kind || prefix
+        ? <p class="quiet">{t('locks.none')}</p>
+        : <Empty text={t('locks.none')} commands="locks" />)}
       {found.items && found.items.length > 0 && (
         <div class="wide-table">
           <table>

@@ -1,5 +1,6 @@
 import { api } from '#api';
 import { visible } from '../api/bytes';
+import { Empty } from '../parts/Empty';
 import { t } from '../text';
 import { paged, usePages } from './usePages';
 
@@ -12,7 +13,7 @@ export function Counters() {
     <section class="panel" data-test="counters">
       <h2>{t('counters.title')}</h2>
       {found.failure && <p class="failure" role="alert">{found.failure}</p>}
-      {found.items?.length === 0 && <p class="quiet">{t('counters.none')}</p>}
+      {found.items?.length === 0 && <Empty text={t('counters.none')} commands="counters" />}
       {found.items && found.items.length > 0 && (
         <table>
           <thead>

@@ -3,6 +3,7 @@ import { api, type SessionClaim } from '#api';
 import { visible } from '../api/bytes';
 import { leaseName, leaseOf, remaining, type Lease } from '../api/leases';
 import { second } from '../parts/Age';
+import { Empty } from '../parts/Empty';
 import { count, duration, t } from '../text';
 import { StartTime } from './Holders';
 import { paged, usePages } from './usePages';
@@ -61,7 +62,7 @@ export function Sessions(props: { choose: (of: Named) => void }) {
     <section class="panel" data-test="sessions">
       <h2>{t('sessions.title')}</h2>
       {found.failure && <p class="failure" role="alert">{found.failure}</p>}
-      {found.items?.length === 0 && <p class="quiet">{t('sessions.none')}</p>}
+      {found.items?.length === 0 && <Empty text={t('sessions.none')} commands="sessions" />}
       {found.items && found.items.length > 0 && (
         <div class="wide-table">
           <table>

@@ -2,7 +2,10 @@ import { useEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
 import { redraw } from '../app/theme';
 import { count, duration, language, size, t } from '../text';
-import type { Chart } from './series';
+import type { Chart as Measured, Line } from './series';
+
+/** A chart without the source of its values. */
+type Chart = Omit<Measured, 'lines'> & { readonly lines: readonly Omit<Line, 'value'>[] };
 
 const HEIGHT = 170;
 const AXIS_WIDTH = 64;
@@ -60,7 +63,14 @@ function options(chart: Chart, width: number): uPlot.Options {
 }
 
 /** A line chart of the last minutes, with the values under the pointer below it. */
-export function LiveChart(props: { chart: Chart; times: number[]; values: number[][]; version: number }) {
+export function LiveChart(props: {
+  chart: Chart;
+  /** Follows the title. */
+  subject?: string;
+  times: number[];
+  values: number[][];
+  version: number;
+}) {
   const box = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot | null>(null);
   const data = (): uPlot.AlignedData => [
@@ -84,11 +94,11 @@ export function LiveChart(props: { chart: Chart; times: number[]; values: number
   const latest = props.values.map((line) => line.at(-1) ?? NaN);
   return (
     <section class="panel chart">
-      <h2>{t(props.chart.title)}</h2>
+      <h2>{t(props.chart.title)}{props.subject && <bdi class="subject">{props.subject}</bdi>}</h2>
       <p class="now">
         {props.chart.lines.map((line, i) => (
           <span key={line.text} class={`series-${i + 1}`}>
-            {t(line.text)} <b>{format(props.chart, latest[i] ?? NaN)}</b>
+            {line.label ?? t(line.text)} <b>{format(props.chart, latest[i] ?? NaN)}</b>
           </span>
         ))}
       </p>

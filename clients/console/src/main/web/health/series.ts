@@ -5,6 +5,8 @@ import type { Text } from '../text';
 
 export interface Line {
   readonly text: Text;
+  /** Shown in place of the text. */
+  readonly label?: string;
   readonly value: (before: Figures, after: Figures, seconds: number) => number;
 }
 

@@ -1,4 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
+import { Empty } from '../parts/Empty';
 import { Rows } from '../parts/Rows';
 import { count, t } from '../text';
 import { isOpen, label, load, rowAt, toggle, visible, type Folder, type Row } from './tree';
@@ -96,7 +97,8 @@ export function Browser(props: {
     );
   }
 
-  if (rows === 0) return <p class="quiet">{t('keys.none')}</p>;
+  if (rows === 0 && root.prefix.length > 0) return <p class="quiet">{t('keys.noMatch')}</p>;
+  if (rows === 0) return <Empty text={t('keys.none')} commands="keys" />;
   return (
     <Rows
       count={rows}

@@ -1,13 +1,22 @@
+import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { reason } from '../api/gateway';
-import { save, type KeyValue } from '../api/kv';
+import type { Guarded, KeyValue } from '../api/kv';
 import { t } from '../text';
 import { formOf, parse, typed, type Form } from './valueFormats';
 import { MergeView } from './MergeView';
 import { FormChoice } from './ValueView';
 
 /** An editor for a value. It saves only if the key has not changed since it was read. */
-export function Editor(props: { entry: KeyValue; done: () => void; cancel: () => void }) {
+export function Editor(props: {
+  entry: KeyValue;
+  /** @param against the version that the key must have; null if it must not exist */
+  save: (value: Uint8Array, against: KeyValue | null) => Promise<Guarded>;
+  done: () => void;
+  cancel: () => void;
+  /** Further fields. */
+  children?: ComponentChildren;
+}) {
   const [base, setBase] = useState<KeyValue>(props.entry);
   const [form, setForm] = useState<Form>(formOf(base.value));
   const [text, setText] = useState(typed(base.value, form) ?? '');
@@ -29,7 +38,7 @@ export function Editor(props: { entry: KeyValue; done: () => void; cancel: () =>
     setBusy(true);
     setFailure('');
     try {
-      const outcome = await save(base.key, value, against?.modRevision ?? 0, against?.lease ?? '0');
+      const outcome = await props.save(value, against);
       if (outcome.isDone) {
         props.done();
       } else {
@@ -88,6 +97,7 @@ export function Editor(props: { entry: KeyValue; done: () => void; cancel: () =>
         value={text}
         onInput={(event) => setText(event.currentTarget.value)}
       />
+      {props.children}
       {!bytes && <p class="failure" role="status">{t(form === 'json' ? 'editor.noJson' : 'editor.noHex')}</p>}
       {failure && <p class="failure" role="alert">{failure}</p>}
       <div class="buttons">

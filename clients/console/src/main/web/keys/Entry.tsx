@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import { keyText, toBase64 } from '../api/bytes';
 import { reason } from '../api/gateway';
-import { modRevisionOf, read, remove, type KeyValue } from '../api/kv';
+import { modRevisionOf, read, remove, save, type KeyValue } from '../api/kv';
 import { address } from '../app/route';
 import { Confirm } from '../parts/Dialog';
 import { count, size, t } from '../text';
@@ -79,6 +79,7 @@ export function Entry(props: { name: Uint8Array; gone: () => void }) {
       ) : entry && isEditing ? (
         <Editor
           entry={entry}
+          save={(value, against) => save(props.name, value, against?.modRevision ?? 0, against?.lease ?? '0')}
           done={() => {
             setEditing(false);
             void load();

@@ -1,22 +1,47 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { fromBase64, keyBytes, keyText, toBase64 } from '../api/bytes';
-import { address, parameters, replace } from '../app/route';
-import type { KeyEvent } from '../api/kv';
+import { fromBase64, keyBytes, keyText, toBase64, utf8 } from '../api/bytes';
+import { parameters, replace } from '../app/route';
+import { save, type KeyEvent } from '../api/kv';
 import { count, t } from '../text';
 import { Browser } from './Browser';
+import { ConsulKeys } from './ConsulKeys';
 import { Entry } from './Entry';
 import { LiveWatch } from './LiveWatch';
 import { NewKey } from './NewKey';
-import { drop, folder, insert, type Folder } from './tree';
+import { addressOfSpace, SPACES, useFilledSpaces } from './spaces';
+import { drop, folder, insert, visible, type Folder } from './tree';
 import { Znodes } from './Znodes';
 
-/** The keys of etcd's clients, or the nodes of ZooKeeper's. */
+/** The key spaces of etcd, ZooKeeper and Consul, one at a time. */
 export function Keys() {
-  return parameters.value.get('view') === 'znodes' ? <Znodes /> : <KeyBrowser />;
+  const shown = SPACES.find((each) => each === parameters.value.get('view')) ?? 'etcd';
+  const filled = useFilledSpaces();
+  const others = SPACES.filter((each) => filled[each]);
+  return (
+    <>
+      <div class="spaces" role="group" aria-label={t('spaces.label')} data-test="spaces">
+        {SPACES.map((each) => (
+          <a key={each} href={addressOfSpace(each)} aria-current={each === shown ? 'true' : undefined}>
+            {t(`space.${each}`)}
+            {filled[each] === false && <small class="quiet">{t('spaces.empty')}</small>}
+          </a>
+        ))}
+      </div>
+      {filled[shown] === false && others.length > 0 && (
+        <p class="notice" role="status" data-test="other-spaces">
+          {t('spaces.elsewhere', { space: t(`space.${shown}`) })}
+          {others.map((each) => <a key={each} class="button" href={addressOfSpace(each)}>{t(`space.${each}`)}</a>)}
+        </p>
+      )}
+      {shown === 'etcd' && <KeyBrowser hasKeys={filled.etcd === true} />}
+      {shown === 'znodes' && <Znodes />}
+      {shown === 'consul' && <ConsulKeys />}
+    </>
+  );
 }
 
 /** The keys with a prefix, and the selected one. */
-function KeyBrowser() {
+function KeyBrowser(props: { hasKeys: boolean }) {
   const [prefixText, setPrefixText] = useState(parameters.peek().get('prefix') ?? '');
   const [isFlat, setFlat] = useState(parameters.peek().get('view') === 'list');
   const [chosen, setChosen] = useState<string | null>(parameters.peek().get('key'));
@@ -35,6 +60,11 @@ function KeyBrowser() {
     if (chosen) values['key'] = chosen;
     replace('keys', values);
   }, [prefixText, isFlat, chosen]);
+
+  // The first key appears without a reload.
+  useEffect(() => {
+    if (props.hasKeys && visible(root) === 0) setLoads(loads + 1);
+  }, [props.hasKeys]);
 
   useEffect(() => {
     const slash = (event: KeyboardEvent): void => {
@@ -80,7 +110,6 @@ function KeyBrowser() {
         <span class="quiet" data-test="count">
           {root.count >= 0 ? t('keys.count', { count: count(root.count) }) : ''}
         </span>
-        <a href={address('keys', { view: 'znodes' })}>{t('znodes.title')}</a>
       </div>
       <div class="columns keys-columns">
         <section class="panel browser">
@@ -120,11 +149,14 @@ function KeyBrowser() {
       {isCreating && (
         <NewKey
           prefix={prefixText}
+          label={t('new.key')}
           close={() => setCreating(false)}
-          made={(key) => {
+          create={async (name, value) => {
+            const key = keyBytes(name);
+            if (!(await save(key, utf8(value), 0, '0')).isDone) return false;
             if (insert(root, key, isFlat)) redraw();
-            setCreating(false);
             setChosen(toBase64(key));
+            return true;
           }}
         />
       )}

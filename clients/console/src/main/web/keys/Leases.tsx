@@ -5,6 +5,7 @@ import { leaseIds, leaseName, leaseOf, remaining, revoke, type Lease } from '../
 import { address } from '../app/route';
 import { Confirm } from '../parts/Dialog';
 import { second } from '../parts/Age';
+import { Empty } from '../parts/Empty';
 import { count, duration, t } from '../text';
 
 const STEP = 100;
@@ -43,7 +44,7 @@ export function Leases() {
         <button type="button" class="aside" onClick={() => void load()}>{t('reload')}</button>
       </h2>
       {failure && <p class="failure" role="alert">{failure}</p>}
-      {ids?.length === 0 && <p class="quiet">{t('leases.none')}</p>}
+      {ids?.length === 0 && <Empty text={t('leases.none')} commands="leases" />}
       {leases.length > 0 && (
         <div class="wide-table">
           <table>

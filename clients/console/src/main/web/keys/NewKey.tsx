@@ -1,21 +1,26 @@
+import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { keyBytes, utf8 } from '../api/bytes';
 import { reason } from '../api/gateway';
-import { save } from '../api/kv';
 import { Dialog } from '../parts/Dialog';
 import { t } from '../text';
 
 /** A dialog that creates a key. */
-export function NewKey(props: { prefix: string; made: (key: Uint8Array) => void; close: () => void }) {
+export function NewKey(props: {
+  prefix: string;
+  label: string;
+  /** Returns false if the key exists. */
+  create: (name: string, value: string) => Promise<boolean>;
+  close: () => void;
+  /** Further fields. */
+  children?: ComponentChildren;
+}) {
   const [name, setName] = useState(props.prefix);
   const [value, setValue] = useState('');
   const [failure, setFailure] = useState('');
   async function make(event: Event): Promise<void> {
     event.preventDefault();
     try {
-      const key = keyBytes(name);
-      const outcome = await save(key, utf8(value), 0, '0');
-      if (outcome.isDone) props.made(key);
+      if (await props.create(name, value)) props.close();
       else setFailure(t('new.exists'));
     } catch (error) {
       setFailure(reason(error));
@@ -25,7 +30,7 @@ export function NewKey(props: { prefix: string; made: (key: Uint8Array) => void;
     <Dialog title={t('new.title')} close={props.close}>
       <form onSubmit={(event) => void make(event)}>
         <label>
-          {t('new.key')}
+          {props.label}
           <input
             class="mono"
             value={name}
@@ -38,6 +43,7 @@ export function NewKey(props: { prefix: string; made: (key: Uint8Array) => void;
           {t('entry.value')}
           <textarea class="mono" rows={8} value={value} onInput={(event) => setValue(event.currentTarget.value)} />
         </label>
+        {props.children}
         {failure && <p class="failure" role="alert">{failure}</p>}
         <div class="buttons">
           <button type="button" onClick={props.close}>{t('cancel')}</button>

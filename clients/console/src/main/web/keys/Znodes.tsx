@@ -4,7 +4,9 @@ import { visible } from '../api/bytes';
 import { reason } from '../api/gateway';
 import { address, parameters } from '../app/route';
 import { paged, usePages } from '../coordination/usePages';
+import { Empty } from '../parts/Empty';
 import { count, duration, t } from '../text';
+import { isOfClient } from './spaces';
 import { ValueView } from './ValueView';
 
 const STEP = 100;
@@ -26,7 +28,7 @@ function nameOf(path: string): string {
 function PathLinks(props: { path: string }) {
   const names = props.path.split('/').filter((name) => name !== '');
   return (
-    <nav class="mono" aria-label={t('znodes.path')} data-test="znode-path">
+    <nav class="mono path" aria-label={t('znodes.path')} data-test="znode-path">
       <a href={addressOf('/')}>/</a>
       {names.map((name, i) => (
         <span key={i}>
@@ -48,7 +50,10 @@ function Children(props: { path: string }) {
     <section class="panel" data-test="znodes">
       <PathLinks path={props.path} />
       {found.failure && <p class="failure" role="alert">{found.failure}</p>}
-      {found.items?.length === 0 && <p class="quiet">{t('znodes.none')}</p>}
+      {found.items?.length === 0 && props.path !== '/' && <p class="quiet">{t('znodes.none')}</p>}
+      {found.items && props.path === '/' && !found.items.some(isOfClient) && (
+        <Empty text={t('znodes.empty')} commands="znodes" />
+      )}
       {found.items && found.items.length > 0 && (
         <div class="wide-table">
           <table>
@@ -187,13 +192,12 @@ function Sessions() {
 export function Znodes() {
   const path = parameters.value.get('path') ?? '/';
   return (
-    <>
-      <div class="bar"><a href={address('keys')}>{t('znodes.keys')}</a></div>
+    <div class="space">
       <div class="columns">
         <Children key={`children ${path}`} path={path} />
         <Entry key={`entry ${path}`} path={path} />
       </div>
       <Sessions />
-    </>
+    </div>
   );
 }

@@ -3,6 +3,7 @@ import { api, type ListedService } from '#api';
 import { visible } from '../api/bytes';
 import { parameters, replace } from '../app/route';
 import { usePages, type Page } from '../coordination/usePages';
+import { Empty } from '../parts/Empty';
 import { count, t } from '../text';
 import { Agents } from './Agents';
 import { Datacenters } from './Datacenters';
@@ -59,7 +60,9 @@ export function Services() {
           </label>
         </div>
         {found.failure && <p class="failure" role="alert">{found.failure}</p>}
-        {found.items?.length === 0 && <p class="quiet">{t(part ? 'services.noMatch' : 'services.none')}</p>}
+        {found.items?.length === 0 && (part
+          ? <p class="quiet">{t('services.noMatch')}</p>
+          : <Empty text={t('services.none')} commands="services" />)}
         {found.items && found.items.length > 0 && (
           <div class="wide-table">
             <table>

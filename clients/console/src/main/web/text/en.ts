@@ -1,5 +1,7 @@
 import { configsEn } from './configs';
 import { coordinationEn } from './coordination';
+import { emptyEn } from './empty';
+import { spacesEn } from './spaces';
 import { limitsEn } from './limits';
 import { servicesEn } from './services';
 import { topicsEn } from './topics';
@@ -11,6 +13,8 @@ export const en = {
   ...configsEn,
   ...transactionsEn,
   ...limitsEn,
+  ...spacesEn,
+  ...emptyEn,
   ...topicsEn,
   'nav.label': 'Pages',
   'nav.cluster': 'Cluster',

@@ -37,6 +37,13 @@ export const topicsEn = {
   'topics.quotaMessages': '{count} messages',
   'topics.attempts': 'Attempts',
   'topics.delays': 'Retry delay',
+  'topics.rate': 'Messages per second',
+  'topics.sent': 'sent',
+  'topics.deliveredRate': 'delivered to groups',
+  'topics.all': 'all listed topics',
+  'topics.lag': 'Lag: waiting messages',
+  'topics.greatest': 'the groups with the most',
+  'topics.perSecond': 'Sent per second',
 };
 
 export const topicsZh: Record<keyof typeof topicsEn, string> = {
@@ -76,4 +83,11 @@ export const topicsZh: Record<keyof typeof topicsEn, string> = {
   'topics.quotaMessages': '{count} 条消息',
   'topics.attempts': '最多投递次数',
   'topics.delays': '重试间隔',
+  'topics.rate': '每秒消息数',
+  'topics.sent': '发送',
+  'topics.deliveredRate': '投递给消费组',
+  'topics.all': '列出的所有主题',
+  'topics.lag': '积压：待消费的消息',
+  'topics.greatest': '积压最多的消费组',
+  'topics.perSecond': '每秒发送',
 };

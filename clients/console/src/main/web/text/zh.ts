@@ -1,6 +1,8 @@
 import type { en } from './en';
 import { configsZh } from './configs';
 import { coordinationZh } from './coordination';
+import { emptyZh } from './empty';
+import { spacesZh } from './spaces';
 import { limitsZh } from './limits';
 import { servicesZh } from './services';
 import { topicsZh } from './topics';
@@ -12,6 +14,8 @@ export const zh: Record<keyof typeof en, string> = {
   ...configsZh,
   ...transactionsZh,
   ...limitsZh,
+  ...spacesZh,
+  ...emptyZh,
   ...topicsZh,
   'nav.label': '页面',
   'nav.cluster': '集群',

@@ -1,16 +1,14 @@
-import { useState } from 'preact/hooks';
-import { api, type GroupDescription, type SubscriptionDescription } from '#api';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { api, type GroupDescription } from '#api';
 import { visible } from '../api/bytes';
+import { parameters } from '../app/route';
 import { paged, usePages } from '../coordination/usePages';
 import { Confirm } from '../parts/Dialog';
+import { Empty } from '../parts/Empty';
 import { count, duration, t } from '../text';
+import { waiting } from './traffic';
 
 const STEP = 100;
-
-/** Returns the number of messages that no consumer has yet. */
-export function waiting(of: SubscriptionDescription): number {
-  return of.waiting + of.retries + of.blocked;
-}
 
 /** Delivers all dead letters of a group to it again. */
 async function replay(topic: string, group: string): Promise<void> {
@@ -23,8 +21,11 @@ async function replay(topic: string, group: string): Promise<void> {
 function Row(props: { of: GroupDescription; replay: () => void }) {
   const { of } = props;
   const { name, ordered, maxAttempts, firstDelayMillis, maxDelayMillis } = of.group;
+  const row = useRef<HTMLTableRowElement>(null);
+  const isChosen = parameters.value.get('group') === name;
+  useEffect(() => void (isChosen && row.current?.scrollIntoView({ block: 'center' })), [isChosen]);
   return (
-    <tr data-group={name}>
+    <tr ref={row} class={isChosen ? 'chosen' : ''} data-group={name}>
       <td class="mono">
         <bdi>{visible(name)}</bdi>{ordered && <small class="quiet"> {t('topics.ordered')}</small>}
       </td>
@@ -55,7 +56,7 @@ export function Groups() {
     <section class="panel" data-test="groups">
       <h2>{t('topics.groups')}</h2>
       {found.failure && <p class="failure" role="alert">{found.failure}</p>}
-      {found.items?.length === 0 && <p class="quiet">{t('topics.noGroups')}</p>}
+      {found.items?.length === 0 && <Empty text={t('topics.noGroups')} commands="groups" />}
       {found.items && found.items.length > 0 && (
         <div class="wide-table">
           <table>

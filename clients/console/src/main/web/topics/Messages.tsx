@@ -4,6 +4,7 @@ import { textOrHex, visible } from '../api/bytes';
 import { reason } from '../api/gateway';
 import { Age } from '../parts/Age';
 import { useRefresh } from '../parts/useRefresh';
+import { Empty } from '../parts/Empty';
 import { count, t } from '../text';
 
 const STEP = 20;
@@ -61,7 +62,9 @@ export function Messages(props: { of: Topic }) {
         </button>
       </div>
       {failure && <p class="failure" role="alert">{failure}</p>}
-      {found?.length === 0 && <p class="quiet">{t('topics.empty')}</p>}
+      {found?.length === 0 && (offset > 0 || queue > 0
+        ? <p class="quiet">{t('topics.empty')}</p>
+        : <Empty text={t('topics.empty')} commands="messages" name={of.name} />)}
       {found && found.length > 0 && (
         <div class="wide-table">
           <table>

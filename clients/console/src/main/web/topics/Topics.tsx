@@ -1,14 +1,34 @@
-import { useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import { api, type Topic, type TopicDescription } from '#api';
 import { visible } from '../api/bytes';
 import { parameters, replace } from '../app/route';
-import { paged, usePages } from '../coordination/usePages';
+import { paged, usePages, type Page } from '../coordination/usePages';
 import { InputDialog } from '../parts/InputDialog';
+import { Empty } from '../parts/Empty';
 import { count, duration, size, t } from '../text';
-import { Groups, waiting } from './Groups';
+import { Groups } from './Groups';
 import { Messages } from './Messages';
+import { Traffic, waiting } from './traffic';
+import { TrafficCharts } from './TrafficCharts';
 
 const STEP = 100;
+
+/** It stays while other pages are shown. */
+const traffic = new Traffic();
+
+/** Returns a page of topics. The selected one is on the first page, wherever its name belongs. */
+async function topics(chosen: string, limit: number, page: string): Promise<Page<TopicDescription>> {
+  const { items, next } = await paged(api.messaging.listTopics({ limit, page }), 'topics');
+  const others = items.filter((each) => each.topic.name !== chosen);
+  if (page) return { items: others, next };
+  if (!chosen || !next || others.length < items.length) return { items, next };
+  return { items: [...(await api.messaging.listTopics({ topic: chosen })).topics, ...items], next };
+}
+
+function rate(topic: string): string {
+  const value = traffic.samples.at(-1)?.topics.get(topic)?.sent ?? NaN;
+  return Number.isNaN(value) ? '–' : value > 0 && value < 10 ? value.toFixed(1) : count(Math.round(value));
+}
 
 function quota(of: Topic): string {
   const messages = of.quotaMessages > 0 ? [t('topics.quotaMessages', { count: count(of.quotaMessages) })] : [];
@@ -27,6 +47,7 @@ function Row(props: { of: TopicDescription; isChosen: boolean; choose: () => voi
       <td>{t(`topic.${of.type}`)}</td>
       <td class="number">{count(of.queues)}</td>
       <td class="number">{count(queues.reduce((sum, each) => sum + each.nextOffset - each.firstOffset, 0))}</td>
+      <td class="number">{rate(of.name)}</td>
       <td class="number">{size(queues.reduce((sum, each) => sum + each.sizeBytes, 0))}</td>
       <td>{duration(of.retentionMillis / 1_000)}, {size(of.retentionBytes)}</td>
       <td>{quota(of)}</td>
@@ -45,7 +66,8 @@ function Row(props: { of: TopicDescription; isChosen: boolean; choose: () => voi
 export function Topics() {
   const [chosen, setChosen] = useState(parameters.peek().get('name') ?? '');
   const [isAdding, setAdding] = useState(false);
-  const found = usePages((limit, page) => paged(api.messaging.listTopics({ limit, page }), 'topics'), 'topics', STEP);
+  const found = usePages((limit, page) => topics(chosen, limit, page), chosen, STEP);
+  useMemo(() => found.items && traffic.add(found.items, Date.now() / 1_000), [found.items]);
   function choose(name: string): void {
     setChosen(name);
     replace('topics', name ? { name } : {});
@@ -58,13 +80,14 @@ export function Topics() {
   const topic = found.items?.find((each) => each.topic.name === chosen)?.topic;
   return (
     <>
+      {found.items && found.items.length > 0 && <TrafficCharts traffic={traffic} topic={topic?.name ?? ''} />}
       <section class="panel" data-test="topics">
         <h2>
           {t('topics.title')}
           <button type="button" class="aside" onClick={() => setAdding(true)}>{t('topics.add')}</button>
         </h2>
         {found.failure && <p class="failure" role="alert">{found.failure}</p>}
-        {found.items?.length === 0 && <p class="quiet">{t('topics.none')}</p>}
+        {found.items?.length === 0 && <Empty text={t('topics.none')} commands="topics" />}
         {found.items && found.items.length > 0 && (
           <div class="wide-table">
             <table>
@@ -74,6 +97,7 @@ export function Topics() {
                   <th>{t('topics.type')}</th>
                   <th class="number">{t('topics.queues')}</th>
                   <th class="number">{t('topics.messages')}</th>
+                  <th class="number">{t('topics.perSecond')}</th>
                   <th class="number">{t('topics.size')}</th>
                   <th>{t('topics.retention')}</th>
                   <th>{t('topics.quota')}</th>

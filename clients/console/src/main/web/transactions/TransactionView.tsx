@@ -1,4 +1,4 @@
-import { useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import {
   api, type BranchDescription, type BranchState, type TransactionDescription, type TransactionSummary,
 } from '#api';
@@ -8,6 +8,7 @@ import { Age, second } from '../parts/Age';
 import { InputDialog } from '../parts/InputDialog';
 import { useRefresh } from '../parts/useRefresh';
 import { count, duration, t } from '../text';
+import { Timeline } from './Timeline';
 
 const FOLLOW_MILLIS = 1_000;
 
@@ -94,7 +95,7 @@ function Course(props: { of: TransactionSummary }) {
 }
 
 /** One transaction with its branches, updated live, and what an operator can do. */
-export function TransactionView(props: { id: string }) {
+export function TransactionView(props: { id: string; close: () => void }) {
   const { id } = props;
   const [found, setFound] = useState<TransactionDescription | null>(null);
   const [failure, setFailure] = useState('');
@@ -111,6 +112,8 @@ export function TransactionView(props: { id: string }) {
     }
   }
   useRefresh(load, FOLLOW_MILLIS, [id]);
+  const panel = useRef<HTMLElement>(null);
+  useEffect(() => void panel.current?.scrollIntoView({ block: 'nearest' }), [found === null]);
 
   async function run(why: string): Promise<void> {
     if (action === null) return;
@@ -128,9 +131,10 @@ export function TransactionView(props: { id: string }) {
   const canRollBack = of && (of.state === 'ACTIVE' || (of.state === 'COMMITTING' && of.kind?.endsWith('SAGA')));
   const title = t(typeof action === 'string' ? `transactions.${action}` : 'transactions.resolve');
   return (
-    <section class="panel" data-test="transaction">
+    <section ref={panel} class="panel" data-test="transaction">
       <h2>
         {of?.kind && t(`transaction.${of.kind}`)} <bdi class="mono key-name">{visible(id)}</bdi>
+        <button type="button" class="aside" onClick={props.close}>{t('close')}</button>
       </h2>
       {failure && <p class="failure" role="alert">{failure}</p>}
       {of && <Course of={of} />}
@@ -156,6 +160,7 @@ export function TransactionView(props: { id: string }) {
           )}
         </div>
       )}
+      {found && found.branches.length > 0 && <Timeline of={found} />}
       {found && found.branches.length > 0 && (
         <div class="wide-table">
           <table data-test="branches">

@@ -4,7 +4,9 @@ import { visible } from '../api/bytes';
 import { parameters, replace } from '../app/route';
 import { paged, usePages } from '../coordination/usePages';
 import { Age } from '../parts/Age';
-import { count, t } from '../text';
+import { Empty } from '../parts/Empty';
+import { count, duration, t } from '../text';
+import { Outcomes } from './Outcomes';
 import { TransactionView } from './TransactionView';
 
 const STEP = 100;
@@ -14,8 +16,13 @@ const ANY_STATE = 'TRANSACTION_STATE_UNSPECIFIED';
 const CHOICES = ['all', 'stuck', ...TransactionState.filter((each) => each !== ANY_STATE)] as const;
 type Choice = (typeof CHOICES)[number];
 
+const COLOURS: Partial<Record<TransactionState, string>> = {
+  COMMITTED: 'good', ROLLING_BACK: 'warn', ROLLED_BACK: 'warn',
+};
+
 function Row(props: { of: TransactionSummary; isChosen: boolean; choose: () => void }) {
   const { of } = props;
+  const took = of.endedMillis > 0 ? duration(Math.max(0, of.endedMillis - of.beganMillis) / 1_000) : '–';
   return (
     <tr class={props.isChosen ? 'chosen' : ''} data-transaction={of.id}>
       <td class="mono">
@@ -24,9 +31,10 @@ function Row(props: { of: TransactionSummary; isChosen: boolean; choose: () => v
         </button>
       </td>
       <td>{t(`transaction.${of.kind ?? 'SAGA'}`)}</td>
-      <td>{t(`transaction.${of.state}`)}</td>
+      <td class={COLOURS[of.state]}>{t(`transaction.${of.state}`)}</td>
       <td><bdi>{visible(of.application)}</bdi></td>
       <td><Age millis={of.beganMillis} /></td>
+      <td class="number">{took}</td>
       <td class="number">{count(of.branches)}</td>
       <td class={`number ${of.stuck > 0 ? 'bad' : ''}`}>{count(of.stuck)}</td>
     </tr>
@@ -36,7 +44,8 @@ function Row(props: { of: TransactionSummary; isChosen: boolean; choose: () => v
 /** Transactions across services, and what each waits for. */
 export function Transactions() {
   const [chosen, setChosen] = useState(parameters.peek().get('id') ?? '');
-  const [choice, setChoice] = useState<Choice>('all');
+  const shown = parameters.peek().get('show');
+  const [choice, setChoice] = useState<Choice>(CHOICES.find((each) => each === shown) ?? 'all');
   const state = choice === 'all' || choice === 'stuck' ? ANY_STATE : choice;
   const onlyStuck = choice === 'stuck';
   const found = usePages(
@@ -44,12 +53,14 @@ export function Transactions() {
     choice,
     STEP,
   );
+  const isEmpty = choice === 'all' && !found.items?.length;
   function choose(id: string): void {
     setChosen(id);
     replace('transactions', id ? { id } : {});
   }
   return (
     <>
+      {chosen ? <TransactionView key={chosen} id={chosen} close={() => choose('')} /> : !isEmpty && <Outcomes />}
       <section class="panel" data-test="transactions">
         <h2>{t('transactions.title')}</h2>
         <div class="bar">
@@ -68,7 +79,9 @@ export function Transactions() {
           </span>
         </div>
         {found.failure && <p class="failure" role="alert">{found.failure}</p>}
-        {found.items?.length === 0 && <p class="quiet">{t('transactions.none')}</p>}
+        {found.items?.length === 0 && (choice === 'all'
+          ? <Empty text={t('transactions.none')} commands="transactions" />
+          : <p class="quiet">{t('transactions.none')}</p>)}
         {found.items && found.items.length > 0 && (
           <div class="wide-table">
             <table>
@@ -79,6 +92,7 @@ export function Transactions() {
                   <th>{t('transactions.state')}</th>
                   <th>{t('transactions.application')}</th>
                   <th>{t('transactions.began')}</th>
+                  <th class="number">{t('transactions.took')}</th>
                   <th class="number">{t('transactions.branches')}</th>
                   <th class="number">{t('transactions.stuckBranches')}</th>
                 </tr>
@@ -98,7 +112,6 @@ export function Transactions() {
         )}
         {found.hasMore && <button type="button" onClick={found.more}>{t('leases.show', { count: STEP })}</button>}
       </section>
-      {chosen && <TransactionView key={chosen} id={chosen} />}
     </>
   );
 }

@@ -14,6 +14,7 @@ import io.althing.cli.command.CompletionCommand;
 import io.althing.cli.command.ContextCommands;
 import io.althing.cli.command.Subcommand;
 import io.althing.cli.config.ConfigCommands;
+import io.althing.cli.consul.ConsulKeyCommands;
 import io.althing.cli.coordination.ElectCommand;
 import io.althing.cli.coordination.IdCommands;
 import io.althing.cli.coordination.LockCommand;
@@ -195,6 +196,10 @@ public final class Cli {
                         "edit",
                         () -> new EditCommand(terminal),
                         "Edit a value in $VISUAL or $EDITOR. Refused if another client changed it meanwhile."),
+                Subcommand.of(
+                        "consul",
+                        () -> ConsulKeyCommands.of(terminal),
+                        "The keys of Consul's clients: get, list, put, delete."),
                 Subcommand.of(
                         "import",
                         () -> new ImportCommand(terminal),

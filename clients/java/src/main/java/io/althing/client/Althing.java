@@ -2,6 +2,7 @@ package io.althing.client;
 
 import io.althing.client.admin.Access;
 import io.althing.client.admin.AuditLog;
+import io.althing.client.admin.ConsulKeys;
 import io.althing.client.admin.CoordinationAdmin;
 import io.althing.client.admin.Maintenance;
 import io.althing.client.admin.Membership;
@@ -271,6 +272,11 @@ public final class Althing implements AutoCloseable {
     /// The tree that ZooKeeper's clients see, for operators.
     public Znodes znodes() {
         return new Znodes(rpc);
+    }
+
+    /// The keys that Consul's clients see, for operators.
+    public ConsulKeys consulKeys() {
+        return new ConsulKeys(rpc);
     }
 
     /// Returns the health of each member as this client sees it, in the order of the endpoints.

@@ -443,6 +443,7 @@ class EveryFieldTest {
                 .unset("only a forward call to a topic has one", orderKeys)
                 .unset("only clients of Seata lock rows", "branches.locks")
                 .unset("only more than 2 MiB are shortened", "branches.shortened")
+                .unset("no compensation succeeds here", "branches.times.backward_ended_millis")
                 .notInSdk("only a forward call to a topic has one", orderKeys)
                 .read(
                         sdk -> listed.stream()

@@ -4,6 +4,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
+import io.althing.api.v1.ConsulKeysGrpc;
 import io.althing.api.v1.DatacentersGrpc;
 import io.althing.api.v1.Instance;
 import io.althing.api.v1.InstanceId;
@@ -14,6 +15,7 @@ import io.althing.client.Althing;
 import io.althing.client.Waiting;
 import io.althing.client.discovery.InstanceOptions;
 import io.althing.client.discovery.ServiceAdmin;
+import io.althing.client.kv.Bytes;
 import io.althing.testkit.TestCluster;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
@@ -101,11 +103,19 @@ class EveryForeignFieldTest {
                  "Check": {"CheckID": "disk", "Name": "Disk", "Status": "warning",
                            "Output": "91 % full", "Notes": "delete old logs"}}
                 """;
-        URI uri = URI.create("http://127.0.0.1:" + cluster.protocolPort(0, "consul") + "/v1/catalog/register");
+        putWithConsul("catalog/register", registration);
+        String session =
+                putWithConsul("session/create", "{\"Name\": \"cron\", \"Node\": \"web-1\", \"NodeChecks\": []}");
+        putWithConsul("kv/jobs/lock?flags=7&acquire=" + session.split("\"", -1)[3], "web-1");
+    }
+
+    private static String putWithConsul(String path, String body) throws IOException, InterruptedException {
+        URI uri = URI.create("http://127.0.0.1:" + cluster.protocolPort(0, "consul") + "/v1/" + path);
         try (var http = HttpClient.newHttpClient()) {
-            var request = HttpRequest.newBuilder(uri).PUT(HttpRequest.BodyPublishers.ofString(registration));
+            var request = HttpRequest.newBuilder(uri).PUT(HttpRequest.BodyPublishers.ofString(body));
             var response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
             assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+            return response.body();
         }
     }
 
@@ -163,6 +173,27 @@ class EveryForeignFieldTest {
                     .containsExactly("Disk", "91 % full", "delete old logs");
         });
         assertThat(ctl("services show mail")).contains("Disk is warning: 91 % full (delete old logs)");
+    }
+
+    @Test
+    void keysOfConsul() throws IOException {
+        var key = trace(ConsulKeysGrpc.getGetMethod())
+                .unset("only a list has folders", "folder")
+                .read(sdk -> sdk.consulKeys().get("jobs/lock").await(), "consul get jobs/lock");
+
+        assertThat(key).extracting("value", "flags", "lockIndex").containsExactly(Bytes.of("web-1"), 7L, 1L);
+        assertThat(key.session().orElseThrow()).extracting("name", "node").containsExactly("cron", "web-1");
+        assertThat(ctl("consul list jobs/"))
+                .contains(key.session().orElseThrow().id() + " cron");
+
+        long index = trace(ConsulKeysGrpc.getPutMethod())
+                .write(sdk -> sdk.consulKeys()
+                        .put("jobs/lock", Bytes.of("web-2"), 8, key.modifyIndex())
+                        .await());
+
+        assertThat(root.consulKeys().get("jobs/lock").await())
+                .extracting("value", "flags", "modifyIndex", "session")
+                .containsExactly(Bytes.of("web-2"), 8L, index, key.session());
     }
 
     @Test

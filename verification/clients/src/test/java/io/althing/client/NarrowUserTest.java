@@ -193,6 +193,27 @@ class NarrowUserTest {
     }
 
     @Test
+    void consulsKeysShowNoFolderAndNoSessionOfOthers() throws Exception {
+        send(consul("root", "/v1/catalog/register"), "PUT", "{'Node': 'closed-host', 'Address': '10.0.0.9'}");
+        String session = send(
+                        consul("root", "/v1/session/create"),
+                        "PUT",
+                        "{'Name': 'closed-job', 'Node': 'closed-host', 'NodeChecks': []}")
+                .split("\"", -1)[3];
+        send(consul("root", "/v1/kv/eve/lock?acquire=" + session), "PUT", "x");
+        assertThat(call("root", "consul-keys/put", "{'key': 'closed/key'}")).startsWith("200");
+
+        assertThat(call("root", "consul-keys/get", "{'key': 'eve/lock'}")).contains("closed-job", "closed-host");
+        assertThat(call("eve", "consul-keys/get", "{'key': 'eve/lock'}"))
+                .contains(session)
+                .doesNotContain("closed");
+        assertThat(call("eve", "consul-keys/list", "{'separator': '/'}"))
+                .contains("eve/")
+                .doesNotContain("closed");
+        assertThat(call("eve", "consul-keys/delete", "{'prefix': true}")).startsWith("403");
+    }
+
+    @Test
     void theNativeApiKeepsToAclsAndShowsNoHash() throws Exception {
         String hash = "{'permissions': 31, 'scheme': 'digest', 'id': 'bob:HASH'}";
         String create = "{'operations': [{'create': {'path': '/tree', 'acl': [" + hash

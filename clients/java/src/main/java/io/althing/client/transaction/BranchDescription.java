@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param locks rows that no other transaction may change; only for clients of Seata, at most 100
 /// @param isShortened whether input, result and locks are left out, because those of all branches
 ///     together have more than 2 MiB
+/// @param times null if the branch was added before the cluster had feature level 3
 public record BranchDescription(
         Branch branch,
         List<String> after,
@@ -28,7 +29,8 @@ public record BranchDescription(
         String answer,
         boolean isStuck,
         List<String> locks,
-        boolean isShortened) {
+        boolean isShortened,
+        @Nullable Times times) {
     private static final String PREFIX = "BRANCH_";
 
     public BranchDescription {
@@ -52,6 +54,29 @@ public record BranchDescription(
         RESOLVED
     }
 
+    /// When the cluster recorded what has happened to a branch; null for what has not happened.
+    ///
+    /// @param tried when the application first reported the outcome of its try
+    /// @param forward when the first forward call became due
+    /// @param forwardEnded when no forward call was left, after all repetitions
+    public record Times(
+            Instant added,
+            @Nullable Instant tried,
+            @Nullable Instant forward,
+            @Nullable Instant forwardEnded,
+            @Nullable Instant backward,
+            @Nullable Instant backwardEnded) {
+        static Times of(io.althing.api.v1.BranchTimes wire) {
+            return new Times(
+                    Instant.ofEpochMilli(wire.getAddedMillis()),
+                    TransactionSummary.instant(wire.getTriedMillis()),
+                    TransactionSummary.instant(wire.getForwardMillis()),
+                    TransactionSummary.instant(wire.getForwardEndedMillis()),
+                    TransactionSummary.instant(wire.getBackwardMillis()),
+                    TransactionSummary.instant(wire.getBackwardEndedMillis()));
+        }
+    }
+
     static BranchDescription of(io.althing.api.v1.BranchDescription wire) {
         return new BranchDescription(
                 Branch.of(wire.getSpec()),
@@ -64,6 +89,7 @@ public record BranchDescription(
                 wire.getAnswer(),
                 wire.getStuck(),
                 wire.getLocksList(),
-                wire.getShortened());
+                wire.getShortened(),
+                wire.hasTimes() ? Times.of(wire.getTimes()) : null);
     }
 }

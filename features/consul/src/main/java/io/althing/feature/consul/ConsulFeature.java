@@ -1,11 +1,15 @@
 package io.althing.feature.consul;
 
+import io.althing.feature.consul.service.ConsulKeysService;
 import io.althing.feature.consul.state.ConsulModule;
+import io.althing.platform.ProtocolContext;
 import io.althing.platform.feature.Feature;
+import io.althing.platform.feature.RunningFeature;
+import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.module.StateMachineModule;
 import java.util.List;
 
-/// Consul's keys, sessions and prepared queries. Only Consul's protocol and DNS serve them.
+/// Consul's keys, sessions and prepared queries. The native API has only the keys.
 public final class ConsulFeature implements Feature {
     @Override
     public String name() {
@@ -15,5 +19,10 @@ public final class ConsulFeature implements Feature {
     @Override
     public List<StateMachineModule> stateMachines() {
         return List.of(ConsulModule.MACHINE);
+    }
+
+    @Override
+    public RunningFeature start(ProtocolContext context, ProtocolSettings settings) {
+        return RunningFeature.serving(new ConsulKeysService(context));
     }
 }

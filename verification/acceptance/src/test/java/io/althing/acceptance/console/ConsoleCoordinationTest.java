@@ -287,7 +287,7 @@ class ConsoleCoordinationTest {
             }
         });
         try (Page page = open(0, "keys")) {
-            page.getByText("ZooKeeper nodes").click();
+            page.locator("[data-test=spaces]").getByText("ZooKeeper").click();
             Locator children = page.locator("[data-test=znodes]");
             children.getByText("app").click();
             assertThat(children).containsText("<b>");
@@ -406,6 +406,8 @@ class ConsoleCoordinationTest {
             settle("orders", "billing", Settlement.Outcome.GIVEN_UP);
             assertThat(page.locator("[data-topic=orders]")).containsText("3 d 0 h, 1.0 GiB");
             assertThat(page.locator("[data-topic=orders]")).containsText("billing 2");
+            assertThat(page.locator("[data-test=traffic]")).containsText("billing 2");
+            assertThat(page.locator("[data-test=traffic]")).containsText(Pattern.compile("sent \\d"));
             ConsoleBrowser.picture(page, "topics");
 
             page.locator("[data-topic='billing.dead-letters']")
@@ -470,7 +472,6 @@ class ConsoleCoordinationTest {
             editor.getByText("Save as draft").click();
             Locator draft = page.locator("[data-test=draft]");
             assertThat(draft).containsText("timeout=2");
-            ConsoleBrowser.picture(page, "configuration");
             draft.getByText("Release", new Locator.GetByTextOptions().setExact(true))
                     .click();
             assertThat(draft).hasCount(0);
@@ -583,12 +584,15 @@ class ConsoleCoordinationTest {
             Locator branch = page.locator("[data-branch=pay]");
             assertThat(branch).containsText("pending, stuck");
             assertThat(branch).containsText("no program with the name bank");
+            assertThat(page.locator("[data-lane=pay] .failed.lasting")).isVisible();
             ConsoleBrowser.picture(page, "transactions");
             branch.getByText("Finish by hand").click();
             Locator dialog = page.getByRole(AriaRole.DIALOG);
             dialog.getByRole(AriaRole.TEXTBOX).fill("paid in cash");
             page.keyboard().press("Enter");
             assertThat(branch).containsText("finished by hand");
+            assertThat(page.locator("[data-lane=pay] .lasting")).hasCount(0);
+            assertThat(page.locator("[data-lane=pay] small")).hasText(Pattern.compile("^[1-9].* s$"));
             assertThat(page.locator("[data-test=course]")).containsText("committed");
             assertThat(page.locator("[data-transaction=order-7]")).hasCount(0);
         }

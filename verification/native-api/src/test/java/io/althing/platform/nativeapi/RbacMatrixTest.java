@@ -17,6 +17,7 @@ import io.althing.api.v1.CancelRequest;
 import io.althing.api.v1.CancelScheduledRequest;
 import io.althing.api.v1.ChangeCanaryRequest;
 import io.althing.api.v1.ChangeCounterRequest;
+import io.althing.api.v1.CheckConfigRequest;
 import io.althing.api.v1.Claimant;
 import io.althing.api.v1.CloseSessionRequest;
 import io.althing.api.v1.CommitRequest;
@@ -28,6 +29,7 @@ import io.althing.api.v1.ConsumeRequest;
 import io.althing.api.v1.ConsumerGroup;
 import io.althing.api.v1.CounterChange;
 import io.althing.api.v1.DecideTransactionRequest;
+import io.althing.api.v1.DeleteConsulKeyRequest;
 import io.althing.api.v1.DeleteDraftRequest;
 import io.althing.api.v1.DeleteGroupRequest;
 import io.althing.api.v1.DeleteTopicRequest;
@@ -41,6 +43,7 @@ import io.althing.api.v1.ExtendRequest;
 import io.althing.api.v1.FetchRequest;
 import io.althing.api.v1.ForceReleaseRequest;
 import io.althing.api.v1.GetConfigRequest;
+import io.althing.api.v1.GetConsulKeyRequest;
 import io.althing.api.v1.GetCounterRequest;
 import io.althing.api.v1.GetTransactionRequest;
 import io.althing.api.v1.GetZnodeRequest;
@@ -77,6 +80,7 @@ import io.althing.api.v1.ProclaimRequest;
 import io.althing.api.v1.PublishConfigRequest;
 import io.althing.api.v1.PublishRequest;
 import io.althing.api.v1.PublishedConfig;
+import io.althing.api.v1.PutConsulKeyRequest;
 import io.althing.api.v1.PutNamespaceSettingsRequest;
 import io.althing.api.v1.ReadRegistryRequest;
 import io.althing.api.v1.RegisterInstanceRequest;
@@ -412,6 +416,7 @@ class RbacMatrixTest {
         transactionRules(rules);
         messagingRules(rules);
         znodeRules(rules);
+        consulRules(rules);
         serviceRules(rules);
         configRules(rules);
         rules.put("althing.v1.Audit/List", new Rule(Needs.ROOT, ListAuditRequest.getDefaultInstance()));
@@ -500,6 +505,26 @@ class RbacMatrixTest {
         rules.put(
                 "althing.v1.Znodes/ListSessions",
                 new Rule(Needs.ROOT, ListZooKeeperSessionsRequest.getDefaultInstance()));
+    }
+
+    /// A key of Consul's clients is authorised like the key `key/KEY`.
+    private static void consulRules(Map<String, Rule> rules) {
+        String service = "althing.v1.ConsulKeys/";
+        rules.put(
+                service + "Get",
+                new Rule(
+                        Needs.READ, GetConsulKeyRequest.newBuilder().setKey("k").build()));
+        rules.put(service + "List", new Rule(Needs.LOGIN, Empty.getDefaultInstance()));
+        rules.put(
+                service + "Put",
+                new Rule(
+                        Needs.WRITE,
+                        PutConsulKeyRequest.newBuilder().setKey("k").build()));
+        rules.put(
+                service + "Delete",
+                new Rule(
+                        Needs.WRITE,
+                        DeleteConsulKeyRequest.newBuilder().setKey("k").build()));
     }
 
     private static RegisterInstanceRequest registration(InstanceId id) {
@@ -619,6 +644,8 @@ class RbacMatrixTest {
     }
 
     private static void configReadRules(Map<String, Rule> rules, ConfigNamespace id) {
+        var check = CheckConfigRequest.newBuilder().setNamespace(id).setFile(ConfigFile.getDefaultInstance());
+        rules.put("althing.v1.Configs/Check", new Rule(Needs.WRITE, check.build()));
         rules.put(
                 "althing.v1.Configs/SaveDraft",
                 new Rule(
@@ -705,6 +732,7 @@ class RbacMatrixTest {
                 new Rule(
                         Needs.READ,
                         GetTransactionRequest.newBuilder().setId("k").build()));
+        rules.put("althing.v1.Transactions/CountOutcomes", new Rule(Needs.LOGIN, Empty.getDefaultInstance()));
         rules.put("althing.v1.Transactions/List", new Rule(Needs.LOGIN, ListTransactionsRequest.getDefaultInstance()));
     }
 

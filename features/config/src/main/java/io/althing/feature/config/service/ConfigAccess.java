@@ -11,6 +11,7 @@ import io.althing.feature.config.state.ConfigRequest;
 import io.althing.feature.config.state.ConfigTotals;
 import io.althing.feature.config.state.EffectiveConfig;
 import io.althing.feature.config.state.model.ConfigClient;
+import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.Release;
 import io.althing.platform.ProtocolContext;
@@ -174,6 +175,14 @@ public final class ConfigAccess {
             Caller caller, String reason, long number, List<? extends ConfigOperation> operations) {
         String user = Objects.requireNonNullElse(caller.user(), "");
         return writes.write(caller, new ConfigRequest(user, reason, number, List.copyOf(operations)));
+    }
+
+    /// Returns why a file is not well-formed, or an empty text, to a caller that may release it.
+    ///
+    /// @throws IllegalArgumentException if the file is too long
+    public CompletableFuture<String> check(Caller caller, NamespaceId namespace, NamespaceFile file) {
+        file.validate();
+        return writes.check(caller, namespace, file);
     }
 
     /// Follows a namespace for a client, until the result is closed.

@@ -8,6 +8,7 @@ import io.althing.feature.config.state.ConfigPermission;
 import io.althing.feature.config.state.ConfigReader;
 import io.althing.feature.config.state.ConfigRefusal;
 import io.althing.feature.config.state.ConfigRequest;
+import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.grpc.GrpcErrors;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 
 /// Sends changes of the configuration to the cluster. Files with secrets or a JSON Schema are
 /// prepared with this member's state; if that turns out to be old, it waits for the newest one.
@@ -55,6 +57,13 @@ final class ConfigWrites {
         return attempt(caller, mayWrite, request, 1);
     }
 
+    /// Does what [ConfigAccess#check] describes.
+    CompletableFuture<String> check(Caller caller, NamespaceId namespace, NamespaceFile file) {
+        var mayRelease = ReadPermission.toWrite(ConfigPermission.RELEASES.key(namespace));
+        return state.read(caller, mayRelease, KeyspaceView::revision)
+                .thenApplyAsync(_ -> inTurn(() -> SyntaxCheck.problem(file)), blocking);
+    }
+
     private CompletableFuture<Long> attempt(
             Caller caller, ReadPermission mayWrite, ConfigRequest request, int attempt) {
         var consistency = attempt == 1 ? Consistency.SERIALIZABLE : Consistency.LINEARIZABLE;
@@ -67,9 +76,13 @@ final class ConfigWrites {
     }
 
     private CompletableFuture<Long> prepareInTurn(Caller caller, ConfigRequest request) {
+        return inTurn(() -> state.readNow(keys -> prepare(new ConfigReader(keys), caller, request)));
+    }
+
+    private <T> T inTurn(Supplier<T> work) {
         preparations.acquireUninterruptibly();
         try {
-            return state.readNow(keys -> prepare(new ConfigReader(keys), caller, request));
+            return work.get();
         } finally {
             preparations.release();
         }

@@ -2,9 +2,11 @@ package io.althing.feature.transactions.state;
 
 import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.BranchState;
+import io.althing.feature.transactions.state.model.BranchTimes;
 import io.althing.feature.transactions.state.model.TryState;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What has happened to a branch, while it is changed. What the application gave is apart, in a
 /// [BranchSpec] that is written once.
@@ -48,6 +50,10 @@ final class BranchEntry {
 
     String answer;
 
+    /// Null if the branch was added before feature level 3.
+    @Nullable
+    BranchTimes times;
+
     /// Whether the transaction counts this branch as stuck.
     private boolean isStuck;
 
@@ -65,9 +71,10 @@ final class BranchEntry {
         this.dueMillis = row.dueMillis();
         this.isStuck = row.isStuck();
         this.answer = row.answer();
+        this.times = row.times();
     }
 
-    static BranchEntry of(int number, BranchSpec spec, List<Integer> before, Stage stage) {
+    static BranchEntry of(int number, BranchSpec spec, List<Integer> before, Stage stage, @Nullable BranchTimes times) {
         var forward = spec.forward();
         var backward = spec.backward();
         return new BranchEntry(
@@ -84,7 +91,8 @@ final class BranchEntry {
                         0,
                         0,
                         false,
-                        ""));
+                        "",
+                        times));
     }
 
     boolean isBackward() {
@@ -96,7 +104,15 @@ final class BranchEntry {
     }
 
     /// Counts this branch in its transaction if it is stuck now, and returns what is to be stored.
-    StoredBranch row(TransactionEntry transaction) {
+    StoredBranch row(TransactionEntry transaction, long nowMillis) {
+        if (times != null) {
+            boolean isDue = dueMillis != 0;
+            times = times.at(
+                    nowMillis,
+                    stage == Stage.IDLE && tried != TryState.UNKNOWN,
+                    isDue && stage == Stage.FORWARD,
+                    isDue && stage == Stage.BACKWARD);
+        }
         transaction.stuck += Boolean.compare(isStuck(transaction), isStuck);
         isStuck = isStuck(transaction);
         return new StoredBranch(
@@ -111,6 +127,7 @@ final class BranchEntry {
                 failures,
                 dueMillis,
                 isStuck,
-                answer);
+                answer,
+                times);
     }
 }

@@ -1,8 +1,12 @@
 package io.althing.feature.transactions.state;
 
 import io.althing.feature.transactions.state.model.BranchState;
+import io.althing.feature.transactions.state.model.BranchTimes;
 import io.althing.feature.transactions.state.model.TryState;
+import io.althing.platform.encoding.Since;
+import io.althing.store.cluster.FeatureLevel;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The row of a branch. [BranchEntry] describes the fields.
 record StoredBranch(
@@ -17,4 +21,5 @@ record StoredBranch(
         int failures,
         long dueMillis,
         boolean isStuck,
-        String answer) {}
+        String answer,
+        @Since(FeatureLevel.ISOLATED_USERS) @Nullable BranchTimes times) {}

@@ -71,6 +71,6 @@ final class TransactionLog {
 
     /// Also counts what is stuck: save the transaction afterwards.
     void save(TransactionEntry transaction, BranchEntry branch) {
-        BRANCHES.put(keys, transaction.branchId(branch.number), branch.row(transaction));
+        BRANCHES.put(keys, transaction.branchId(branch.number), branch.row(transaction, calendarMillis()));
     }
 }

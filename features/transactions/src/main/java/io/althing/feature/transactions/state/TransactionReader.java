@@ -16,6 +16,7 @@ import static io.althing.feature.transactions.state.TransactionTables.TRANSACTIO
 import io.althing.feature.transactions.state.TransactionTables.BranchId;
 import io.althing.feature.transactions.state.TransactionTables.ByState;
 import io.althing.feature.transactions.state.TransactionTables.Call;
+import io.althing.feature.transactions.state.TransactionTables.Timed;
 import io.althing.feature.transactions.state.model.Branch;
 import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.BranchState;
@@ -129,7 +130,8 @@ public final class TransactionReader {
                 result(transaction, branch.number),
                 branch.failures,
                 branch.dueMillis,
-                branch.answer);
+                branch.answer,
+                branch.times);
     }
 
     /// A part of a list.
@@ -153,6 +155,11 @@ public final class TransactionReader {
             return list(ids.afterToken(keys, token), id -> id, state, limit, mayRead);
         }
         return list(BY_STATE.where(state).afterToken(keys, token), ByState::transaction, null, limit, mayRead);
+    }
+
+    /// Does the same for the transactions that have ended at this time or later, in the order of their ends.
+    public Listed endedSince(long millis, String token, int limit, Predicate<Transaction> mayRead) {
+        return list(ENDED.all().from(millis).afterToken(keys, token), Timed::transaction, null, limit, mayRead);
     }
 
     private <K, V> Listed list(

@@ -1,6 +1,8 @@
 package io.althing.feature.config.service.nativeapi;
 
 import io.althing.api.v1.ChangeCanaryRequest;
+import io.althing.api.v1.CheckConfigRequest;
+import io.althing.api.v1.CheckConfigResponse;
 import io.althing.api.v1.ClientConfig;
 import io.althing.api.v1.ConfigChangeResponse;
 import io.althing.api.v1.ConfigHistoryRequest;
@@ -151,6 +153,17 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
                                     each.hasIfRelease() ? each.getIfRelease() : ConfigOperation.ANY,
                                     0))
                             .toList());
+        });
+    }
+
+    @Override
+    public void check(CheckConfigRequest request, StreamObserver<CheckConfigResponse> call) {
+        respond(call, caller -> {
+            RequiredField.check(request.hasFile(), "file", "the format and text of the file");
+            var id = ConfigMessages.namespace(request.getNamespace());
+            return access.check(caller, id, ConfigMessages.file(request.getFile()))
+                    .thenApply(problem ->
+                            CheckConfigResponse.newBuilder().setProblem(problem).build());
         });
     }
 

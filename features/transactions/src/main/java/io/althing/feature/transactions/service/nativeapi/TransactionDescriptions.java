@@ -2,23 +2,33 @@ package io.althing.feature.transactions.service.nativeapi;
 
 import io.althing.api.v1.BranchDescription;
 import io.althing.api.v1.BranchSpec;
+import io.althing.api.v1.BranchTimes;
+import io.althing.api.v1.CountOutcomesRequest;
+import io.althing.api.v1.CountOutcomesResponse;
 import io.althing.api.v1.ListTransactionsRequest;
 import io.althing.api.v1.ListTransactionsResponse;
+import io.althing.api.v1.OutcomeCount;
 import io.althing.api.v1.TransactionDescription;
 import io.althing.feature.transactions.service.TransactionAccess;
 import io.althing.feature.transactions.state.TransactionReader;
 import io.althing.feature.transactions.state.model.Branch;
 import io.althing.feature.transactions.state.model.RetryPolicy;
+import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.store.auth.Caller;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Describes transactions at one state for a caller.
 final class TransactionDescriptions {
     private static final int LIST_DEFAULT = 100;
     private static final int LIST_MAX = 1_000;
+
+    private static final int OUTCOMES_PER_PAGE = 2_000;
+    private static final long INTERVAL_MILLIS_DEFAULT = 60_000;
+    private static final long INTERVAL_MILLIS_MIN = 1_000;
 
     private static final int LOCKS_SHOWN = 100;
 
@@ -92,6 +102,16 @@ final class TransactionDescriptions {
                 .setAnswer(branch.answer())
                 .setStuck(branch.dueMillis() > 0 && branch.failures() >= retry.stuckAfter())
                 .setShortened(!withData);
+        var times = branch.times();
+        if (times != null) {
+            description.setTimes(BranchTimes.newBuilder()
+                    .setAddedMillis(times.addedMillis())
+                    .setTriedMillis(times.triedMillis())
+                    .setForwardMillis(times.forwardMillis())
+                    .setForwardEndedMillis(times.forwardEndedMillis())
+                    .setBackwardMillis(times.backwardMillis())
+                    .setBackwardEndedMillis(times.backwardEndedMillis()));
+        }
         if (withData) {
             spec.setInput(ByteStrings.toByteString(source.input()));
             description.setResult(ByteStrings.toByteString(branch.result())).addAllLocks(shownLocks(branch));
@@ -111,5 +131,28 @@ final class TransactionDescriptions {
                         .toList())
                 .setNextPage(listed.token())
                 .build();
+    }
+
+    CountOutcomesResponse countOutcomes(CountOutcomesRequest request) {
+        long interval = request.getIntervalMillis() == 0 ? INTERVAL_MILLIS_DEFAULT : request.getIntervalMillis();
+        if (interval < INTERVAL_MILLIS_MIN) {
+            throw new IllegalArgumentException("interval_millis must be at least " + INTERVAL_MILLIS_MIN);
+        }
+        var ended = reader.endedSince(
+                request.getFromMillis(), request.getPage(), OUTCOMES_PER_PAGE, each -> access.mayRead(caller, each));
+        var counts = new TreeMap<Long, OutcomeCount.Builder>();
+        for (var each : ended.transactions()) {
+            var count = counts.computeIfAbsent(
+                    each.endedMillis() / interval * interval,
+                    from -> OutcomeCount.newBuilder().setFromMillis(from));
+            if (each.state() == TransactionState.COMMITTED) {
+                count.setCommitted(count.getCommitted() + 1);
+            } else {
+                count.setRolledBack(count.getRolledBack() + 1);
+            }
+        }
+        var response = CountOutcomesResponse.newBuilder().setNextPage(ended.token());
+        counts.values().forEach(response::addIntervals);
+        return response.build();
     }
 }

@@ -2,6 +2,8 @@ package io.althing.feature.transactions.service.nativeapi;
 
 import io.althing.api.v1.AddBranchRequest;
 import io.althing.api.v1.BeginTransactionRequest;
+import io.althing.api.v1.CountOutcomesRequest;
+import io.althing.api.v1.CountOutcomesResponse;
 import io.althing.api.v1.DecideTransactionRequest;
 import io.althing.api.v1.EnterBarrierRequest;
 import io.althing.api.v1.GetTransactionRequest;
@@ -190,6 +192,14 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
                 call,
                 caller -> access.read(
                         caller, reader -> new TransactionDescriptions(access, reader, caller).list(request)));
+    }
+
+    @Override
+    public void countOutcomes(CountOutcomesRequest request, StreamObserver<CountOutcomesResponse> call) {
+        respond(
+                call,
+                caller -> access.read(
+                        caller, reader -> new TransactionDescriptions(access, reader, caller).countOutcomes(request)));
     }
 
     private CompletableFuture<TransactionDescription> describe(Caller caller, String id) {

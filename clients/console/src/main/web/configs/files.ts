@@ -1,0 +1,40 @@
+import { api, type ConfigFile, type ConfigFormat, type ConfigNamespace, type ConfigRelease } from '#api';
+import { asText } from '../api/bytes';
+import { t } from '../text';
+
+/** The limit of members. */
+const TEXT_LENGTH_MAX = 1 << 20;
+const UTF8_BYTES_PER_CHARACTER_MAX = 3;
+
+const FORMATS = new Map<string, ConfigFormat>([
+  ['properties', 'PROPERTIES'], ['yaml', 'YAML'], ['yml', 'YAML'], ['json', 'JSON'],
+]);
+
+/** Returns the format that a name ends like, if it can be imported. */
+export function formatOf(name: string): ConfigFormat | undefined {
+  return FORMATS.get(/\.(\w+)$/.exec(name)?.[1]?.toLowerCase() ?? '');
+}
+
+/** Returns the namespace for a file: clients of Apollo and Spring ask for some without their ending. */
+export function nameOf(file: string): string {
+  return /^(.+)\.properties$/.exec(file)?.[1] ?? (/^application\.(ya?ml|json)$/.test(file) ? 'application' : file);
+}
+
+/** Reads a file from the disk. Throws an error that says why it cannot be imported. */
+export async function readFile(source: File): Promise<ConfigFile> {
+  const format = formatOf(source.name);
+  if (!format) throw new Error(t('import.wrongEnding'));
+  if (source.size > TEXT_LENGTH_MAX * UTF8_BYTES_PER_CHARACTER_MAX) throw new Error(t('import.tooLong'));
+  const text = asText(new Uint8Array(await source.arrayBuffer()));
+  // Latin letters in UTF-16 are valid UTF-8 with zeros.
+  if (text === null || text.includes('\0')) throw new Error(t('import.noText'));
+  if (text.length > TEXT_LENGTH_MAX) throw new Error(t('import.tooLong'));
+  return { format, text, labels: {} };
+}
+
+/** Returns the release that a file would replace. Throws an error if the file is not well-formed. */
+export async function examine(namespace: ConfigNamespace, file: ConfigFile): Promise<ConfigRelease | undefined> {
+  const { problem } = await api.configs.check({ namespace, file });
+  if (problem) throw new Error(t('import.malformed', { problem }));
+  return (await api.configs.describe({ namespace })).release;
+}

@@ -1,0 +1,90 @@
+package io.althing.client.admin;
+
+import io.althing.api.v1.ConsulChangeResponse;
+import io.althing.api.v1.ConsulKeysGrpc;
+import io.althing.api.v1.DeleteConsulKeyRequest;
+import io.althing.api.v1.GetConsulKeyRequest;
+import io.althing.api.v1.ListConsulKeysRequest;
+import io.althing.api.v1.PutConsulKeyRequest;
+import io.althing.client.kv.Bytes;
+import io.althing.client.rpc.Answer;
+import io.althing.client.rpc.RetryMode;
+import io.althing.client.rpc.Rpc;
+import java.util.stream.Stream;
+
+/// The keys that Consul's clients see, for operators. Programs use a Consul client. With
+/// authentication enabled, a key needs the permission for `key/KEY`.
+public final class ConsulKeys {
+    /// Matches every index of a key, and a missing key.
+    public static final long ANY_INDEX = -1;
+
+    private static final int PAGE = 1000;
+
+    private final Rpc rpc;
+
+    public ConsulKeys(Rpc rpc) {
+        this.rpc = rpc;
+    }
+
+    /// Fails with [io.althing.client.error.NotFoundException] if there is no such key.
+    public Answer<ConsulKey> get(String key) {
+        return rpc.ask(
+                ConsulKeysGrpc.getGetMethod(),
+                GetConsulKeyRequest.newBuilder().setKey(key).build(),
+                RetryMode.READ,
+                ConsulKey::of);
+    }
+
+    /// Returns the keys with a prefix that the user may read, in order and without their values. Pages
+    /// are read while the stream is consumed: it blocks, and fails as [Answer#await()] does.
+    ///
+    /// @param separator keys that have it after the prefix are listed as one folder; empty for none
+    public Stream<ConsulKey> list(String prefix, String separator) {
+        ListConsulKeysRequest.Builder request = ListConsulKeysRequest.newBuilder()
+                .setPrefix(prefix)
+                .setSeparator(separator)
+                .setLimit(PAGE);
+        return CoordinationAdmin.pages(page -> rpc.ask(
+                ConsulKeysGrpc.getListMethod(),
+                request.clone().setPage(page).build(),
+                RetryMode.READ,
+                answer -> new CoordinationAdmin.Page<>(
+                        answer.getKeysList().stream().map(ConsulKey::of).toList(), answer.getNextPage())));
+    }
+
+    /// Writes the value and the flags of a key, and returns its [ConsulKey#modifyIndex()]. Fails with
+    /// [io.althing.client.error.RefusedException] if the key has another index.
+    ///
+    /// @param value at most 512 KiB
+    /// @param ifIndex the expected index; 0 if the key must not exist; or [#ANY_INDEX]
+    public Answer<Long> put(String key, Bytes value, long flags, long ifIndex) {
+        PutConsulKeyRequest.Builder request = PutConsulKeyRequest.newBuilder()
+                .setKey(key)
+                .setValue(value.toByteString())
+                .setFlags(flags);
+        if (ifIndex != ANY_INDEX) {
+            request.setIfIndex(ifIndex);
+        }
+        return rpc.ask(
+                ConsulKeysGrpc.getPutMethod(), request.build(), RetryMode.WRITE, ConsulChangeResponse::getModifyIndex);
+    }
+
+    /// Deletes a key if it exists, and returns the revision. Fails as [#put] does.
+    ///
+    /// @param ifIndex the expected index, or [#ANY_INDEX]
+    public Answer<Long> delete(String key, long ifIndex) {
+        DeleteConsulKeyRequest.Builder request =
+                DeleteConsulKeyRequest.newBuilder().setKey(key);
+        return delete(ifIndex == ANY_INDEX ? request : request.setIfIndex(ifIndex));
+    }
+
+    /// Deletes all keys with a prefix in one revision, and returns the revision.
+    public Answer<Long> deletePrefix(String prefix) {
+        return delete(DeleteConsulKeyRequest.newBuilder().setKey(prefix).setPrefix(true));
+    }
+
+    private Answer<Long> delete(DeleteConsulKeyRequest.Builder request) {
+        return rpc.ask(
+                ConsulKeysGrpc.getDeleteMethod(), request.build(), RetryMode.WRITE, ConsulChangeResponse::getRevision);
+    }
+}

@@ -1,0 +1,80 @@
+package io.althing.feature.config.service;
+
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import io.althing.feature.config.state.PropertiesText;
+import io.althing.feature.config.state.model.NamespaceFile;
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.regex.Pattern;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+
+/// Finds out whether a file is well-formed. It follows no aliases and converts no numbers.
+final class SyntaxCheck {
+    /// Programs get a secret without its marks.
+    private static final Pattern SECRET_MARK = Pattern.compile("\\{/?althing-encrypt}");
+
+    private static final Pattern JSON_POSITION = Pattern.compile("line (\\d+) column (\\d+)");
+
+    private SyntaxCheck() {}
+
+    /// Returns what is wrong with a file; an empty text if nothing is.
+    static String problem(NamespaceFile file) {
+        String text = SECRET_MARK.matcher(file.text()).replaceAll("");
+        return switch (file.format()) {
+            case PROPERTIES -> inProperties(text);
+            case YAML -> inYaml(text);
+            case JSON -> inJson(text);
+            case TOML, XML, HTML, TEXT -> "";
+        };
+    }
+
+    private static String inProperties(String text) {
+        try {
+            PropertiesText.parse(text);
+            return "";
+        } catch (IllegalArgumentException _) {
+            return "it has an escape \\u without four hexadecimal digits: write a backslash as \\\\";
+        }
+    }
+
+    private static String inYaml(String text) {
+        try {
+            for (Node document : new Compose(LoadSettings.builder().build()).composeAllFromString(text)) {
+                if (document instanceof ScalarNode scalar && !scalar.getValue().isEmpty()) {
+                    return "as YAML it is one text without keys: write `key: value`, or choose another format";
+                }
+            }
+            return "";
+        } catch (MarkedYamlEngineException e) {
+            String position = e.getProblemMark()
+                    .map(mark -> " in line " + (mark.getLine() + 1) + ", column " + (mark.getColumn() + 1))
+                    .orElse("");
+            return "it is not valid YAML" + position + ": " + e.getProblem();
+        } catch (YamlEngineException e) {
+            return "it is not valid YAML: " + e.getMessage();
+        } catch (StackOverflowError _) {
+            return "it is nested too deeply";
+        }
+    }
+
+    private static String inJson(String text) {
+        try (var reader = new JsonReader(new StringReader(text))) {
+            reader.setStrictness(Strictness.STRICT);
+            reader.skipValue();
+            // Refuses text after the value.
+            var _ = reader.peek();
+            return "";
+        } catch (IOException e) {
+            // The rest of the message advises programmers.
+            var position = JSON_POSITION.matcher(String.valueOf(e.getMessage()));
+            return "it is not valid JSON"
+                    + (position.find() ? " in line " + position.group(1) + ", column " + position.group(2) : "");
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package io.althing.feature.config.service;
+
+import static io.althing.feature.config.state.model.FileFormat.JSON;
+import static io.althing.feature.config.state.model.FileFormat.PROPERTIES;
+import static io.althing.feature.config.state.model.FileFormat.YAML;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.feature.config.state.model.FileFormat;
+import io.althing.feature.config.state.model.NamespaceFile;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+class SyntaxCheckTest {
+    private static String problem(FileFormat format, String text) {
+        return SyntaxCheck.problem(new NamespaceFile(format, text));
+    }
+
+    @Test
+    void filesOfApplicationsAreAccepted() {
+        assertThat(problem(PROPERTIES, "# pool\nsize=5\n")).isEmpty();
+        assertThat(problem(YAML, "")).isEmpty();
+        assertThat(problem(YAML, "---\na: ${A:1}\n---\nb: !custom [1]\n---\n")).isEmpty();
+        assertThat(problem(YAML, "password: {althing-encrypt}x{/althing-encrypt}\n"))
+                .isEmpty();
+        assertThat(problem(JSON, "{\"a\": [1, null, 1e999]}\n")).isEmpty();
+    }
+
+    @Test
+    void aProblemNamesItsPlace() {
+        assertThat(problem(PROPERTIES, "path=C:\\users")).contains("write a backslash as");
+        assertThat(problem(YAML, "a: 1\n  b: 2\n")).startsWith("it is not valid YAML in line 2, column 4: ");
+        assertThat(problem(YAML, "size=5")).contains("without keys");
+        assertThat(problem(JSON, "{\n\"a\": 1,\n}")).startsWith("it is not valid JSON in line 3");
+        assertThat(problem(JSON, "{} {}")).startsWith("it is not valid JSON in line 1");
+        assertThat(problem(JSON, "")).startsWith("it is not valid JSON");
+    }
+
+    @Test
+    @Timeout(30)
+    void deepAndExpandingFilesCostLittle() {
+        var aliases = new StringBuilder("a0: &a0 [x]\n");
+        for (int i = 1; i <= 24; i++) {
+            aliases.append("a%d: &a%d [*a%d, *a%d]\n".formatted(i, i, i - 1, i - 1));
+        }
+        assertThat(problem(YAML, aliases.toString())).isEmpty();
+        assertThat(problem(YAML, "[".repeat(1 << 20))).isNotEmpty();
+        assertThat(problem(JSON, "[".repeat(1 << 20))).isNotEmpty();
+    }
+}

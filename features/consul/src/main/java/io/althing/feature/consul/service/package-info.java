@@ -1,0 +1,5 @@
+/// The native API of Consul's keys.
+@NullMarked
+package io.althing.feature.consul.service;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,69 @@
+package io.althing.feature.consul.state;
+
+import static io.althing.feature.consul.state.ConsulTables.ENTRIES;
+
+import io.althing.platform.state.PageTokens;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.Limit;
+import io.althing.store.module.KeyspaceView;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// A part of the list of keys with a prefix.
+///
+/// @param token continues the list, and tells nothing about keys; empty after the last part
+public record KeyPage(List<Item> items, String token) {
+    @Limit(
+            of = "keys and values that one page of a list of keys reads",
+            unit = Limit.Unit.BYTES,
+            beyond = "the page is shorter, and has a token for the next")
+    private static final int BYTES_MAX = 1 << 20;
+
+    /// @param entry null for a folder
+    public record Item(String name, @Nullable KvEntry entry) {}
+
+    /// Reads a page. It has a folder only if the caller may read a key in it.
+    ///
+    /// @param separator ends the name of a folder; empty for a list without folders
+    /// @param token of the page before; empty to begin
+    /// @throws IllegalArgumentException if the token is not from this list
+    public static KeyPage read(
+            KeyspaceView keys, String prefix, String separator, String token, int limit, Predicate<String> mayRead) {
+        var rest = ENTRIES.startingWith(prefix);
+        rest = token.isEmpty() ? rest : rest.from(firstKey(keys, token));
+        var items = new ArrayList<Item>();
+        long bytes = 0;
+        int examined = 0;
+        for (var row = rest.first(keys); row != null; row = rest.first(keys)) {
+            String key = row.key();
+            boolean isReadable = mayRead.test(key);
+            if (++examined > PageTokens.SCAN_MAX || isReadable && (items.size() >= limit || bytes > BYTES_MAX)) {
+                return new KeyPage(items, PageTokens.sealed(Bytes.utf8(key), keys.secret()));
+            }
+            rest = rest.after(key);
+            int end = separator.isEmpty() ? -1 : key.indexOf(separator, prefix.length());
+            if (isReadable && end >= 0) {
+                String folder = key.substring(0, end + separator.length());
+                items.add(new Item(folder, null));
+                bytes += folder.length();
+                rest = rest.beyond(ENTRIES.startingWith(folder));
+            } else if (isReadable) {
+                items.add(new Item(key, KvEntry.of(row)));
+                bytes += key.length() + row.value().value().length();
+            }
+        }
+        return new KeyPage(items, "");
+    }
+
+    private static String firstKey(KeyspaceView keys, String token) {
+        try {
+            return new String(PageTokens.keyOf(token, keys.secret()).array(), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "the page token is not from this list: send the one of the last page, or none", e);
+        }
+    }
+}
