@@ -41,9 +41,9 @@ need_maven() {
     exit 1
 }
 
-# The console is bundled again only when its sources change; only that needs Node.js.
+# The console and the docs are built again only when their sources change; only that needs Node.js.
 need_node() {
-    [ ! -f "$root/clients/console/target/web/index.html" ] || return 0
+    [ ! -f "$root/clients/console/target/docs/files.txt" ] || return 0
     # Compares major and minor version as one number: 20.19 is 2019.
     node_version=$(node --version 2>/dev/null | sed -n 's/^v\([0-9]*\)\.\([0-9]*\)\..*/\1 \2/p')
     # shellcheck disable=SC2086
@@ -58,8 +58,10 @@ need_node() {
 is_build_current() {
     [ -f "$jar" ] && [ -f "$built_stamp" ] || return 1
     [ -z "$(cd "$root" && find pom.xml api core platform features protocols formats backup server clients/agent clients/java clients/cli clients/console \
+        docs ./*.md ops/README.md examples/README.md \
         -type d \( -name target -o -name node_modules -o -path '*/src/test' \) -prune -o -newer "$built_stamp" \
-        \( -name pom.xml -o -name package-lock.json -o -name vite.config.ts -o -name generate-api.mjs -o -path '*/src/main/*' \) -print 2>/dev/null)" ]
+        \( -name pom.xml -o -name package-lock.json -o -name vite.config.ts -o -name generate-api.mjs -o -path '*/src/main/*' \
+        -o -path 'docs/*' -o -name '*.md' \) -print 2>/dev/null)" ]
 }
 
 # Builds a module and its dependencies with Maven: package MODULE [more arguments for Maven]. The output goes to a

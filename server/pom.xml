@@ -11,6 +11,9 @@
   <artifactId>althing-server</artifactId>
 
   <properties>
+    <!-- Files outside this module that its tests read. -->
+    <tests.read>docs README.md README.zh.md ARCHITECTURE.md CHANGELOG.md CONTRIBUTING.md SECURITY.md
+      examples/README.md ops/README.md</tests.read>
     <!-- Half of all modules wait for these tests. -->
     <tests.forks>2</tests.forks>
   </properties>

@@ -22,9 +22,14 @@
         <directory>${project.build.directory}/web</directory>
         <targetPath>io/althing/console</targetPath>
       </resource>
+      <resource>
+        <directory>${project.build.directory}/docs</directory>
+        <targetPath>io/althing/console/docs</targetPath>
+      </resource>
     </resources>
     <plugins>
-      <!-- Runs npm only when needed: for the libraries when their list has changed, for the bundle when a source has. -->
+      <!-- Runs npm only when needed: for the libraries when their list has changed, for the bundle when a source has,
+           and for the site of the documentation when a page or a file that it shows has. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
@@ -39,28 +44,46 @@
                 <uptodate property="libraries.current" srcfile="package-lock.json"
                           targetfile="node_modules/.package-lock.json"/>
                 <uptodate property="bundle.current" targetfile="${project.build.directory}/web/index.html">
-                  <srcfiles dir="${project.basedir}" includes="src/main/**,package-lock.json,*.mjs,vite.config.ts,tsconfig.json"/>
+                  <srcfiles dir="${project.basedir}" includes="src/main/web/**,package-lock.json,*.mjs,vite.config.ts,tsconfig.json"/>
                   <srcfiles dir="${project.basedir}/../../api/src/main/proto"/>
                 </uptodate>
+                <available property="site.built" file="${project.build.directory}/docs-sources.txt"/>
+                <uptodate property="site.current" targetfile="${project.build.directory}/docs/files.txt">
+                  <srcfiles dir="${project.basedir}" includes="src/main/site/**,package-lock.json"/>
+                  <srcfiles dir="${project.basedir}/../../docs"/>
+                  <srcfiles dir="${project.basedir}/../.." includes="README.md">
+                    <includesfile name="${project.build.directory}/docs-sources.txt" if="site.built"/>
+                  </srcfiles>
+                </uptodate>
+                <condition property="all.current">
+                  <and><isset property="bundle.current"/><isset property="site.current"/></and>
+                </condition>
                 <condition property="npm" value="npm.cmd" else="npm">
                   <os family="windows"/>
                 </condition>
                 <property environment="environment"/>
                 <available property="npm.found" file="${npm}" filepath="${environment.PATH}"/>
-                <fail unless:set="bundle.current">
+                <fail unless:set="all.current">
 The web console is built with Node.js 20.19 or newer and its npm, and npm is not on PATH.
   Debian, Ubuntu:  apt-get install nodejs npm        macOS:  brew install node        https://nodejs.org/en/download
                   <condition>
                     <not><isset property="npm.found"/></not>
                   </condition>
                 </fail>
-                <sequential unless:set="bundle.current">
+                <sequential unless:set="all.current">
                   <exec executable="${npm}" dir="${project.basedir}" failonerror="true" unless:set="libraries.current">
                     <arg line="ci --prefer-offline --no-audit --no-fund --loglevel=error"/>
                   </exec>
-                  <exec executable="${npm}" dir="${project.basedir}" failonerror="true">
+                  <exec executable="${npm}" dir="${project.basedir}" failonerror="true" unless:set="bundle.current">
                     <arg line="run build --silent"/>
                   </exec>
+                  <sequential unless:set="site.current">
+                    <!-- Maven would keep the copies of pages that no longer exist. -->
+                    <delete dir="${project.build.outputDirectory}/io/althing/console/docs"/>
+                    <exec executable="${npm}" dir="${project.basedir}" failonerror="true">
+                      <arg line="run docs --silent"/>
+                    </exec>
+                  </sequential>
                 </sequential>
               </target>
             </configuration>

@@ -7,8 +7,16 @@ import io.althing.server.config.ServerConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -97,9 +105,63 @@ class WebConsoleTest {
     }
 
     @Test
+    void theDocumentationHasTheProtectionsOfTheConsole() throws IOException {
+        assertThat(get("/ui/docs")).startsWith("HTTP/1.1 301").contains("location: /ui/docs/\r\n");
+        List<String> protections = get("/ui/")
+                .lines()
+                .filter(line -> line.matches("(content-security-policy|x-.*|referrer-policy|cross-origin-.*): .*"))
+                .toList();
+        assertThat(protections).hasSize(6);
+        assertThat(get("/ui/docs/").lines()).containsAll(protections);
+        assertThat(get("/ui/docs/search.json", "Accept-Encoding: gzip"))
+                .contains("content-type: application/json\r\n", "content-encoding: gzip\r\n");
+    }
+
+    @Test
+    void everyLinkOfTheDocumentationWorks() throws IOException {
+        Pattern link = Pattern.compile(" (?:href|src)=\"(?!https?:)([^\"]*)\"");
+        Map<String, String> responses = new HashMap<>(Map.of("/ui/docs/", get("/ui/docs/")));
+        Queue<String> pages = new ArrayDeque<>(responses.keySet());
+        Set<String> findings = new TreeSet<>();
+        while (!pages.isEmpty()) {
+            String page = pages.remove();
+            for (MatchResult found : link.matcher(responses.get(page)).results().toList()) {
+                URI target = URI.create(page).resolve(found.group(1));
+                String path = target.getRawPath();
+                if (!responses.containsKey(path)) {
+                    responses.put(path, get(path));
+                    if (path.endsWith(".html")) {
+                        pages.add(path);
+                    }
+                }
+                String response = responses.get(path);
+                boolean hasAnchor =
+                        target.getFragment() == null || response.contains(" id=\"" + target.getFragment() + '"');
+                if (!response.startsWith("HTTP/1.1 200") || !hasAnchor) {
+                    findings.add(page + " links to " + found.group(1));
+                }
+            }
+            if (Pattern.compile("<script>|<style|<[^>]* style=\"|<[^>]* src=\"http")
+                    .matcher(responses.get(page))
+                    .find()) {
+                findings.add(page + " has content that the policy blocks");
+            }
+        }
+        assertThat(findings).isEmpty();
+        assertThat(responses.keySet())
+                .contains("/ui/docs/use/ctl.html", "/ui/docs/repository/SECURITY.html")
+                .anyMatch(path -> path.endsWith(".java.html"))
+                .anyMatch(path -> path.endsWith(".png"));
+    }
+
+    @Test
     void noPathLeadsToOtherFiles() throws IOException {
         for (String path : List.of(
                 "/ui/nothing",
+                "/ui/docs/nothing.html",
+                "/ui/docs/use/",
+                "/ui/docs/../licences.md",
+                "/ui/docs/%2e%2e/%2e%2e/server/Main.class",
                 "/ui/../version",
                 "/ui/%2e%2e/%2e%2e/Main.class",
                 "/ui/..%2f..%2fMain.class",

@@ -4,53 +4,71 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/// The files of the web console, as the module `console` packs them. Only names in this class lead
-/// to a file, never a path from a request.
+/// The files of the web console and of the documentation, as the module `console` packs them. Only
+/// names in this class and in the list of the documentation's files lead to a file, never a path
+/// from a request. So the memory for loaded files is limited by their size in the program.
 final class ConsoleAssets {
     private static final String FOLDER = "/io/althing/console/";
     private static final String INDEX = "index.html";
+    private static final String DOCS = "docs/";
     private static final int TAG_CHARS = 20;
 
+    private static final Set<String> CONSOLE = Set.of(INDEX, "console.js", "console.css", "icon.svg");
+
     private static final Map<String, String> TYPES = Map.of(
-            INDEX,
-            "text/html; charset=utf-8",
-            "console.js",
-            "text/javascript; charset=utf-8",
-            "console.css",
-            "text/css; charset=utf-8",
-            "icon.svg",
-            "image/svg+xml");
+            "html", "text/html; charset=utf-8",
+            "js", "text/javascript; charset=utf-8",
+            "css", "text/css; charset=utf-8",
+            "json", "application/json",
+            "svg", "image/svg+xml",
+            "png", "image/png");
 
     /// A file, ready to be sent.
     ///
     /// @param tag changes with the content
     record Asset(String contentType, String tag, byte[] plain, byte[] packed) {}
 
-    private final Map<String, Asset> loaded = new ConcurrentHashMap<>();
-
-    /// @param name what follows `/ui/`; empty for the page itself
-    /// @return null if there is no such file
-    @Nullable
-    Asset of(String name) {
-        String file = name.isEmpty() ? INDEX : name;
-        String type = TYPES.get(file);
-        return type == null ? null : loaded.computeIfAbsent(file, any -> load(file, type));
+    /// Read when the documentation is first requested.
+    private static final class Documentation {
+        static final Set<String> FILES = new String(read(DOCS + "files.txt"), StandardCharsets.UTF_8)
+                .lines()
+                .map(DOCS::concat)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
-    private static Asset load(String file, String type) {
-        try (InputStream in = ConsoleAssets.class.getResourceAsStream(FOLDER + file)) {
-            if (in == null) {
-                throw new IllegalStateException("the program was built without " + file + " of its console");
-            }
-            byte[] plain = in.readAllBytes();
+    private final Map<String, CompletableFuture<Asset>> loaded = new ConcurrentHashMap<>();
+
+    /// Loads each file once, on a thread of its own: to compress a large one would delay all clients
+    /// of an event loop.
+    ///
+    /// @param name what follows `/ui/`
+    /// @return null if there is no such file
+    @Nullable
+    CompletableFuture<Asset> of(String name) {
+        String file = name.isEmpty() || name.equals(DOCS) ? name + INDEX : name;
+        if (!(file.startsWith(DOCS) ? Documentation.FILES : CONSOLE).contains(file)) {
+            return null;
+        }
+        return loaded.computeIfAbsent(
+                file, _ -> CompletableFuture.supplyAsync(() -> load(file), Thread::startVirtualThread));
+    }
+
+    private static Asset load(String file) {
+        String type = TYPES.getOrDefault(file.substring(file.lastIndexOf('.') + 1), "text/plain; charset=utf-8");
+        byte[] plain = read(file);
+        try {
             ByteArrayOutputStream packed = new ByteArrayOutputStream();
             try (GZIPOutputStream gzip = new GZIPOutputStream(packed)) {
                 gzip.write(plain);
@@ -58,10 +76,19 @@ final class ConsoleAssets {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(plain);
             String tag = '"' + HexFormat.of().formatHex(digest).substring(0, TAG_CHARS) + '"';
             return new Asset(type, tag, plain, packed.toByteArray());
+        } catch (IOException | NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK can compress in memory, and has SHA-256", e);
+        }
+    }
+
+    private static byte[] read(String file) {
+        try (InputStream in = ConsoleAssets.class.getResourceAsStream(FOLDER + file)) {
+            if (in == null) {
+                throw new IllegalStateException("the program was built without " + file + " of its console");
+            }
+            return in.readAllBytes();
         } catch (IOException e) {
             throw new UncheckedIOException(file + " of the console cannot be read", e);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
         }
     }
 }

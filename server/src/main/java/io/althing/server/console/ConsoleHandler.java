@@ -37,8 +37,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Serves the web console under `/ui`: its files without a login, and its data to users who may
-/// read a member's status.
+/// Serves the web console under `/ui`: its files and the documentation without a login, and its
+/// data to users who may read a member's status.
 public final class ConsoleHandler {
     private static final String ROOT = "/ui";
     private static final String JSON = "application/json";
@@ -131,11 +131,20 @@ public final class ConsoleHandler {
     }
 
     private void file(Exchange exchange, FullHttpRequest request, String name) {
-        ConsoleAssets.Asset asset = consoleAssets.of(name);
-        if (asset == null) {
+        CompletableFuture<ConsoleAssets.Asset> asset = consoleAssets.of(name);
+        if (name.equals("docs")) {
+            exchange.redirect(ROOT + "/docs/");
+        } else if (asset == null) {
             exchange.send(HttpResponseStatus.NOT_FOUND, TEXT, "404 page not found\n".getBytes(StandardCharsets.UTF_8));
         } else {
-            exchange.send(asset, request.headers());
+            HttpHeaders asked = request.headers();
+            var _ = asset.whenComplete((file, failure) -> {
+                if (failure == null) {
+                    exchange.send(file, asked);
+                } else {
+                    exchange.refuse(HttpResponseStatus.INTERNAL_SERVER_ERROR, String.valueOf(failure.getMessage()), "");
+                }
+            });
         }
     }
 

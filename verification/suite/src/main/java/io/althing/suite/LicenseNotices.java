@@ -20,7 +20,7 @@ import java.util.zip.ZipEntry;
 /// Lists the licences of the libraries in the archive of `./althing dist`: names from their POMs,
 /// texts from their jars.
 public final class LicenseNotices {
-    private static final Pattern TEXT = Pattern.compile("(?i)(.*/)?[^/]*(licen[sc]e|notice)[^/]*(?<!\\.class)");
+    private static final Pattern TEXT = Pattern.compile("(?i)(.*/)?[^/]*(licen[sc]e|notice)[^/]*(?<!\\.class|\\.html)");
 
     private LicenseNotices() {}
 

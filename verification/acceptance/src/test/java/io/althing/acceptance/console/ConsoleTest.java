@@ -64,6 +64,20 @@ class ConsoleTest {
         return browser.page(cluster.endpoint(member) + "/ui/#/" + page);
     }
 
+    @Test
+    void theDocumentationIsSearchedInBothLanguages() {
+        Page page = browser.page(cluster.endpoint(0) + "/ui/docs/");
+        Locator results = page.locator("#results a");
+        page.getByRole(AriaRole.SEARCHBOX).fill("althing_apply_stuck");
+        results.filter(new Locator.FilterOptions().setHasText("Find a metric"))
+                .first()
+                .click();
+        page.waitForURL("**/operate/metrics.html#find-a-metric");
+        page.getByRole(AriaRole.SEARCHBOX).fill("集群");
+        page.locator("#results a[href*='.zh.html']").first().click();
+        page.locator("html[lang=zh] article").waitFor();
+    }
+
     private static Locator key(Page page, String label) {
         return page.getByRole(AriaRole.TREEITEM)
                 .filter(new Locator.FilterOptions()
