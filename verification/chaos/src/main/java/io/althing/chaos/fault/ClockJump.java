@@ -3,15 +3,21 @@ package io.althing.chaos.fault;
 import io.althing.chaos.cluster.MemberProcess;
 import io.althing.chaos.cluster.WallClocks;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 
 /// The wall clocks of members jump, and later back. This must have no effect.
-record ClockJump(List<MemberProcess> victims, WallClocks wallClocks, long seconds) implements Fault {
+record ClockJump(String whose, List<MemberProcess> victims, WallClocks wallClocks, long seconds) implements Fault {
     @Override
     public String words() {
-        return "set the clock of "
-                + String.join(", ", victims.stream().map(MemberProcess::name).toList()) + " by " + seconds + " s";
+        return String.format(
+                Locale.ROOT,
+                "set the clock of %s %s by %.1f days",
+                whose,
+                seconds < 0 ? "back" : "ahead",
+                Math.abs(seconds) / (double) Duration.ofDays(1).toSeconds());
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.althing.chaos.cluster.ChaosCluster;
 import io.althing.chaos.cluster.LoopDeviceDisk;
 import io.althing.chaos.cluster.MemberProcess;
 import io.althing.chaos.cluster.NetworkConditions;
+import io.althing.chaos.cluster.WallClocks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +19,7 @@ public final class FaultFactory {
     private static final long DAY_SECONDS = 86_400;
 
     private final ChaosCluster chaosCluster;
+    private int clockJumps;
 
     public FaultFactory(ChaosCluster chaosCluster) {
         this.chaosCluster = chaosCluster;
@@ -64,20 +66,24 @@ public final class FaultFactory {
                     case SYNC_FAILURE -> new SyncFailure(mostlyLeader, (LoopDeviceDisk) mostlyLeader.memberDisk);
                     case POWER_LOSS -> new PowerLoss(List.of(mostlyLeader));
                     case POWER_LOSS_ALL -> new PowerLoss(chaosCluster.members());
-                    case CLOCK -> clockJump(mostlyLeader, random);
+                    case CLOCK -> clockJump(leader, follower, random);
                     case ROLLING_RESTART -> new OrderlyRestart(chaosCluster);
                     case HANDOVER -> new LeadershipTransferFault(leader, follower);
                     case REPLACE -> new MemberReplacement(chaosCluster, any);
                 });
     }
 
-    /// The jump is longer than the retention of messages.
-    private Fault clockJump(MemberProcess victim, RandomGenerator random) {
-        long seconds = random.nextLong(4 * DAY_SECONDS, 10 * DAY_SECONDS);
-        return new ClockJump(
-                random.nextInt(4) == 0 ? chaosCluster.members() : List.of(victim),
-                chaosCluster.clocks(),
-                random.nextBoolean() ? seconds : -seconds);
+    /// The jump is longer than the retention of messages. Any six jumps in a row take the leader, a
+    /// follower and all members in both directions: chance would leave some out of a short run.
+    private Fault clockJump(MemberProcess leader, MemberProcess follower, RandomGenerator random) {
+        int turn = clockJumps++;
+        long seconds = random.nextLong(4 * DAY_SECONDS, 10 * DAY_SECONDS) * (turn % 2 == 0 ? -1 : 1);
+        WallClocks clocks = chaosCluster.clocks();
+        return switch (turn % 3) {
+            case 0 -> new ClockJump("the leader " + leader.name(), List.of(leader), clocks, seconds);
+            case 1 -> new ClockJump("the follower " + follower.name(), List.of(follower), clocks, seconds);
+            default -> new ClockJump("all members", chaosCluster.members(), clocks, seconds);
+        };
     }
 
     private static MemberProcess any(List<MemberProcess> memberProcesses, RandomGenerator random) {
