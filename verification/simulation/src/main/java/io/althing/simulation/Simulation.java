@@ -103,6 +103,7 @@ public final class Simulation {
         var context =
                 new WorkloadContext(scheduler, cluster, recorder, simulationScript.simConditions(), moduleHistories);
         FeatureSimulation.installed().forEach(feature -> workloads.add(feature.workload(context)));
+        workloads.add(new LimitWorkload(context, keyHistory));
         others.forEach(feature -> workloads.add(feature.workload(context)));
         workloads.forEach(cluster::addProvider);
         this.faultInjector = new FaultInjector(scheduler, cluster, simulationScript, this::pauseClient);

@@ -22,7 +22,8 @@ public final class ScriptText {
             "configClients",
             "transactionClients",
             "messagingClients",
-            "consulClients");
+            "consulClients",
+            "limitedClients");
 
     private ScriptText() {}
 

@@ -24,6 +24,8 @@ import java.util.random.RandomGenerator;
 /// @param messagingClients how many clients send messages
 /// @param consulClients how many clients have Consul's sessions; generated last, so that older seeds keep
 ///     their other conditions
+/// @param limitedClients how many clients exceed limits. Only scripts have them: they turn
+///     authentication on, which refuses all other clients
 public record SimConditions(
         int members,
         int clients,
@@ -49,7 +51,8 @@ public record SimConditions(
         int configClients,
         int transactionClients,
         int messagingClients,
-        int consulClients) {
+        int consulClients,
+        int limitedClients) {
     private static final long MILLI = 1_000_000;
 
     static SimConditions draw(RandomGenerator random) {
@@ -85,7 +88,8 @@ public record SimConditions(
                 new int[] {0, 0, 2, 3}[random.nextInt(4)],
                 random.nextInt(6) == 0 ? 2 : 0,
                 random.nextInt(6) == 0 ? 2 : 0,
-                random.nextInt(5) == 0 ? 3 : 0);
+                random.nextInt(5) == 0 ? 3 : 0,
+                0);
     }
 
     private static double some(RandomGenerator random, double max) {
