@@ -50,6 +50,11 @@
       <artifactId>grpc-netty</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- The items of configuration in YAML and JSON. It has no dependencies. -->
+    <dependency>
+      <groupId>org.snakeyaml</groupId>
+      <artifactId>snakeyaml-engine</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>

@@ -84,9 +84,11 @@
       <groupId>io.althing</groupId>
       <artifactId>althing-client</artifactId>
     </dependency>
+    <!-- The starter brings it, in the application's version. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-autoconfigure</artifactId>
+      <scope>provided</scope>
     </dependency>
     <!-- Optional: each is used if the application has it. -->
     <dependency>
@@ -110,8 +112,8 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-micrometer-metrics</artifactId>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
       <optional>true</optional>
     </dependency>
     <!-- Without their own dependencies: an application that has them brings those. -->

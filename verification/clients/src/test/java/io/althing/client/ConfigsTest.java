@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -97,6 +98,29 @@ class ConfigsTest {
         try (Althing operator = cluster.connect()) {
             // The report ends with the client.
             Waiting.until(() -> clients(operator, name).isEmpty());
+        }
+    }
+
+    @Test
+    void listenersGetTheDifferenceOfYamlAndJson(Althing althing) throws Exception {
+        var name = ConfigName.of("difference", "routes");
+        BlockingQueue<ConfigChange<String>> changes = new LinkedBlockingQueue<>();
+        Consumer<ConfigFile> release = file -> althing.configAdmin()
+                .publish(List.of(new ConfigAdmin.Publication(name, file, ConfigAdmin.ANY)), "")
+                .await();
+        release.accept(new ConfigFile(ConfigFile.Format.YAML, "pool: {size: 1, name: a}\nhosts: [a]"));
+        try (var view = althing.configs().subscribe(name, ConfigParser.text())) {
+            view.onChange(changes::add);
+            assertThat(changes.poll(WAIT_SECONDS, TimeUnit.SECONDS).added())
+                    .containsExactly("hosts[0]", "pool.name", "pool.size");
+
+            release.accept(
+                    new ConfigFile(ConfigFile.Format.JSON, "{\"pool\": {\"size\": 2}, \"hosts\": [\"a\", \"b\"]}"));
+            ConfigChange<String> change = changes.poll(WAIT_SECONDS, TimeUnit.SECONDS);
+            assertThat(change.added()).containsExactly("hosts[1]");
+            assertThat(change.changed()).containsExactly("pool.size");
+            assertThat(change.removed()).containsExactly("pool.name");
+            assertThat(change.items()).containsEntry("pool.size", new ConfigChange.Item("1", "2"));
         }
     }
 

@@ -162,7 +162,8 @@ final class FolderComparison implements HasArguments {
     /// With inherited items, properties are read as another text.
     private static boolean hasItems(ConfigFile read, ConfigFile own) {
         try {
-            return read.items().entrySet().containsAll(own.items().entrySet());
+            return own.format() == ConfigFile.Format.PROPERTIES
+                    && read.items().entrySet().containsAll(own.items().entrySet());
         } catch (IllegalArgumentException _) {
             // One of them is not a file of well-formed properties.
             return false;

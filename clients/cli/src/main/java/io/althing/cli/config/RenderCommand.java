@@ -80,9 +80,13 @@ final class RenderCommand extends NamespaceCommand {
         if (target == Target.FILE) {
             return file.text();
         }
+        if (!file.hasItems()) {
+            throw CommandFailure.failed(
+                    name() + ": a file of the format " + file.format() + " has no items: use --as file");
+        }
         SortedMap<String, String> items;
         try {
-            items = FlatItems.of(file);
+            items = file.items();
         } catch (IllegalArgumentException e) {
             throw CommandFailure.failed(name() + ": " + e.getMessage());
         }

@@ -53,13 +53,23 @@ public record ConfigFile(Format format, String text, Map<String, String> labels)
         this(format, text, Map.of());
     }
 
-    /// Returns the items of a file of the format [Format#PROPERTIES], by key.
+    /// Returns the items of properties, YAML or JSON by key. The key of a nested value is its path,
+    /// such as `servers[0].port`. Values are as they are written; null and an empty list are empty.
     ///
     /// @throws IllegalArgumentException if the file has another format, or is malformed
     public SortedMap<String, String> items() {
-        if (format != Format.PROPERTIES) {
+        if (!hasItems()) {
             throw new IllegalArgumentException("a file of the format " + format + " has no items: read its text");
         }
+        return Collections.unmodifiableSortedMap(format == Format.PROPERTIES ? properties() : DocumentItems.of(text));
+    }
+
+    /// Whether the format is one of those that [#items()] reads.
+    public boolean hasItems() {
+        return format == Format.PROPERTIES || format == Format.YAML || format == Format.JSON;
+    }
+
+    private SortedMap<String, String> properties() {
         Properties properties = new Properties();
         try {
             properties.load(new StringReader(text));
@@ -68,7 +78,7 @@ public record ConfigFile(Format format, String text, Map<String, String> labels)
         }
         SortedMap<String, String> items = new TreeMap<>();
         properties.forEach((key, value) -> items.put((String) key, (String) value));
-        return Collections.unmodifiableSortedMap(items);
+        return items;
     }
 
     static ConfigFile of(io.althing.api.v1.ConfigFile wire) {

@@ -21,16 +21,17 @@ public interface ConfigParser<T> {
         return ConfigFile::text;
     }
 
-    /// The items of properties by key.
+    /// The [items][ConfigFile#items()] of properties, YAML or JSON by key.
     static ConfigParser<SortedMap<String, String>> items() {
         return ConfigFile::items;
     }
 
-    /// A record whose components have the names of the items of properties. The component
+    /// A record whose components have the names of the items. The component
     /// `perSecond` is the item `perSecond`, `per-second` or `per_second`; a component of a record
     /// type has the items that begin with its name and a dot. Further types are texts, numbers,
     /// booleans, enums, [java.time.Duration] (such as `10s`), [java.util.Optional],
-    /// [java.util.List] (divided by commas) and [java.util.Map] with texts as keys.
+    /// [java.util.List] (divided by commas, or the items `name[0]`, `name[1]` and so on) and
+    /// [java.util.Map] with texts as keys.
     ///
     /// The file is refused if an item is missing, except for an `Optional`, a `List` or a `Map`,
     /// and if the constructor throws an exception: check the values there.

@@ -20,6 +20,7 @@ import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import io.althing.client.rpc.SequentialExecutor;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -266,8 +267,18 @@ public final class ConfigView<T> implements AutoCloseable {
         }
     }
 
-    private static <T> SortedMap<String, ConfigChange.Item> difference(@Nullable Current<T> before, Current<T> now) {
-        return ConfigChange.difference(before == null ? null : before.file(), now.file());
+    private SortedMap<String, ConfigChange.Item> difference(@Nullable Current<T> before, Current<T> now) {
+        return ItemChanges.between(before == null ? Map.of() : items(before.file()), items(now.file()));
+    }
+
+    /// The program's parser may accept a file that is malformed by the rules of its format.
+    private Map<String, String> items(ConfigFile file) {
+        try {
+            return file.hasItems() ? file.items() : Map.of();
+        } catch (IllegalArgumentException e) {
+            LOG.log(System.Logger.Level.WARNING, "listeners of " + name + " see a file without items", e);
+            return Map.of();
+        }
     }
 
     private void call(Consumer<ConfigChange<T>> listener, ConfigChange<T> change) {

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -26,7 +27,7 @@ final class RecordBinder {
     /// An item by its normalised key.
     private record Item(String key, String value) {}
 
-    private final Map<String, Item> items = new TreeMap<>();
+    private final NavigableMap<String, Item> items = new TreeMap<>();
 
     RecordBinder(Map<String, String> items) {
         items.forEach((key, value) -> this.items.put(normalised(key), new Item(key, value)));
@@ -89,11 +90,18 @@ final class RecordBinder {
         Type[] arguments = type.getActualTypeArguments();
         Item item = items.get(normalised(name));
         if (type.getRawType() == Optional.class) {
-            boolean isPresent = item != null || !below(name).isEmpty();
+            boolean isPresent = item != null || !below(name).isEmpty() || has(name + "[0]");
             return isPresent ? Optional.of(value(arguments[0], name, null)) : other == null ? Optional.empty() : other;
         }
         if (type.getRawType() == List.class) {
-            return item == null ? other == null ? List.of() : other : list(arguments[0], item);
+            if (item != null) {
+                return list(arguments[0], item);
+            }
+            List<Object> elements = new ArrayList<>();
+            while (has(name + "[" + elements.size() + "]")) {
+                elements.add(value(arguments[0], name + "[" + elements.size() + "]", null));
+            }
+            return elements.isEmpty() && other != null ? other : List.copyOf(elements);
         }
         if (type.getRawType() == Map.class && arguments[0] == String.class) {
             Map<String, Object> entries = new TreeMap<>();
@@ -118,13 +126,19 @@ final class RecordBinder {
         return List.copyOf(elements);
     }
 
+    /// Whether there is an item at or below an element of a list.
+    private boolean has(String element) {
+        String next = items.ceilingKey(normalised(element));
+        return next != null && next.startsWith(normalised(element));
+    }
+
     /// Returns the next parts of the keys that begin with a name and a dot.
     private List<String> below(String name) {
         String prefix = normalised(name) + ".";
         int depth = prefix.length() - prefix.replace(".", "").length();
         return items.entrySet().stream()
                 .filter(each -> each.getKey().startsWith(prefix))
-                .map(each -> each.getValue().key().split("\\.")[depth])
+                .map(each -> each.getValue().key().split("\\.")[depth].replaceFirst("(\\[\\d+])+$", ""))
                 .distinct()
                 .toList();
     }

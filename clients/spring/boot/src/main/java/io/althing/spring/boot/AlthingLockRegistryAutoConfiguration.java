@@ -8,11 +8,12 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProp
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
+import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/// Spring Integration's locks.
+/// The locks of Spring Integration 7.
 @AutoConfiguration(after = AlthingAutoConfiguration.class)
-@ConditionalOnClass(LockRegistry.class)
+@ConditionalOnClass(DistributedLock.class)
 @ConditionalOnBean(Althing.class)
 @ConditionalOnBooleanProperty(name = "althing.lock-registry.enabled", matchIfMissing = true)
 public final class AlthingLockRegistryAutoConfiguration {

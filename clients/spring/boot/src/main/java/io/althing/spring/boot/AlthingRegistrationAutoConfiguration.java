@@ -13,9 +13,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.web.server.context.WebServerInitializedEvent;
+import org.springframework.boot.web.server.WebServer;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
-import org.springframework.cloud.client.serviceregistry.AutoServiceRegistrationProperties;
 import org.springframework.cloud.client.serviceregistry.RegistrationLifecycle;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.cloud.commons.util.InetUtils;
@@ -35,7 +34,7 @@ import org.springframework.core.env.Environment;
             "org.springframework.cloud.zookeeper.serviceregistry.ZookeeperAutoServiceRegistrationAutoConfiguration"
         },
         beforeName = "org.springframework.cloud.client.serviceregistry.AutoServiceRegistrationAutoConfiguration")
-@ConditionalOnClass({ServiceRegistry.class, WebServerInitializedEvent.class})
+@ConditionalOnClass({ServiceRegistry.class, WebServer.class})
 @ConditionalOnBean(Althing.class)
 public final class AlthingRegistrationAutoConfiguration {
     private static final String NAME = "spring.application.name";
@@ -57,14 +56,12 @@ public final class AlthingRegistrationAutoConfiguration {
             ApplicationContext context,
             AlthingServiceRegistry registry,
             AlthingProperties properties,
-            ObjectProvider<AutoServiceRegistrationProperties> common,
             ObjectProvider<RegistrationLifecycle<AlthingRegistration>> lifecycles,
             ObjectProvider<InetUtils> addresses) {
         AlthingProperties.Registration configured = properties.registration();
         return new AlthingAutoServiceRegistration(
                 context,
                 registry,
-                common.getIfAvailable(AutoServiceRegistrationProperties::new),
                 lifecycles.orderedStream().toList(),
                 port -> instance(configured, context.getEnvironment(), host(configured, addresses), port),
                 configured);

@@ -3,6 +3,7 @@ package io.althing.spring.boot;
 import io.althing.client.Althing;
 import io.althing.client.transaction.TransactionOptions;
 import io.althing.client.transaction.Transactions;
+import io.althing.spring.json.JsonCodec;
 import io.althing.spring.transaction.Barrier;
 import io.althing.spring.transaction.ClusterBarrier;
 import io.althing.spring.transaction.DatabaseBarrier;
@@ -24,7 +25,6 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.PlatformTransactionManager;
-import tools.jackson.databind.json.JsonMapper;
 
 /// Transactions across services, with `@Saga`, `@Tcc` and an outbox.
 @AutoConfiguration(
@@ -32,7 +32,9 @@ import tools.jackson.databind.json.JsonMapper;
         afterName = {
             "org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration",
             "org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration",
-            "org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration"
+            // Those of Spring Boot 3.
+            "org.springframework.boot.autoconfigure.jdbc.DataSourceTransactionManagerAutoConfiguration",
+            "org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration"
         })
 @ConditionalOnBean(Althing.class)
 public final class AlthingTransactionsAutoConfiguration {
@@ -73,14 +75,13 @@ public final class AlthingTransactionsAutoConfiguration {
 
     /// The annotations. They store arguments as JSON.
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(JsonMapper.class)
-    static class WithJson {
+    static class WithAnnotations {
         private static Barrier barrier(ObjectProvider<Barrier> ofDatabase, Transactions transactions) {
             return ofDatabase.getIfAvailable(() -> new ClusterBarrier(transactions));
         }
 
-        private static JsonMapper json(ObjectProvider<JsonMapper> configured) {
-            return configured.getIfAvailable(JsonMapper::shared);
+        private static JsonCodec json(ObjectProvider<JsonCodec> configured) {
+            return configured.getIfAvailable(() -> JsonCodec.MISSING);
         }
 
         @Bean
@@ -89,7 +90,7 @@ public final class AlthingTransactionsAutoConfiguration {
                 Transactions transactions,
                 ListableBeanFactory beans,
                 ObjectProvider<Barrier> barrier,
-                ObjectProvider<JsonMapper> json) {
+                ObjectProvider<JsonCodec> json) {
             return new Sagas(transactions, beans, barrier(barrier, transactions), json(json));
         }
 
@@ -100,7 +101,7 @@ public final class AlthingTransactionsAutoConfiguration {
                 AlthingProperties properties,
                 Environment environment,
                 ObjectProvider<Barrier> barrier,
-                ObjectProvider<JsonMapper> json) {
+                ObjectProvider<JsonCodec> json) {
             return new TryMethods(
                     transactions, application(properties, environment, ""), barrier(barrier, transactions), json(json));
         }

@@ -1,15 +1,32 @@
 package io.althing.spring.config;
 
+import io.althing.client.config.ConfigChange;
 import io.althing.client.config.ConfigName;
+import io.althing.client.config.ItemChanges;
+import java.util.Collections;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
-/// Published when imported values have changed, after the beans with `@ConfigurationProperties`
-/// that they concern have been bound again.
+/// Published when an imported file has changed, after the beans have got the new values.
 ///
-/// @param keys of the values that were added, changed or removed
+/// @param items the values that were added, changed or removed in this file. A file with a higher
+///     priority may hide them
 /// @param release the release that the application has now
-public record AlthingConfigChanged(ConfigName name, Set<String> keys, long release) {
+public record AlthingConfigChanged(ConfigName name, SortedMap<String, ConfigChange.Item> items, long release)
+        implements ItemChanges {
     public AlthingConfigChanged {
-        keys = Set.copyOf(keys);
+        items = Collections.unmodifiableSortedMap(new TreeMap<>(items));
+    }
+
+    /// Returns the keys of all items.
+    public Set<String> keys() {
+        return items.keySet();
+    }
+
+    /// Omits the values, which can be secrets.
+    @Override
+    public String toString() {
+        return "AlthingConfigChanged[name=" + name + ", keys=" + keys() + ", release=" + release + "]";
     }
 }

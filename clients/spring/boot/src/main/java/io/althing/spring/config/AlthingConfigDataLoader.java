@@ -2,7 +2,6 @@ package io.althing.spring.config;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.springframework.boot.context.config.ConfigData;
 import org.springframework.boot.context.config.ConfigDataLoader;
 import org.springframework.boot.context.config.ConfigDataLoaderContext;
@@ -12,13 +11,13 @@ import org.springframework.boot.context.config.ConfigDataResourceNotFoundExcepti
 final class AlthingConfigDataLoader implements ConfigDataLoader<AlthingConfigDataResource> {
     @Override
     public ConfigData load(ConfigDataLoaderContext context, AlthingConfigDataResource resource) {
-        ImportedConfigs configs =
-                Objects.requireNonNull(context.getBootstrapContext().get(ImportedConfigs.class));
+        ImportedConfigs configs = resource.configs();
         List<LivePropertySource> sources = new ArrayList<>();
         for (String environment : resource.environments()) {
             sources.add(configs.follow(resource, environment));
         }
         if (!resource.mayBeMissing() && sources.stream().noneMatch(LivePropertySource::isReleased)) {
+            configs.close();
             throw new ConfigDataResourceNotFoundException(resource);
         }
         // The last one has the highest priority.

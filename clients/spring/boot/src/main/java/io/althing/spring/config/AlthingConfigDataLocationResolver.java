@@ -4,8 +4,7 @@ import io.althing.spring.boot.AlthingClientFactory;
 import io.althing.spring.boot.AlthingProperties;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import org.springframework.boot.bootstrap.ConfigurableBootstrapContext;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataLocationResolver;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
@@ -17,6 +16,8 @@ final class AlthingConfigDataLocationResolver implements ConfigDataLocationResol
     private static final String PREFIX = "althing:";
     private static final String DEFAULT = "default";
     private static final String APPLICATION = "application";
+
+    private @Nullable ImportedConfigs configs;
 
     @Override
     public boolean isResolvable(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
@@ -33,7 +34,6 @@ final class AlthingConfigDataLocationResolver implements ConfigDataLocationResol
     @Override
     public List<AlthingConfigDataResource> resolveProfileSpecific(
             ConfigDataLocationResolverContext context, ConfigDataLocation location, Profiles profiles) {
-        register(context);
         String[] names = location.getNonPrefixedValue(PREFIX).split("/", 2);
         String application = names[0].isEmpty()
                 ? context.getBinder()
@@ -43,21 +43,19 @@ final class AlthingConfigDataLocationResolver implements ConfigDataLocationResol
         List<String> environments = new ArrayList<>(List.of(DEFAULT));
         profiles.getAccepted().stream().filter(each -> !each.equals(DEFAULT)).forEach(environments::add);
         return List.of(new AlthingConfigDataResource(
-                application, names.length > 1 ? names[1] : APPLICATION, environments, location.isOptional()));
+                configs(context),
+                application,
+                names.length > 1 ? names[1] : APPLICATION,
+                environments,
+                location.isOptional()));
     }
 
-    /// The client lives as long as the application.
-    private static void register(ConfigDataLocationResolverContext context) {
-        ConfigurableBootstrapContext bootstrap = context.getBootstrapContext();
-        if (bootstrap.isRegistered(ImportedConfigs.class)) {
-            return;
+    /// Spring Boot has one resolver for all imports of an application, so they share a client.
+    private ImportedConfigs configs(ConfigDataLocationResolverContext context) {
+        if (configs == null) {
+            AlthingProperties properties = context.getBinder().bindOrCreate("althing", AlthingProperties.class);
+            configs = new ImportedConfigs(AlthingClientFactory.beforeContext(properties), properties);
         }
-        AlthingProperties properties = context.getBinder().bindOrCreate("althing", AlthingProperties.class);
-        bootstrap.registerIfAbsent(
-                ImportedConfigs.class,
-                unused -> new ImportedConfigs(AlthingClientFactory.beforeContext(properties), properties));
-        bootstrap.addCloseListener(event -> event.getApplicationContext()
-                .addApplicationListener(
-                        Objects.requireNonNull(event.getBootstrapContext().get(ImportedConfigs.class))));
+        return configs;
     }
 }

@@ -5,6 +5,7 @@ import org.springframework.boot.context.config.ConfigDataResource;
 
 /// A namespace in the environments of the active profiles.
 final class AlthingConfigDataResource extends ConfigDataResource {
+    private final ImportedConfigs configs;
     private final String application;
     private final String namespace;
     private final List<String> environments;
@@ -12,12 +13,22 @@ final class AlthingConfigDataResource extends ConfigDataResource {
 
     /// @param environments later ones are preferred
     /// @param isOptional whether the application starts without it
-    AlthingConfigDataResource(String application, String namespace, List<String> environments, boolean isOptional) {
+    AlthingConfigDataResource(
+            ImportedConfigs configs,
+            String application,
+            String namespace,
+            List<String> environments,
+            boolean isOptional) {
         super(isOptional);
+        this.configs = configs;
         this.application = application;
         this.namespace = namespace;
         this.environments = List.copyOf(environments);
         this.isOptional = isOptional;
+    }
+
+    ImportedConfigs configs() {
+        return configs;
     }
 
     String application() {

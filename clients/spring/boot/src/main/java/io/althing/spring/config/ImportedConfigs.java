@@ -5,40 +5,53 @@ import io.althing.client.config.ConfigFile;
 import io.althing.client.config.ConfigName;
 import io.althing.client.config.ConfigOptions;
 import io.althing.client.config.ConfigView;
+import io.althing.client.config.ItemChanges;
 import io.althing.client.error.NotFoundException;
 import io.althing.client.error.UnavailableException;
 import io.althing.spring.boot.AlthingProperties;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.event.ApplicationFailedEvent;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
-import org.springframework.context.event.ApplicationContextEvent;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
 
 /// The imported configuration of an application. It exists before the application's beans, so it
 /// has a client of its own. A change binds the beans again that it concerns; if one of them refuses
 /// it, the old values stay, and the cluster is told.
-final class ImportedConfigs implements ApplicationListener<ApplicationContextEvent> {
+final class ImportedConfigs implements ApplicationListener<ApplicationEvent> {
+    /// Spring Cloud publishes it when it has read all configuration again.
+    private static final String ENVIRONMENT_CHANGE =
+            "org.springframework.cloud.context.environment.EnvironmentChangeEvent";
+
     private final Althing althing;
     private final AlthingProperties properties;
 
     // Guarded by this, as all changes of values.
     private final Set<String> changedBeforeStart = new HashSet<>();
     private @Nullable PropertiesRebinder rebinder;
+    private boolean isStarted;
 
-    private volatile @Nullable ApplicationContext context;
+    private final List<LivePropertySource> sources = new CopyOnWriteArrayList<>();
+    private volatile @Nullable ConfigurableApplicationContext context;
 
     ImportedConfigs(Althing althing, AlthingProperties properties) {
         this.althing = althing;
@@ -50,7 +63,8 @@ final class ImportedConfigs implements ApplicationListener<ApplicationContextEve
         AlthingProperties.Config config = properties.config();
         ConfigName name = new ConfigName(
                 config.organisation(), resource.application(), environment, config.cluster(), resource.namespace());
-        LivePropertySource source = new LivePropertySource(name);
+        LivePropertySource source = new LivePropertySource(name, this);
+        sources.add(source);
         ConfigView<Map<String, Object>> view =
                 althing.configs().subscribe(name, file -> accept(source, read(file)), options(config));
         try {
@@ -65,14 +79,19 @@ final class ImportedConfigs implements ApplicationListener<ApplicationContextEve
                         "the configuration " + name + " was not received within " + properties.startTimeout(), e);
             }
         }
+        AtomicReference<Map<String, Object>> told = new AtomicReference<>(source.values());
         view.onChange(change -> {
-            ApplicationContext running = context;
-            if (change.before() != null && running != null) {
-                Set<String> keys = difference(change.before(), change.now());
-                running.publishEvent(new AlthingConfigChanged(name, keys, change.release()));
+            var items = ItemChanges.between(told.getAndSet(change.now()), change.now());
+            ApplicationContext running = startedContext();
+            if (running != null && (change.before() != null || !items.isEmpty())) {
+                running.publishEvent(new AlthingConfigChanged(name, items, change.release()));
             }
         });
         return source;
+    }
+
+    private synchronized @Nullable ApplicationContext startedContext() {
+        return isStarted ? context : null;
     }
 
     private ConfigOptions options(AlthingProperties.Config config) {
@@ -101,9 +120,9 @@ final class ImportedConfigs implements ApplicationListener<ApplicationContextEve
 
     private static Map<String, Object> values(ConfigFile file) throws IOException {
         return switch (file.format()) {
-            case PROPERTIES -> new TreeMap<>(file.items());
-            // JSON is YAML, too.
-            case YAML, JSON -> {
+            case PROPERTIES, JSON -> new TreeMap<>(file.items());
+            // As Spring reads it from a local file.
+            case YAML -> {
                 Map<String, Object> values = new TreeMap<>();
                 ByteArrayResource text = new ByteArrayResource(file.text().getBytes(StandardCharsets.UTF_8));
                 for (PropertySource<?> each : new YamlPropertySourceLoader().load("file", text)) {
@@ -123,9 +142,12 @@ final class ImportedConfigs implements ApplicationListener<ApplicationContextEve
     /// Makes the values visible, or leaves everything as it was.
     private synchronized Map<String, Object> accept(LivePropertySource source, Map<String, Object> values) {
         Map<String, Object> before = source.replace(values);
-        Set<String> changed = difference(before, values);
+        Set<String> changed = ItemChanges.between(before, values).keySet();
         PropertiesRebinder running = rebinder;
         if (running == null) {
+            return values;
+        }
+        if (!isStarted) {
             changedBeforeStart.addAll(changed);
             return values;
         }
@@ -139,27 +161,47 @@ final class ImportedConfigs implements ApplicationListener<ApplicationContextEve
         return values;
     }
 
-    private static Set<String> difference(Map<String, Object> before, Map<String, Object> now) {
-        Set<String> keys = new HashSet<>(before.keySet());
-        keys.addAll(now.keySet());
-        keys.removeIf(each -> Objects.equals(before.get(each), now.get(each)));
-        return keys;
+    /// Call this before the context makes its beans.
+    synchronized void attach(ConfigurableApplicationContext starting, LiveProperties live) {
+        context = starting;
+        rebinder = new PropertiesRebinder(starting, live);
+        isStarted = false;
+        starting.addApplicationListener(this);
     }
 
+    /// Child contexts pass their events on to this one.
     @Override
-    public void onApplicationEvent(ApplicationContextEvent event) {
-        if (event instanceof ContextRefreshedEvent && context == null) {
-            start(event.getApplicationContext());
-        } else if (event instanceof ContextClosedEvent
-                && event.getApplicationContext().equals(context)) {
-            althing.close();
+    public void onApplicationEvent(ApplicationEvent event) {
+        if (event instanceof ContextRefreshedEvent && event.getSource().equals(context)) {
+            start();
+        } else if (event instanceof ContextClosedEvent && event.getSource().equals(context)) {
+            close();
+        } else if (event instanceof ApplicationFailedEvent) {
+            close();
+        } else if (event.getClass().getName().equals(ENVIRONMENT_CHANGE)) {
+            restoreSources();
         }
     }
 
-    private synchronized void start(ApplicationContext started) {
-        context = started;
-        rebinder = new PropertiesRebinder(started);
-        rebinder.rebind(changedBeforeStart);
+    private synchronized void start() {
+        isStarted = true;
+        Objects.requireNonNull(rebinder).rebind(changedBeforeStart);
         changedBeforeStart.clear();
+    }
+
+    /// `/actuator/refresh` imports everything again, with another client that knows no beans.
+    private void restoreSources() {
+        MutablePropertySources all =
+                Objects.requireNonNull(context).getEnvironment().getPropertySources();
+        for (LivePropertySource own : sources) {
+            if (all.get(own.getName()) instanceof LivePropertySource other && !equals(other.owner())) {
+                all.replace(own.getName(), own);
+                other.owner().close();
+            }
+        }
+    }
+
+    void close() {
+        althing.close();
     }
 }

@@ -9,6 +9,7 @@ import org.springframework.core.env.EnumerablePropertySource;
 
 /// The values of one namespace, which change while the application runs.
 final class LivePropertySource extends EnumerablePropertySource<ConfigName> implements OriginLookup<String> {
+    private final ImportedConfigs owner;
     private volatile Map<String, Object> values = Map.of();
     private volatile boolean isReleased;
 
@@ -20,8 +21,17 @@ final class LivePropertySource extends EnumerablePropertySource<ConfigName> impl
         }
     }
 
-    LivePropertySource(ConfigName name) {
+    LivePropertySource(ConfigName name, ImportedConfigs owner) {
         super("althing:" + name.path(), name);
+        this.owner = owner;
+    }
+
+    ImportedConfigs owner() {
+        return owner;
+    }
+
+    Map<String, Object> values() {
+        return values;
     }
 
     /// Returns the values before.

@@ -1,6 +1,13 @@
 package io.althing.spring.config;
 
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.springframework.beans.BeanUtils;
@@ -8,64 +15,122 @@ import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
+import org.springframework.boot.context.properties.ConstructorBound;
+import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
-import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.PropertySource;
 
-/// Binds beans with `@ConfigurationProperties` again. Records and other beans that get their values
-/// through the constructor keep them.
+/// Gives changed values to the beans with `@ConfigurationProperties` or `@Value`. All values are
+/// checked before the first bean is changed.
 final class PropertiesRebinder {
     private static final System.Logger LOG = System.getLogger(PropertiesRebinder.class.getName());
 
-    private final ApplicationContext context;
+    private final ConfigurableApplicationContext context;
+    private final LiveProperties live;
+    private final ValueInjections values;
 
-    PropertiesRebinder(ApplicationContext context) {
+    /// Must exist before the beans are made.
+    PropertiesRebinder(ConfigurableApplicationContext context, LiveProperties live) {
         this.context = context;
+        this.live = live;
+        this.values = new ValueInjections(context.getBeanFactory(), context.getEnvironment());
+        context.getBeanFactory().addBeanPostProcessor(values);
     }
 
-    /// Binds the beans that these values concern.
+    /// Updates the beans that these keys concern.
     ///
-    /// @throws RuntimeException if a value is not valid; some beans may have the new values then
+    /// @throws RuntimeException if a value is not valid. If a setter has refused it, other beans
+    ///     may have the new values
     void rebind(Set<String> keys) {
-        if (keys.isEmpty() || !context.containsBean(ConfigurationPropertiesBindingPostProcessor.BEAN_NAME)) {
+        if (keys.isEmpty()) {
             return;
         }
-        ConfigurationPropertiesBindingPostProcessor binder = context.getBean(
-                ConfigurationPropertiesBindingPostProcessor.BEAN_NAME,
-                ConfigurationPropertiesBindingPostProcessor.class);
-        Set<ConfigurationPropertyName> names = keys.stream()
+        List<Runnable> tasks = new ArrayList<>();
+        Set<ConfigurationPropertyName> names = withReferrers(keys).stream()
                 .map(each -> ConfigurationPropertyName.adapt(each, '.'))
                 .collect(Collectors.toSet());
-        ConfigurationPropertiesBean.getAll(context).forEach((name, bean) -> {
-            ConfigurationPropertyName prefix =
-                    ConfigurationPropertyName.adapt(bean.getAnnotation().prefix(), '.');
-            Set<String> properties = names.stream()
-                    .filter(prefix::isAncestorOf)
-                    .map(each -> each.getElement(prefix.getNumberOfElements(), Form.UNIFORM))
-                    .collect(Collectors.toSet());
-            Object instance = bean.getInstance();
-            if (instance != null && !properties.isEmpty()) {
-                rebind(binder, name, instance, properties);
+        if (context.containsBean(ConfigurationPropertiesBindingPostProcessor.BEAN_NAME)) {
+            ConfigurationPropertiesBean.getAll(context).values().forEach(bean -> prepare(bean, names, tasks));
+        }
+        tasks.addAll(values.prepare());
+        tasks.forEach(Runnable::run);
+    }
+
+    /// Adds the keys whose values have a placeholder for one of these keys, directly or not.
+    private Set<String> withReferrers(Set<String> keys) {
+        Map<String, String> withPlaceholders = new HashMap<>();
+        for (PropertySource<?> source : context.getEnvironment().getPropertySources()) {
+            if (source instanceof EnumerablePropertySource<?> listed) {
+                for (String key : listed.getPropertyNames()) {
+                    if (listed.getProperty(key) instanceof String value && value.contains("${")) {
+                        withPlaceholders.putIfAbsent(key, value);
+                    }
+                }
             }
-        });
+        }
+        Set<String> all = new HashSet<>(keys);
+        Queue<String> left = new ArrayDeque<>(keys);
+        while (!left.isEmpty()) {
+            String start = "${" + left.remove();
+            withPlaceholders.forEach((key, value) -> {
+                if ((value.contains(start + "}") || value.contains(start + ":")) && all.add(key)) {
+                    left.add(key);
+                }
+            });
+        }
+        return all;
+    }
+
+    private void prepare(ConfigurationPropertiesBean bean, Set<ConfigurationPropertyName> names, List<Runnable> tasks) {
+        ConfigurationPropertyName prefix =
+                ConfigurationPropertyName.adapt(bean.getAnnotation().prefix(), '.');
+        Set<String> properties = names.stream()
+                .filter(prefix::isAncestorOf)
+                .map(each -> each.getElement(prefix.getNumberOfElements(), Form.UNIFORM))
+                .collect(Collectors.toSet());
+        Object instance = bean.getInstance();
+        if (instance != null && !properties.isEmpty()) {
+            boolean isImmutable = bean.asBindTarget().getBindMethod() == BindMethod.VALUE_OBJECT;
+            tasks.add(
+                    isImmutable
+                            ? prepareImmutable(bean.getName(), instance.getClass())
+                            : prepareMutable(bean.getName(), instance, properties));
+        }
+    }
+
+    private Runnable prepareImmutable(String name, Class<?> type) {
+        Object other = ConstructorBound.from(context.getBeanFactory(), name, type);
+        return () -> {
+            String[] holders = context.getBeanFactory().getDependentBeans(name);
+            if (holders.length > 0 && !other.equals(live.get(type))) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "these beans keep their " + type.getSimpleName() + " until a restart: "
+                                + String.join(", ", holders) + ". Inject LiveProperties and call get("
+                                + type.getSimpleName() + ".class) to follow releases");
+            }
+            live.replace(other);
+        };
     }
 
     /// Binds a new object first. That fails if a value is not valid, while the bean is still
     /// unchanged, and it has the defaults of values that were removed.
-    private static void rebind(
-            ConfigurationPropertiesBindingPostProcessor binder, String name, Object bean, Set<String> properties) {
-        if (bean.getClass().isRecord()) {
-            LOG.log(
-                    System.Logger.Level.INFO,
-                    "the bean " + name + " is a record, so it has the changed values after a restart only");
-            return;
+    private Runnable prepareMutable(String name, Object bean, Set<String> properties) {
+        ConfigurationPropertiesBindingPostProcessor binder = context.getBean(
+                ConfigurationPropertiesBindingPostProcessor.BEAN_NAME,
+                ConfigurationPropertiesBindingPostProcessor.class);
+        if (BeanUtils.getResolvableConstructor(bean.getClass()).getParameterCount() > 0) {
+            return () -> binder.postProcessBeforeInitialization(bean, name);
         }
-        if (BeanUtils.getResolvableConstructor(bean.getClass()).getParameterCount() == 0) {
-            Object other = BeanUtils.instantiateClass(bean.getClass());
-            binder.postProcessBeforeInitialization(other, name);
+        Object other = BeanUtils.instantiateClass(bean.getClass());
+        binder.postProcessBeforeInitialization(other, name);
+        return () -> {
             copy(other, bean, properties);
-        }
-        binder.postProcessBeforeInitialization(bean, name);
+            binder.postProcessBeforeInitialization(bean, name);
+        };
     }
 
     private static void copy(Object from, Object to, Set<String> properties) {

@@ -3,80 +3,85 @@ package io.althing.spring.discovery;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
-import org.springframework.cloud.client.serviceregistry.AbstractAutoServiceRegistration;
-import org.springframework.cloud.client.serviceregistry.AutoServiceRegistrationProperties;
+import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
+import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
+import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.cloud.client.serviceregistry.RegistrationLifecycle;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 
 /// Registers the application when its web server has started. On shutdown it is drained and removed
-/// before the web server stops.
-@SuppressWarnings("deprecation") // Of the methods that the superclass requires.
-public final class AlthingAutoServiceRegistration extends AbstractAutoServiceRegistration<AlthingRegistration>
-        implements SmartLifecycle {
-    /// Lifecycles stop in descending order. The web server rejects new requests in the phase
-    /// `DEFAULT_PHASE - 1024`.
-    private static final int BEFORE_WEB_SERVER = SmartLifecycle.DEFAULT_PHASE - 512;
+/// before the web server stops. Spring Cloud's own class for this has different constructors in its
+/// versions 4 and 5.
+public final class AlthingAutoServiceRegistration implements AutoServiceRegistration, SmartLifecycle {
+    /// Lifecycles start in ascending order and stop in descending order. The web server starts in
+    /// the phase `DEFAULT_PHASE - 2048`, and rejects new requests in `DEFAULT_PHASE - 1024`.
+    private static final int AROUND_WEB_SERVER = SmartLifecycle.DEFAULT_PHASE - 512;
 
+    /// Spring Boot sets it when the web server listens. That for management has another one.
+    private static final String PORT = "local.server.port";
+
+    private final ApplicationContext context;
+    private final AlthingServiceRegistry registry;
+    private final List<RegistrationLifecycle<AlthingRegistration>> lifecycles;
     private final IntFunction<AlthingRegistration> instance;
     private final Object configuration;
-    private @Nullable AlthingRegistration registration;
+    private volatile @Nullable AlthingRegistration registration;
 
     /// @param instance describes the application, given the port of its web server
     /// @param configuration passed on with the event that the instance is registered
     public AlthingAutoServiceRegistration(
             ApplicationContext context,
             AlthingServiceRegistry registry,
-            AutoServiceRegistrationProperties properties,
             List<RegistrationLifecycle<AlthingRegistration>> lifecycles,
             IntFunction<AlthingRegistration> instance,
             Object configuration) {
-        super(context, registry, properties, lifecycles);
+        this.context = context;
+        this.registry = registry;
+        this.lifecycles = List.copyOf(lifecycles);
         this.instance = instance;
         this.configuration = configuration;
     }
 
-    /// Does nothing before the web server has started, and in an application without one.
+    /// Does nothing in an application without a web server.
     @Override
-    public void start() {
-        if (getPort().get() > 0) {
-            super.start();
+    public synchronized void start() {
+        int port = context.getEnvironment().getProperty(PORT, Integer.class, 0);
+        if (port <= 0 || isRunning()) {
+            return;
         }
+        AlthingRegistration own = instance.apply(port);
+        context.publishEvent(new InstancePreRegisteredEvent(this, own));
+        lifecycles.forEach(each -> each.postProcessBeforeStartRegister(own));
+        registry.register(own);
+        registration = own;
+        lifecycles.forEach(each -> each.postProcessAfterStartRegister(own));
+        context.publishEvent(new InstanceRegisteredEvent<>(this, configuration));
+    }
+
+    @Override
+    public synchronized void stop() {
+        AlthingRegistration own = registration;
+        if (own != null) {
+            registration = null;
+            lifecycles.forEach(each -> each.postProcessBeforeStopRegister(own));
+            registry.deregister(own);
+            lifecycles.forEach(each -> each.postProcessAfterStopRegister(own));
+        }
+    }
+
+    @Override
+    public boolean isRunning() {
+        return registration != null;
     }
 
     @Override
     public int getPhase() {
-        return BEFORE_WEB_SERVER;
+        return AROUND_WEB_SERVER;
     }
 
-    @Override
-    protected Object getConfiguration() {
-        return configuration;
-    }
-
-    @Override
-    protected boolean isEnabled() {
-        return true;
-    }
-
-    @Override
-    protected synchronized AlthingRegistration getRegistration() {
-        AlthingRegistration known = registration;
-        if (known == null) {
-            known = instance.apply(getPort().get());
-            registration = known;
-        }
-        return known;
-    }
-
-    /// The port for management is not a service.
-    @Override
-    protected boolean shouldRegisterManagement() {
-        return false;
-    }
-
-    @Override
-    protected AlthingRegistration getManagementRegistration() {
-        return getRegistration();
+    /// Returns the registered instance; null before the start and after the stop.
+    public @Nullable AlthingRegistration getRegistration() {
+        return registration;
     }
 }

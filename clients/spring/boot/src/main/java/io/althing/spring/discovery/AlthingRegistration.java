@@ -3,7 +3,7 @@ package io.althing.spring.discovery;
 import io.althing.client.discovery.InstanceOptions;
 import java.net.URI;
 import java.util.Map;
-import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.serviceregistry.Registration;
 
 /// The instance that an application registers.
@@ -41,7 +41,7 @@ public record AlthingRegistration(
 
     @Override
     public URI getUri() {
-        return ServiceInstance.createUri(this);
+        return new DefaultServiceInstance(getInstanceId(), service, host, port, isSecure()).getUri();
     }
 
     @Override

@@ -1,112 +1,37 @@
 package io.althing.spring.integration;
 
-import io.althing.client.coordination.Grant;
 import io.althing.client.coordination.Locks;
-import io.althing.client.guard.Fence;
 import java.time.Duration;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
 
-/// Locks of the cluster for Spring Integration and other users of [RenewableLockRegistry].
-///
-/// Locks are reentrant per thread and fair: waiting threads of all processes are served in order.
-/// The client's session keeps a lock alive as long as its holder runs, so a time to live is not
-/// needed. If one is set, the hold ends after it, unless it is renewed with [#renewLock(Object,
-/// Duration)].
-///
-/// A process that was paused for longer than its session's TTL has lost its locks without noticing
-/// it. `unlock()` then throws [java.util.ConcurrentModificationException]; [#fence(Object)]
-/// protects the data itself.
-///
-/// The registry stores only locks that are held, so there is nothing to expire.
-public final class AlthingLockRegistry implements RenewableLockRegistry<DistributedLock> {
-    private final Locks locks;
-    private final String prefix;
-
-    /// The locks held by threads of this process. Each entry is added and removed by its own
-    /// thread.
-    private final Map<Holder, HeldLock> held = new ConcurrentHashMap<>();
-
+/// Locks of the cluster for Spring Integration 7 and other users of [RenewableLockRegistry].
+/// [RegistryLocks] describes them.
+public final class AlthingLockRegistry extends RegistryLocks implements RenewableLockRegistry<DistributedLock> {
     /// @param prefix of the names of its locks
     public AlthingLockRegistry(Locks locks, String prefix) {
-        this.locks = locks;
-        this.prefix = prefix;
+        super(locks, prefix);
     }
 
-    /// Returns the lock of a key. Its name is the key's text.
-    ///
-    /// @throws IllegalArgumentException if the text is empty
     @Override
     public DistributedLock obtain(Object lockKey) {
-        return new RegistryLock(this, name(lockKey), Duration.ZERO);
+        return new LockWithTtl(this, name(lockKey));
     }
 
-    /// Restarts the lock's time to live, if it has one.
-    ///
-    /// @throws IllegalMonitorStateException if this thread does not hold the lock
-    /// @throws java.util.ConcurrentModificationException if it was lost
-    @Override
-    public void renewLock(Object lockKey) {
-        held(name(lockKey)).renew(null);
-    }
-
-    /// Like [#renewLock(Object)], with a new time to live.
-    @Override
-    public void renewLock(Object lockKey, Duration ttl) {
-        held(name(lockKey)).renew(ttl);
-    }
-
-    /// Returns the fencing token of the calling thread's hold: let the protected resource refuse
-    /// smaller ones, as the guards in `io.althing.client.guard` do.
-    ///
-    /// @throws IllegalMonitorStateException if this thread does not hold the lock
-    public Fence fence(Object lockKey) {
-        return Fence.of(held(name(lockKey)).grant());
-    }
-
-    private String name(Object lockKey) {
-        String text = lockKey.toString();
-        if (text.isEmpty()) {
-            throw new IllegalArgumentException("the key of a lock must not have an empty text");
+    /// A time to live is the longest hold without a renewal; zero for no limit.
+    private static final class LockWithTtl extends RegistryLock implements DistributedLock {
+        LockWithTtl(RegistryLocks registry, String name) {
+            super(registry, name, Duration.ZERO);
         }
-        return prefix + text;
-    }
 
-    io.althing.client.coordination.DistributedLock lock(String name) {
-        return locks.lock(name);
-    }
-
-    /// Counts another entry if this thread holds the lock; otherwise returns false.
-    boolean reenter(String name) {
-        HeldLock own = held.get(Holder.here(name));
-        if (own != null) {
-            own.enter();
+        @Override
+        public void lock(Duration ttl) {
+            withTtl(ttl).lock();
         }
-        return own != null;
-    }
 
-    void hold(String name, Grant grant, Duration ttl) {
-        held.put(Holder.here(name), new HeldLock(grant, ttl));
-    }
-
-    HeldLock held(String name) {
-        HeldLock own = held.get(Holder.here(name));
-        if (own == null) {
-            throw new IllegalMonitorStateException(Thread.currentThread() + " does not hold the lock " + name);
-        }
-        return own;
-    }
-
-    void forget(String name) {
-        held.remove(Holder.here(name));
-    }
-
-    /// A lock and the thread that holds it.
-    private record Holder(String name, Thread thread) {
-        static Holder here(String name) {
-            return new Holder(name, Thread.currentThread());
+        @Override
+        public boolean tryLock(Duration waitTime, Duration ttl) throws InterruptedException {
+            return tryLockWithTtl(waitTime, ttl);
         }
     }
 }

@@ -3,16 +3,15 @@ package io.althing.spring.integration;
 import io.althing.client.coordination.Grant;
 import io.althing.client.coordination.ThreadOwnedLock;
 import java.time.Duration;
-import org.springframework.integration.support.locks.DistributedLock;
 
 /// A lock of the registry, which stores the threads that hold it.
-final class RegistryLock extends ThreadOwnedLock implements DistributedLock {
-    private final AlthingLockRegistry registry;
+class RegistryLock extends ThreadOwnedLock {
+    private final RegistryLocks registry;
     private final String name;
     private final Duration ttl;
 
     /// @param ttl longest hold without a renewal; zero for no limit
-    RegistryLock(AlthingLockRegistry registry, String name, Duration ttl) {
+    RegistryLock(RegistryLocks registry, String name, Duration ttl) {
         super(registry.lock(name));
         this.registry = registry;
         this.name = name;
@@ -29,19 +28,11 @@ final class RegistryLock extends ThreadOwnedLock implements DistributedLock {
         registry.hold(name, grant, ttl);
     }
 
-    private RegistryLock withTtl(Duration other) {
+    RegistryLock withTtl(Duration other) {
         return new RegistryLock(registry, name, other);
     }
 
-    /// @param other longest hold without a renewal; zero for no limit
-    @Override
-    public void lock(Duration other) {
-        withTtl(other).lock();
-    }
-
-    /// @param other longest hold without a renewal; zero for no limit
-    @Override
-    public boolean tryLock(Duration waitTime, Duration other) throws InterruptedException {
+    boolean tryLockWithTtl(Duration waitTime, Duration other) throws InterruptedException {
         return withTtl(other).tryLock(waitTime);
     }
 

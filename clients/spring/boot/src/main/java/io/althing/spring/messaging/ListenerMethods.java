@@ -5,13 +5,14 @@ import io.althing.client.messaging.ConsumerOptions;
 import io.althing.client.messaging.MessageConsumer;
 import io.althing.client.messaging.MessageHandler;
 import io.althing.client.messaging.ReceivedMessage;
+import io.althing.spring.json.JsonCodec;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.EmbeddedValueResolverAware;
@@ -25,7 +26,7 @@ import org.springframework.util.StringValueResolver;
 /// Finds methods with [AlthingListener], and passes messages to them while the application runs.
 public final class ListenerMethods implements BeanPostProcessor, EmbeddedValueResolverAware, SmartLifecycle {
     private final Supplier<Althing> client;
-    private final BiFunction<String, Class<?>, Object> json;
+    private final Supplier<JsonCodec> json;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final List<MessageConsumer> consumers = new CopyOnWriteArrayList<>();
     private volatile StringValueResolver resolver = text -> text;
@@ -34,8 +35,8 @@ public final class ListenerMethods implements BeanPostProcessor, EmbeddedValueRe
     private record Listener(Object bean, Method method, AlthingListener annotation) {}
 
     /// @param client called when the application starts
-    /// @param json reads a text as a type
-    public ListenerMethods(Supplier<Althing> client, BiFunction<String, Class<?>, Object> json) {
+    /// @param json called for messages that are read as JSON
+    public ListenerMethods(Supplier<Althing> client, Supplier<JsonCodec> json) {
         this.client = client;
         this.json = json;
     }
@@ -96,14 +97,14 @@ public final class ListenerMethods implements BeanPostProcessor, EmbeddedValueRe
         };
     }
 
-    private Object argument(ReceivedMessage message, Class<?> type) {
+    private @Nullable Object argument(ReceivedMessage message, Class<?> type) {
         if (type == ReceivedMessage.class) {
             return message;
         }
         if (type == byte[].class) {
             return message.body();
         }
-        return type == String.class ? message.text() : json.apply(message.text(), type);
+        return type == String.class ? message.text() : json.get().read(message.text(), type);
     }
 
     /// Closes all consumers at the same time: each may wait for calls that run.

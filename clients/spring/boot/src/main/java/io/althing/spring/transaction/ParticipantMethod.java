@@ -3,19 +3,18 @@ package io.althing.spring.transaction;
 import io.althing.client.kv.Bytes;
 import io.althing.client.transaction.Call;
 import io.althing.client.transaction.Reply;
+import io.althing.spring.json.JsonCodec;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /// A method of a bean that the cluster calls. Its arguments are stored as a JSON array.
 ///
 /// @param bean perhaps a proxy, such as that of `@Transactional`
-record ParticipantMethod(Object bean, Method method, JsonMapper json) {
+record ParticipantMethod(Object bean, Method method, JsonCodec json) {
     ParticipantMethod {
         Class<?> result = method.getReturnType();
         if (result != void.class && result != Reply.class) {
@@ -43,22 +42,21 @@ record ParticipantMethod(Object bean, Method method, JsonMapper json) {
         return found;
     }
 
-    static Bytes write(JsonMapper json, @Nullable Object... arguments) {
-        return Bytes.of(json.writeValueAsString(arguments));
+    static Bytes write(JsonCodec json, @Nullable Object... arguments) {
+        return Bytes.of(json.write(arguments));
     }
 
     /// A parameter of the type [Call] gets the call, the others the values of the array in their
     /// order.
     Reply run(Call call) throws Exception {
-        JsonNode values = json.readTree(call.input().toArray());
+        String values = call.input().utf8();
         Class<?>[] types = method.getParameterTypes();
         @Nullable Object[] arguments = new Object[types.length];
         int position = 0;
         for (int i = 0; i < types.length; i++) {
             arguments[i] = types[i] == Call.class
                     ? call
-                    : json.treeToValue(
-                            values.get(position++), json.constructType(method.getGenericParameterTypes()[i]));
+                    : json.readElement(values, position++, method.getGenericParameterTypes()[i]);
         }
         try {
             return method.invoke(bean, arguments) instanceof Reply reply ? reply : Reply.done();

@@ -7,6 +7,7 @@ import io.althing.client.transaction.Participant;
 import io.althing.client.transaction.SagaDefinition;
 import io.althing.client.transaction.TransactionDescription;
 import io.althing.client.transaction.Transactions;
+import io.althing.spring.json.JsonCodec;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,7 +22,6 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ReflectionUtils;
-import tools.jackson.databind.json.JsonMapper;
 
 /// Starts the sagas of this application, and executes their steps.
 ///
@@ -47,11 +47,11 @@ public final class Sagas implements SmartInitializingSingleton, DisposableBean {
     private final Transactions transactions;
     private final ListableBeanFactory beans;
     private final Barrier barrier;
-    private final JsonMapper json;
+    private final JsonCodec json;
     private final Map<Class<?>, SagaDefinition<Bytes>> definitions = new HashMap<>();
     private final List<Participant> participants = new ArrayList<>();
 
-    public Sagas(Transactions transactions, ListableBeanFactory beans, Barrier barrier, JsonMapper json) {
+    public Sagas(Transactions transactions, ListableBeanFactory beans, Barrier barrier, JsonCodec json) {
         this.transactions = transactions;
         this.beans = beans;
         this.barrier = barrier;

@@ -7,6 +7,7 @@ import io.althing.client.transaction.Participant;
 import io.althing.client.transaction.Reply;
 import io.althing.client.transaction.Target;
 import io.althing.client.transaction.Transactions;
+import io.althing.spring.json.JsonCodec;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.UUID;
@@ -15,7 +16,6 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.DisposableBean;
-import tools.jackson.databind.json.JsonMapper;
 
 /// Calls methods with [Try] as participants, and later their `confirm` or `cancel` when the cluster
 /// says so.
@@ -26,12 +26,12 @@ public final class TryMethods implements DisposableBean {
     private final String application;
     private final String name;
     private final Barrier barrier;
-    private final JsonMapper json;
+    private final JsonCodec json;
     private final Map<String, Pair> pairs = new ConcurrentHashMap<>();
     private volatile @Nullable Participant participant;
 
     /// @param application its name, the same in all instances; empty if it has no method with [Try]
-    public TryMethods(Transactions transactions, String application, Barrier barrier, JsonMapper json) {
+    public TryMethods(Transactions transactions, String application, Barrier barrier, JsonCodec json) {
         this.transactions = transactions;
         this.application = application;
         // A saga or a sender of messages can have the name of the application, and cannot answer these calls.

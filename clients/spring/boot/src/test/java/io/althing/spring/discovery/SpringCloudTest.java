@@ -16,9 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.web.server.WebServer;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
-import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
@@ -32,29 +30,6 @@ import org.springframework.context.SmartLifecycle;
 class SpringCloudTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final int PORT = 8080;
-
-    /// What a web server publishes when it has started.
-    private static final class Started extends WebServerInitializedEvent {
-        Started() {
-            super(new WebServer() {
-                @Override
-                public void start() {}
-
-                @Override
-                public void stop() {}
-
-                @Override
-                public int getPort() {
-                    return PORT;
-                }
-            });
-        }
-
-        @Override
-        public WebServerApplicationContext getApplicationContext() {
-            return null;
-        }
-    }
 
     /// Stops in the phase in which a web server begins to reject requests.
     private record WebServerShutdown(Runnable onStop) implements SmartLifecycle {
@@ -94,18 +69,16 @@ class SpringCloudTest {
             var webServer = new WebServerShutdown(() -> events.add("web server stops, available: "
                     + althing.services().instances("shop").await().stream().anyMatch(each -> each.isAvailable())));
             ApplicationContextRunner shop = application(cluster, "shop")
-                    .withPropertyValues("althing.registration.drain-timeout=" + PATIENCE)
+                    .withPropertyValues("althing.registration.drain-timeout=" + PATIENCE, "local.server.port=" + PORT)
                     .withBean(WebServerShutdown.class, () -> webServer);
             shop.run(context -> {
                 assertThat(context).hasNotFailed();
-                assertThat(althing.services().names().await()).doesNotContain("shop");
                 CompletableFuture<Void> registered = new CompletableFuture<>();
                 view.onChange(instances -> {
                     if (!instances.isEmpty()) {
                         registered.complete(null);
                     }
                 });
-                context.publishEvent(new Started());
                 registered.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
                 assertThat(view.pick().address()).isEqualTo("10.0.0.7:" + PORT);
                 assertThat(view.pick().zone()).isEqualTo("a");
@@ -127,7 +100,10 @@ class SpringCloudTest {
                     .await();
             application(cluster, "caller").run(context -> {
                 DiscoveryClient client = context.getBean(DiscoveryClient.class);
-                assertThat(client.getServices()).contains("stock");
+                assertThat(client.getServices())
+                        .as("the caller has no web server")
+                        .contains("stock")
+                        .doesNotContain("caller");
                 assertThat(client.getInstances("stock"))
                         .singleElement()
                         .satisfies(each -> assertThat(each.getUri()).hasToString("http://10.0.0.8:80"));
@@ -158,7 +134,9 @@ class SpringCloudTest {
                     LoadBalancerClientFactory factory = context.getBean(LoadBalancerClientFactory.class);
                     assertThat(factory.getInstance("stock")).isInstanceOf(AlthingLoadBalancer.class);
                     assertThat(factory.getInstance("stock", ServiceInstanceListSupplier.class))
-                            .isInstanceOf(AlthingInstanceListSupplier.class);
+                            .isInstanceOf(AlthingInstanceListSupplier.class)
+                            .extracting(ServiceInstanceListSupplier::getServiceId)
+                            .isEqualTo("stock");
                 });
     }
 }

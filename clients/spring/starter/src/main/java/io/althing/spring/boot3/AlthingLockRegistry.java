@@ -1,0 +1,13 @@
+package io.althing.spring.boot3;
+
+import io.althing.client.coordination.Locks;
+import io.althing.spring.integration.RegistryLocks;
+import org.springframework.integration.support.locks.RenewableLockRegistry;
+
+/// Locks of the cluster for Spring Integration 6. [RegistryLocks] describes them.
+public final class AlthingLockRegistry extends RegistryLocks implements RenewableLockRegistry {
+    /// @param prefix of the names of its locks
+    public AlthingLockRegistry(Locks locks, String prefix) {
+        super(locks, prefix);
+    }
+}
