@@ -6,6 +6,7 @@ import io.althing.acceptance.Cluster;
 import io.althing.acceptance.Etcdctl;
 import io.althing.acceptance.LocalCluster;
 import io.althing.acceptance.ProcessCluster;
+import io.althing.testkit.FreePorts;
 import io.althing.testkit.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -262,12 +263,6 @@ class MembershipTest {
     @Test
     void unknownMembersAndOtherDirectoriesAreRefusedWithInstructions() throws Exception {
         try (AdditionalMember unknownMember = new AdditionalMember(root, "m1", single)) {
-            unknownMember.start();
-            assertThat(ProcessCluster.awaitEnd(unknownMember.process)).isEqualTo(REFUSED);
-            assertThat(unknownMember.log())
-                    .contains("no member is expected at [" + unknownMember.peerUrl() + "]")
-                    .contains("etcdctl member add m1 --peer-urls=" + unknownMember.peerUrl());
-
             // An empty directory with an old identity might have forgotten votes.
             assertThat(single.stop(0)).isZero();
             single.start(0);
@@ -278,13 +273,22 @@ class MembershipTest {
                     flags.indexOf("--initial-cluster") + 1,
                     flags.get(flags.indexOf("--initial-cluster") + 1) + ",other=http://127.0.0.1:"
                             + single.peerPort(0));
-            flags.set(flags.indexOf("--listen-peer-urls") + 1, unknownMember.peerUrl());
+            flags.set(
+                    flags.indexOf("--listen-peer-urls") + 1,
+                    "http://127.0.0.1:" + FreePorts.take(1).getFirst());
             flags.set(flags.indexOf("--listen-client-urls") + 1, "http://127.0.0.1:0");
             flags.addAll(List.of("--initial-cluster-state", "existing"));
             Path log = root.resolve("again.log");
+            // Both at once: each of them tries for 15 s.
+            unknownMember.start();
             assertThat(ProcessCluster.awaitEnd(ProcessCluster.launch(log, flags)))
                     .isEqualTo(REFUSED);
             assertThat(Files.readString(log)).contains("has started before, with another data directory");
+
+            assertThat(ProcessCluster.awaitEnd(unknownMember.process)).isEqualTo(REFUSED);
+            assertThat(unknownMember.log())
+                    .contains("no member is expected at [" + unknownMember.peerUrl() + "]")
+                    .contains("etcdctl member add m1 --peer-urls=" + unknownMember.peerUrl());
         }
     }
 }

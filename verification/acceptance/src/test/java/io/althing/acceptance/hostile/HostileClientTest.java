@@ -27,8 +27,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.ThrowableAssert;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -44,6 +46,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// leader serves another client in the same term, and memory is bounded.
 class HostileClientTest {
     private static final int CLOSED_MILLIS = 20_000;
+    private static final Duration STANDSTILL = Duration.ofSeconds(2);
     private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII);
     private static final byte[] SETTINGS = RawConnection.frame(0, 4, 0, 0);
     private static final int DATA = 0;
@@ -166,15 +169,31 @@ class HostileClientTest {
         }
     }
 
+    /// The member closes the connection, or reads no more of it. `FlowControlTest` shows that it
+    /// closes such a connection after a minute.
     @Test
-    void aFloodOfPingsAndOneOfSettingsEndTheConnection() throws IOException {
+    void aFloodOfPingsAndOneOfSettingsAreStopped() throws Exception {
         byte[] ping = join(RawConnection.frame(8, PING, 0, 0), new byte[8]);
         for (byte[] each : List.of(ping, SETTINGS)) {
             try (RawConnection connection = connect()) {
                 connection.send(PREFACE, SETTINGS);
-                // The responses are not read until the buffers are full.
-                flood(connection, each, 64 << 20);
-                connection.awaitClosed(CLOSED_MILLIS);
+                AtomicInteger sentMebibytes = new AtomicInteger();
+                // The responses are not read.
+                Thread sender = Thread.ofVirtual().start(() -> {
+                    while (sentMebibytes.incrementAndGet() <= 64) {
+                        flood(connection, each, 1 << 20);
+                    }
+                });
+                int before = -1;
+                while (sender.isAlive() && before != sentMebibytes.get()) {
+                    before = sentMebibytes.get();
+                    sender.join(STANDSTILL);
+                }
+                if (sender.isAlive()) {
+                    otherClientsAreServed();
+                } else {
+                    connection.awaitClosed(CLOSED_MILLIS);
+                }
             }
         }
     }
