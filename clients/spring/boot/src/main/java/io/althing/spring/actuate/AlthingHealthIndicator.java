@@ -5,20 +5,20 @@ import java.time.Duration;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 
-/// [ClusterHealth] for the actuator of Spring Boot 4.
+/// [ActuatorCheck] for the actuator of Spring Boot 4.
 public final class AlthingHealthIndicator extends AbstractHealthIndicator {
-    private final ClusterHealth health;
+    private final ActuatorCheck health;
 
     /// @param timeout longest wait for a response
     /// @param grace how long responses may be missing before health is down
     public AlthingHealthIndicator(Althing althing, Duration timeout, Duration grace) {
         super("the cluster could not be reached");
-        this.health = new ClusterHealth(althing, timeout, grace);
+        this.health = new ActuatorCheck(althing, timeout, grace);
     }
 
     @Override
     protected void doHealthCheck(Health.Builder builder) {
-        ClusterHealth.Report report = health.check();
+        ActuatorCheck.Report report = health.check();
         (report.isUp() ? builder.up() : builder.down()).withDetails(report.details());
     }
 }

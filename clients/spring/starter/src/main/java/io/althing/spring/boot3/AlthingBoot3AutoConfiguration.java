@@ -30,8 +30,8 @@ public final class AlthingBoot3AutoConfiguration {
     static class WithActuator {
         @Bean
         @ConditionalOnMissingBean(name = "althingHealthIndicator")
-        AlthingHealthIndicator althingHealthIndicator(Althing althing, AlthingProperties properties) {
-            return new AlthingHealthIndicator(
+        Boot3HealthIndicator althingHealthIndicator(Althing althing, AlthingProperties properties) {
+            return new Boot3HealthIndicator(
                     althing, properties.health().timeout(), properties.health().grace());
         }
     }
@@ -42,8 +42,8 @@ public final class AlthingBoot3AutoConfiguration {
     static class WithIntegration {
         @Bean
         @ConditionalOnMissingBean(LockRegistry.class)
-        AlthingLockRegistry althingLockRegistry(Althing althing, AlthingProperties properties) {
-            return new AlthingLockRegistry(
+        Boot3LockRegistry althingLockRegistry(Althing althing, AlthingProperties properties) {
+            return new Boot3LockRegistry(
                     althing.locks(), properties.lockRegistry().prefix());
         }
     }

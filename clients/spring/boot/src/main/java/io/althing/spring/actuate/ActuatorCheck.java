@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Checks the cluster with a linearizable read, which needs a majority. It reports "down" only when
 /// there was no response for the grace period: an election or the replacement of a member is no
 /// reason to take an application out of service.
-public final class ClusterHealth {
+public final class ActuatorCheck {
     /// The result of a check, for the health indicators of Spring Boot 3 and 4.
     public record Report(boolean isUp, Map<String, Object> details) {}
 
@@ -28,7 +28,7 @@ public final class ClusterHealth {
 
     /// @param timeout longest wait for a response
     /// @param grace how long responses may be missing before health is down
-    public ClusterHealth(Althing althing, Duration timeout, Duration grace) {
+    public ActuatorCheck(Althing althing, Duration timeout, Duration grace) {
         this.althing = althing;
         this.timeout = timeout;
         this.grace = grace;

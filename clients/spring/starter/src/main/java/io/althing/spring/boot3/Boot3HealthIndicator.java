@@ -1,25 +1,25 @@
 package io.althing.spring.boot3;
 
 import io.althing.client.Althing;
-import io.althing.spring.actuate.ClusterHealth;
+import io.althing.spring.actuate.ActuatorCheck;
 import java.time.Duration;
 import org.springframework.boot.actuate.health.AbstractHealthIndicator;
 import org.springframework.boot.actuate.health.Health;
 
-/// [ClusterHealth] for the actuator of Spring Boot 3.
-public final class AlthingHealthIndicator extends AbstractHealthIndicator {
-    private final ClusterHealth health;
+/// [ActuatorCheck] for the actuator of Spring Boot 3.
+public final class Boot3HealthIndicator extends AbstractHealthIndicator {
+    private final ActuatorCheck health;
 
     /// @param timeout longest wait for a response
     /// @param grace how long responses may be missing before health is down
-    public AlthingHealthIndicator(Althing althing, Duration timeout, Duration grace) {
+    public Boot3HealthIndicator(Althing althing, Duration timeout, Duration grace) {
         super("the cluster could not be reached");
-        this.health = new ClusterHealth(althing, timeout, grace);
+        this.health = new ActuatorCheck(althing, timeout, grace);
     }
 
     @Override
     protected void doHealthCheck(Health.Builder builder) {
-        ClusterHealth.Report report = health.check();
+        ActuatorCheck.Report report = health.check();
         (report.isUp() ? builder.up() : builder.down()).withDetails(report.details());
     }
 }

@@ -5,9 +5,9 @@ import io.althing.spring.integration.RegistryLocks;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
 
 /// Locks of the cluster for Spring Integration 6. [RegistryLocks] describes them.
-public final class AlthingLockRegistry extends RegistryLocks implements RenewableLockRegistry {
+public final class Boot3LockRegistry extends RegistryLocks implements RenewableLockRegistry {
     /// @param prefix of the names of its locks
-    public AlthingLockRegistry(Locks locks, String prefix) {
+    public Boot3LockRegistry(Locks locks, String prefix) {
         super(locks, prefix);
     }
 }
