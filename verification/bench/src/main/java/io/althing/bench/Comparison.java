@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -50,22 +51,38 @@ final class Comparison {
     }
 
     void run() throws IOException {
+        List<PlannedRun> plan = plan();
+        long startNanos = System.nanoTime();
+        for (int i = 0; i < plan.size(); i++) {
+            PlannedRun next = plan.get(i);
+            Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
+            out.accept("==> %d:%02d, %d of %d runs done, now %s"
+                    .formatted(elapsed.toMinutes(), elapsed.toSecondsPart(), i, plan.size(), next.system.name()));
+            next.turn.of(next.system);
+        }
+    }
+
+    private List<PlannedRun> plan() {
+        List<PlannedRun> plan = new ArrayList<>();
         for (int members : benchOptions.members()) {
             for (RequestMix workload : benchOptions.workloads()) {
                 for (List<LoadProfile> turn : benchOptions.turns(workload)) {
-                    inTurns(
+                    addTurns(
+                            plan,
                             comparedSystem -> workload.isWithin(comparedSystem.supportedOperations()),
                             comparedSystem -> turn(comparedSystem, members, turn));
                 }
             }
             for (Trial trial : benchOptions.trials()) {
                 for (Scale scale : benchOptions.scales()) {
-                    inTurns(
+                    addTurns(
+                            plan,
                             comparedSystem -> trial.apis().contains(comparedSystem.api()),
                             comparedSystem -> attempt(comparedSystem, members, trial, scale));
                 }
             }
         }
+        return plan;
     }
 
     /// One run of one system.
@@ -73,11 +90,13 @@ final class Comparison {
         void of(ComparedSystem comparedSystem) throws IOException;
     }
 
-    private void inTurns(Predicate<ComparedSystem> isIncluded, Turn turn) throws IOException {
+    private record PlannedRun(ComparedSystem system, Turn turn) {}
+
+    private void addTurns(List<PlannedRun> plan, Predicate<ComparedSystem> isIncluded, Turn turn) {
         for (int round = 0; round < benchOptions.rounds(); round++) {
             for (ComparedSystem comparedSystem : comparedSystems) {
                 if (isIncluded.test(comparedSystem)) {
-                    turn.of(comparedSystem);
+                    plan.add(new PlannedRun(comparedSystem, turn));
                 }
             }
         }

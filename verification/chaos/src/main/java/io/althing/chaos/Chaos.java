@@ -38,6 +38,7 @@ import java.util.function.Predicate;
 /// One run on an empty cluster: faults are injected while clients work, and at intervals all
 /// responses are checked.
 public final class Chaos implements AutoCloseable {
+    private static final int STEPS_PER_PROGRESS_LINE = 5;
     private static final Duration EQUAL_LIMIT = Duration.ofSeconds(60);
     private static final long OBSERVE_MILLIS = 200;
     private static final double MINUTE_NANOS = 60e9;
@@ -157,12 +158,16 @@ public final class Chaos implements AutoCloseable {
     }
 
     private void inject(FaultPlan faultPlan) throws IOException {
-        while (runTimeline.findings().isEmpty()) {
+        long startNanos = System.nanoTime();
+        for (int steps = 1; runTimeline.findings().isEmpty(); steps++) {
             Optional<FaultPlan.Step> step = faultPlan.next();
             if (step.isEmpty()) {
                 return;
             }
             faultRunner.run(step.get());
+            if (steps % STEPS_PER_PROGRESS_LINE == 0) {
+                out.accept(progress(steps, (System.nanoTime() - startNanos) / MINUTE_NANOS));
+            }
             Throwable trouble = clientLoad.failure();
             if (trouble != null) {
                 throw new AssertionError(trouble.getMessage(), trouble);
@@ -173,6 +178,12 @@ public final class Chaos implements AutoCloseable {
                 epochBeganNanos = System.nanoTime();
             }
         }
+    }
+
+    private String progress(int steps, double minutes) {
+        return chaosOptions.failovers() > 0
+                ? "==> " + steps + " of " + chaosOptions.failovers() + " failovers done"
+                : String.format(Locale.ROOT, "==> %.1f of %s minutes done", minutes, chaosOptions.minutes());
     }
 
     private void continueUntil(Predicate<ChaosResult> isEnough) throws IOException {

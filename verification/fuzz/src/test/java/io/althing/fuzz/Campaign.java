@@ -1,11 +1,15 @@
 package io.althing.fuzz;
 
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 
 /// How much a fuzzer tries: a few fixed seeds in the suite, and new ones until the time is over under
 /// `./althing fuzz`.
 public final class Campaign {
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(15);
+
     private Campaign() {}
 
     /// Returns the seeds to try, one after the other. A failure must name its seed, which `--seed`
@@ -18,8 +22,18 @@ public final class Campaign {
         if (minutes == null) {
             return LongStream.range(first, first + inSuite)::iterator;
         }
-        long endNanos = System.nanoTime() + Duration.ofMinutes(minutes).toNanos();
-        return LongStream.iterate(first, seed -> seed == first || System.nanoTime() - endNanos < 0, seed -> seed + 1)
-                ::iterator;
+        long startNanos = System.nanoTime();
+        var reported = new AtomicLong();
+        LongPredicate isInTime = seed -> {
+            Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
+            long reports = elapsed.dividedBy(PROGRESS_INTERVAL);
+            if (reported.getAndSet(reports) < reports) {
+                System.out.printf(
+                        "%d:%02d of %d min, %d seeds done%n",
+                        elapsed.toMinutes(), elapsed.toSecondsPart(), minutes, seed - first);
+            }
+            return seed == first || elapsed.toMinutes() < minutes;
+        };
+        return LongStream.iterate(first, isInTime, seed -> seed + 1)::iterator;
     }
 }

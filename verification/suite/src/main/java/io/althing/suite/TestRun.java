@@ -6,14 +6,19 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /// One run of `./althing test`.
 final class TestRun {
     private static final String FOLDER = "target/suite";
+    private static final long PROGRESS_SECONDS = 15;
 
     private final Path checkout;
     private final PrintStream out;
@@ -113,11 +118,20 @@ final class TestRun {
                 .redirectErrorStream(true)
                 .start();
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroy));
-        try (BufferedReader lines = process.inputReader()) {
+        var progress = new TestProgress();
+        long startNanos = System.nanoTime();
+        try (BufferedReader lines = process.inputReader();
+                ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
+            timer.scheduleWithFixedDelay(
+                    () -> out.println(progress.line(Duration.ofNanos(System.nanoTime() - startNanos))),
+                    PROGRESS_SECONDS,
+                    PROGRESS_SECONDS,
+                    TimeUnit.SECONDS);
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 out.println(line);
                 buildTimes.read(line, System.nanoTime());
                 failedTests.read(line);
+                progress.read(line);
             }
         }
         return process.waitFor();

@@ -4,6 +4,7 @@ import io.althing.simulation.patch.PatchCompiler;
 import io.althing.simulation.run.SimulationResult;
 import io.althing.simulation.run.SimulationRunner;
 import io.althing.simulation.run.TraceListener;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,7 +22,7 @@ public final class ParallelRunner {
 
     /// Runs `count` seeds, beginning with `from`.
     ///
-    /// @param progress receives the totals so far, about every hundred runs
+    /// @param progress receives the totals so far, every five seconds
     RunStatistics.Totals run(long from, long count, Consumer<RunStatistics.Totals> progress) {
         RunStatistics runStatistics = new RunStatistics();
         AtomicLong next = new AtomicLong(from);
@@ -30,24 +31,29 @@ public final class ParallelRunner {
             SimulationRunner simulationRunner = patchCompiler.runner(i);
             workers.add(Thread.ofPlatform()
                     .name("worker-" + i)
-                    .start(() -> work(simulationRunner, next, from + count, runStatistics, progress)));
+                    .start(() -> work(simulationRunner, next, from + count, runStatistics)));
         }
-        workers.forEach(ParallelRunner::join);
+        for (Thread worker : workers) {
+            while (!hasEndedSoon(worker)) {
+                progress.accept(runStatistics.sum());
+            }
+        }
         return runStatistics.sum();
     }
 
     private static void work(
-            SimulationRunner simulationRunner,
-            AtomicLong next,
-            long end,
-            RunStatistics runStatistics,
-            Consumer<RunStatistics.Totals> progress) {
+            SimulationRunner simulationRunner, AtomicLong next, long end, RunStatistics runStatistics) {
         for (long seed = next.getAndIncrement(); seed < end; seed = next.getAndIncrement()) {
             SimulationResult simulationResult = simulationRunner.run(simulationRunner.script(seed), TraceListener.NONE);
             runStatistics.add(seed, simulationResult);
-            if ((end - seed) % 100 == 0) {
-                progress.accept(runStatistics.sum());
-            }
+        }
+    }
+
+    private static boolean hasEndedSoon(Thread worker) {
+        try {
+            return worker.join(Duration.ofSeconds(5));
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
         }
     }
 

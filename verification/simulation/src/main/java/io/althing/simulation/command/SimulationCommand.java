@@ -132,10 +132,13 @@ public final class SimulationCommand {
         PatchCompiler patchCompiler = compilers.apply(simulationOptions.sources);
         long startNanos = System.nanoTime();
         RunStatistics.Totals totals = new ParallelRunner(patchCompiler, simulationOptions.threads)
-                .run(simulationOptions.from, simulationOptions.seeds, now -> progress(now, startNanos));
+                .run(
+                        simulationOptions.from,
+                        simulationOptions.seeds,
+                        now -> progress(now, simulationOptions.seeds, startNanos));
         double seconds = (System.nanoTime() - startNanos) / 1e9;
         if (simulationOptions.seeds > 0) {
-            progress(totals, startNanos);
+            printTotals(totals, seconds);
             printSummary(patchCompiler, totals);
         }
         boolean isWell = totals.failures().isEmpty();
@@ -163,8 +166,19 @@ public final class SimulationCommand {
         return isWell ? 0 : FAILED;
     }
 
-    private void progress(RunStatistics.Totals totals, long startNanos) {
-        double seconds = (System.nanoTime() - startNanos) / 1e9;
+    private void progress(RunStatistics.Totals totals, long seeds, long startNanos) {
+        long seconds = (System.nanoTime() - startNanos) / 1_000_000_000;
+        out.printf(
+                Locale.ROOT,
+                "%d:%02d, %,d of %,d seeds done, %d failed%n",
+                seconds / 60,
+                seconds % 60,
+                totals.seeds(),
+                seeds,
+                totals.failures().size());
+    }
+
+    private void printTotals(RunStatistics.Totals totals, double seconds) {
         out.printf(
                 Locale.ROOT,
                 "%,d seeds, %d failed; %.1f seeds/s; %.1f simulated hours, %,d operations, %,d checks%n",
