@@ -70,6 +70,7 @@
     <module>verification/bench</module>
     <module>verification/chaos</module>
     <module>examples/transfer</module>
+    <module>examples/demo</module>
     <module>verification/clients</module>
     <module>verification/fuzz</module>
     <module>verification/architecture</module>
@@ -108,6 +109,11 @@
     <kotlin.version>2.3.21</kotlin.version>
     <kafka.version>3.9.1</kafka.version>
     <rocketmq-client.version>5.2.0</rocketmq-client.version>
+    <!-- Other systems' clients, for tests and the demo. -->
+    <nacos2.version>2.5.1</nacos2.version>
+    <apollo-client.version>2.4.0</apollo-client.version>
+    <seata-client.version>2.6.0</seata-client.version>
+    <consul-api.version>1.4.5</consul-api.version>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.6</assertj.version>
     <archunit.version>1.5.0</archunit.version>

@@ -8,6 +8,7 @@ chaos_jar=$root/verification/chaos/target/chaos/chaos.jar
 examples_jar=$root/examples/target/examples/examples.jar
 spring_jar=$root/clients/spring/example/target/example/example.jar
 transfer_jar=$root/examples/transfer/target/transfer/transfer.jar
+demo_jar=$root/examples/demo/target/demo/demo.jar
 databases=$root/target/databases
 
 commands_of_checkout() {
@@ -64,34 +65,52 @@ is_build_current() {
         -o -path 'docs/*' -o -name '*.md' \) -print 2>/dev/null)" ]
 }
 
-# Builds a module and its dependencies with Maven: package MODULE [more arguments for Maven]. The output goes to a
-# log, whose end is shown after a failure.
+# Builds a module and its dependencies with Maven: package TITLE MODULE [more arguments for Maven]. The output goes to a
+# log, whose errors are shown after a failure.
 package() {
     need_maven
     need_node
     mkdir -p "$root/target" || exit 1
-    build_log=$root/target/build.log
-    if ! (cd "$root" && mvn -q -B -DskipTests -Dspotless.check.skip=true -am package -pl "$@") >"$build_log" 2>&1; then
-        tail -n 60 "$build_log" >&2
+    build_log=$root/target/build.log what=$1
+    shift
+    if ! (cd "$root" && with_progress "Building $what" "$build_log" mvn -B -DskipTests -Dspotless.check.skip=true -am package -pl "$@"); then
+        grep -v '^\[INFO\]' "$build_log" | tail -n 60 >&2
         fail "the build failed; all of its output is in $build_log"
+    fi
+}
+
+# Builds a module if its sources, or those in other folders, are newer than its jar:
+# package_if_changed TITLE JAR MODULE [FOLDER ...]
+package_if_changed() {
+    what=$1 built_jar=$2
+    shift 2
+    if [ ! -f "$built_jar" ] || [ -n "$(cd "$root" && find "$@" \( -path '*/src/main/*' -o -path '*/src/simulation/*' \) -newer "$built_jar" -print 2>/dev/null)" ]; then
+        package "$what" "$1"
+        [ -f "$built_jar" ] || fail "the build succeeded but created no $built_jar"
+        touch "$built_jar"
     fi
 }
 
 build_program() {
     ! is_build_current || return 0
-    say 'Building Althing (the first time takes a minute or two) ...'
     mkdir -p "$root/target" && : >"$root/target/build.started" || exit 1
-    package server
+    package Althing server
     [ -f "$jar" ] || fail "the build succeeded but created no $jar"
     # The stamp has the time at which the build began, so a file saved during the build counts as newer.
     touch -r "$root/target/build.started" "$built_stamp"
+}
+
+build_demo() {
+    build_program
+    package_if_changed 'the demo' "$demo_jar" examples/demo api clients/java clients/cli
+    demo_class_path=$demo_jar:$(cat "${demo_jar%/*}/class-path")
 }
 
 build() {
     [ $# -le 1 ] || misused "build does not know '$2'."
     [ $# -eq 0 ] || [ -f "$root/$1/pom.xml" ] || misused "build does not know '$1'."
     find_jdk
-    if [ $# -eq 0 ]; then ensure_built; else package "$1"; fi
+    if [ $# -eq 0 ]; then ensure_built; else package "$1" "$1"; fi
 }
 
 # The archive contains the program, the launcher and documentation. The ahead-of-time cache may belong to an older
@@ -99,7 +118,7 @@ build() {
 dist() {
     [ $# -eq 0 ] || misused "dist does not know '$1'."
     find_jdk
-    build_program
+    build_demo
     name=althing-$(version)
     folder=$root/target/$name
     rm -rf "$folder"
@@ -107,7 +126,7 @@ dist() {
         && cp "$root/althing" "$folder/bin/" \
         && cp "$root/LICENSE" "$root/ops/archive/README.md" "$folder/" \
         && cp "$root/ops/systemd/althing.service" "$folder/systemd/" \
-        && cp -p "$jar" "$program/ctl.jar" "$program/ctl-libraries.jar" "$jvm_options_file" "$folder/" \
+        && cp -p "$jar" "$program/ctl.jar" "$program/ctl-libraries.jar" "$demo_jar" "$jvm_options_file" "$folder/" \
         && ln "$program"/lib/*.jar "$folder/lib/" \
         && version >"$folder/VERSION" \
         && (aot_cache='' && exec_jar "$brief" ctl completion bash) >"$folder/completion/althing.sh" \
@@ -121,10 +140,9 @@ dist() {
 install_artifacts() {
     [ $# -eq 0 ] || misused "install does not know '$1'."
     find_jdk
-    say 'Building the published modules ...'
     # Maven expands the location of the local repository, which can be configured in several ways.
     # shellcheck disable=SC2016
-    package build/repository '-Dinstall.folder=${settings.localRepository}'
+    package 'the published modules' build/repository '-Dinstall.folder=${settings.localRepository}'
     echo "Installed version $(version) of the SDK, the testkit and the Spring Boot starter; docs/use/java-sdk.md shows how to depend on them."
 }
 
@@ -140,35 +158,20 @@ run_tests() {
 bench() {
     find_jdk
     ensure_built
-    if [ ! -f "$bench_jar" ] || [ -n "$(cd "$root" && find verification/bench verification/testkit clients/java -path '*/src/main/*' -newer "$bench_jar" -print 2>/dev/null)" ]; then
-        say 'Building the benchmark ...'
-        package verification/bench
-        [ -f "$bench_jar" ] || fail "the build succeeded but created no $bench_jar"
-        touch "$bench_jar"
-    fi
+    package_if_changed 'the benchmark' "$bench_jar" verification/bench verification/testkit clients/java
     exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:InlineSmallCode=500 -Dio.netty.leakDetection.level=disabled -Dslf4j.internal.verbosity=ERROR "-Dalthing.program=$program" "-Dalthing.sources=$root" -jar "$bench_jar" "$@"
 }
 
 sim() {
     find_jdk
-    if [ ! -f "$simulation_jar" ] || [ -n "$(cd "$root" && find api core platform features verification/simulation \( -path '*/src/main/*' -o -path '*/src/simulation/*' \) -newer "$simulation_jar" -print 2>/dev/null)" ]; then
-        say 'Building the simulator ...'
-        package verification/simulation
-        [ -f "$simulation_jar" ] || fail "the build succeeded but created no $simulation_jar"
-        touch "$simulation_jar"
-    fi
+    package_if_changed 'the simulator' "$simulation_jar" verification/simulation api core platform features
     exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx2g -XX:+UseParallelGC "-Dalthing.sources=$root" -jar "$simulation_jar" "$@"
 }
 
 chaos() {
     find_jdk
     ensure_built
-    if [ ! -f "$chaos_jar" ] || [ -n "$(cd "$root" && find api core platform features clients/java verification/simulation verification/testkit verification/chaos \( -path '*/src/main/*' -o -path '*/src/simulation/*' \) -newer "$chaos_jar" -print 2>/dev/null)" ]; then
-        say 'Building the chaos driver ...'
-        package verification/chaos
-        [ -f "$chaos_jar" ] || fail "the build succeeded but created no $chaos_jar"
-        touch "$chaos_jar"
-    fi
+    package_if_changed 'the chaos driver' "$chaos_jar" verification/chaos api core platform features clients/java verification/simulation verification/testkit
     exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx2g -Dslf4j.internal.verbosity=ERROR "-Dalthing.program=$program" -jar "$chaos_jar" "$@"
 }
 
@@ -188,8 +191,7 @@ fuzz() {
         shift 2
     done
     find_jdk
-    need_maven
-    need_node
+    package 'the fuzzers' verification/fuzz
     say "Fuzzing with $fuzzers for $minutes min each, from seed $seed ..."
     cd "$root" || exit 1
     exec mvn -q -B -Dspotless.check.skip=true -pl verification/fuzz -am test "-Dtest=$fuzzers" \
@@ -199,21 +201,16 @@ fuzz() {
 
 spring_example() {
     find_jdk
-    if [ ! -f "$spring_jar" ] || [ -n "$(cd "$root" && find api clients/java clients/spring -path '*/src/main/*' -newer "$spring_jar" -print 2>/dev/null)" ]; then
-        say 'Building the example ...'
-        package clients/spring/example
-        [ -f "$spring_jar" ] || fail "the build succeeded but created no $spring_jar"
-        touch "$spring_jar"
-    fi
+    package_if_changed 'the example' "$spring_jar" clients/spring/example api clients/java clients/spring
     exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -cp "$spring_jar" io.althing.spring.example.ReportsApplication "$@"
 }
 
 # Downloads a database from Maven's repository and unpacks it to $databases/new: unpack_database GROUP:ARTIFACT:VERSION
 unpack_database() {
     need_maven
-    say "Downloading $1 ..."
     rm -rf "$databases/new" && mkdir -p "$databases/new" || exit 1
-    (cd "$root" && mvn -q -B -N dependency:copy "-Dartifact=$1" "-DoutputDirectory=$databases/new") >"$databases/download.log" 2>&1 \
+    (cd "$root" && with_progress "Downloading ${1%:*}" "$databases/download.log" \
+        mvn -q -B -N dependency:copy "-Dartifact=$1" "-DoutputDirectory=$databases/new") \
         || fail "no download; all output of Maven is in $databases/download.log"
     (cd "$databases/new" && "$JAVA_HOME/bin/jar" xf ./*.jar && rm ./*.jar) || exit 1
 }
@@ -240,12 +237,7 @@ transfer_example() {
     find_jdk
     find_databases
     ensure_built
-    if [ ! -f "$transfer_jar" ] || [ -n "$(cd "$root" && find api clients/java verification/testkit verification/chaos examples/transfer -path '*/src/main/*' -newer "$transfer_jar" -print 2>/dev/null)" ]; then
-        say 'Building the example ...'
-        package examples/transfer
-        [ -f "$transfer_jar" ] || fail "the build succeeded but created no $transfer_jar"
-        touch "$transfer_jar"
-    fi
+    package_if_changed 'the example' "$transfer_jar" examples/transfer api clients/java verification/testkit verification/chaos
     exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx512m -Dslf4j.internal.verbosity=ERROR "-Dalthing.program=$program" -jar "$transfer_jar" "$@"
 }
 
@@ -262,12 +254,7 @@ example() {
     esac
     shift
     find_jdk
-    if [ ! -f "$examples_jar" ] || [ -n "$(cd "$root" && find api clients/java examples -path '*/src/main/*' -newer "$examples_jar" -print 2>/dev/null)" ]; then
-        say 'Building the examples ...'
-        package examples
-        [ -f "$examples_jar" ] || fail "the build succeeded but created no $examples_jar"
-        touch "$examples_jar"
-    fi
+    package_if_changed 'the examples' "$examples_jar" examples api clients/java
     exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -cp "$examples_jar" "io.althing.examples.$example" "$@"
 }
 

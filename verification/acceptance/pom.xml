@@ -91,6 +91,13 @@
       <artifactId>playwright</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Run through the launcher; listed so that it is built before. -->
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-demo</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Last, so that its logging configuration has no effect. -->
     <dependency>
       <groupId>io.althing</groupId>

@@ -11,10 +11,6 @@
   <!-- Apollo's own clients, run against Althing. -->
   <artifactId>althing-apollo-compatibility</artifactId>
 
-  <properties>
-    <apollo-client.version>2.4.0</apollo-client.version>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.althing</groupId>

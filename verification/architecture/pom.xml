@@ -48,6 +48,13 @@
       <artifactId>althing-kafka</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Only analyzed: the clients of other systems are optional, and stay out. -->
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-demo</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Only analyzed, not run: so without Spring itself, whose versions that module manages. -->
     <dependency>
       <groupId>io.althing</groupId>

@@ -54,7 +54,7 @@
     <dependency>
       <groupId>com.ecwid.consul</groupId>
       <artifactId>consul-api</artifactId>
-      <version>1.4.5</version>
+      <version>${consul-api.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -11,10 +11,6 @@
   <!-- Clients that are made for Nacos, run against Althing. -->
   <artifactId>althing-nacos-compatibility</artifactId>
 
-  <properties>
-    <nacos2.version>2.5.1</nacos2.version>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.althing</groupId>

@@ -12,7 +12,6 @@
   <artifactId>althing-seata-compatibility</artifactId>
 
   <properties>
-    <seata-client.version>2.6.0</seata-client.version>
     <!-- The one of the client. -->
     <spring5.version>5.3.39</spring5.version>
   </properties>

@@ -16,23 +16,28 @@ public final class CtlMain {
     private CtlMain() {}
 
     public static void main(String[] arguments) {
-        // Any class is a configuration; this one configures no output.
-        System.setProperty("java.util.logging.config.class", Object.class.getName());
-        // To register Netty's events with the JDK's recorder takes a third of the time of a request.
-        System.setProperty("io.netty.jfr.enabled", "false");
         List<String> command = List.of(arguments);
-        // Pools of buffers are for many requests.
-        System.setProperty("io.netty.allocator.type", "unpooled");
-        System.setProperty("io.grpc.netty.useCustomAllocator", "false");
-        if (!mayUseUnixSocket(command, System.getenv())) {
-            // To load Netty's native library takes a tenth of the time of a request.
-            System.setProperty("io.netty.transport.noNative", "true");
-        }
+        configureLibraries(mayUseUnixSocket(command, System.getenv()));
         if (!command.isEmpty() && command.getFirst().equals(CtlTraining.COMMAND)) {
             // The JVM writes its records when it exits.
             System.exit(CtlTraining.run(command.getLast()));
         }
         end(run(command));
+    }
+
+    /// Turns off what costs a short process more time than it saves.
+    static void configureLibraries(boolean mayUseUnixSocket) {
+        // Any class is a configuration; this one configures no output.
+        System.setProperty("java.util.logging.config.class", Object.class.getName());
+        // To register Netty's events with the JDK's recorder takes a third of the time of a request.
+        System.setProperty("io.netty.jfr.enabled", "false");
+        // Pools of buffers are for many requests.
+        System.setProperty("io.netty.allocator.type", "unpooled");
+        System.setProperty("io.grpc.netty.useCustomAllocator", "false");
+        if (!mayUseUnixSocket) {
+            // To load Netty's native library takes a tenth of the time of a request.
+            System.setProperty("io.netty.transport.noNative", "true");
+        }
     }
 
     /// Only Netty's native library connects gRPC to Unix sockets. An address is in the arguments, the
@@ -51,7 +56,7 @@ public final class CtlMain {
     }
 
     /// Ends the process faster than [System#exit], which initialises logging.
-    private static void end(int code) {
+    static void end(int code) {
         try {
             Runtime.getRuntime().addShutdownHook(new Thread());
         } catch (IllegalStateException e) {

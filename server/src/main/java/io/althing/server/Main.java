@@ -1,6 +1,9 @@
 package io.althing.server;
 
 import io.althing.agent.AgentProcess;
+import io.althing.cli.local.Launcher;
+import io.althing.cli.local.LauncherCommands;
+import io.althing.cli.local.LauncherException;
 import io.althing.journal.disk.LocalDisk;
 import io.althing.node.CorruptDataException;
 import io.althing.node.MemberStartException;
@@ -54,7 +57,8 @@ public final class Main {
             switch (command) {
                 case "serve" -> serve(rest);
                 case "agent" -> agent(rest);
-                case "status" -> StandardStreams.out(StatusCommand.of(rest).table());
+                case "status" ->
+                    StandardStreams.out(StatusCommand.of(withEndpoints(rest)).table());
                 case "ctl" -> {
                     return CtlMain.run(rest);
                 }
@@ -67,6 +71,8 @@ public final class Main {
         } catch (UsageException e) {
             StandardStreams.error(e.getMessage());
             return EXIT_USAGE;
+        } catch (LauncherException e) {
+            return e.report(Launcher.ofProperties(), StandardStreams.terminal().err());
         } catch (MemberStartException e) {
             StandardStreams.error(e.getMessage());
             return EXIT_REFUSED;
@@ -74,6 +80,13 @@ public final class Main {
             StandardStreams.error(e.getMessage());
             return EXIT_FAILED;
         }
+    }
+
+    /// Without flags for a connection, `status` shows the cluster of `up`.
+    private static List<String> withEndpoints(List<String> arguments) throws LauncherException {
+        return arguments.stream().anyMatch(each -> each.matches("--(endpoints|cacert|cert|key|insecure-.*)"))
+                ? arguments
+                : new LauncherCommands(Launcher.ofProperties(), StandardStreams.terminal()).statusFlags(arguments);
     }
 
     /// Commands report errors in one line, without the logs of libraries. To initialise a logger

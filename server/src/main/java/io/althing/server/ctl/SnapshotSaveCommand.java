@@ -42,11 +42,11 @@ final class SnapshotSaveCommand implements Callable<Integer>, HasArguments {
 
     @Override
     public Integer call() {
-        if (commonOptions.addresses().size() != 1) {
+        if (commonOptions.hasEndpoints() && commonOptions.addresses().size() != 1) {
             throw CommandFailure.misused("a snapshot is taken from one member: give one endpoint, not "
                     + String.join(",", commonOptions.addresses()));
         }
-        try (Althing althing = commonOptions.connect()) {
+        try (Althing althing = commonOptions.connectToFirst()) {
             save(althing);
         } catch (IOException e) {
             throw CommandFailure.failed(FileErrors.explain(e));

@@ -113,6 +113,7 @@ class ArchitectureRulesTest {
                 Map.entry("spring", "client"),
                 Map.entry("kafka", "client"),
                 Map.entry("examples", "client"),
+                Map.entry("example.demo", "client cli"),
                 Map.entry("example.todo", "platform api store"),
                 Map.entry("example.transfer", "client testkit chaos"),
                 Map.entry("testkit", "client server platform node raft store feature.coordination"),
@@ -476,6 +477,7 @@ class ArchitectureRulesTest {
                 .resideOutsideOfPackages(
                         "io.althing.bench..",
                         "io.althing.examples..",
+                        "io.althing.example.demo",
                         "io.althing.example.transfer..",
                         "io.althing.suite..")
                 .and()

@@ -1,6 +1,7 @@
 package io.althing.cli.command;
 
 import com.google.gson.JsonObject;
+import io.althing.cli.local.RunningCluster;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.Terminal;
@@ -69,7 +70,7 @@ public final class CommonOptions implements HasArguments {
         arguments.option(
                 "--endpoints",
                 "HOST:PORT,...",
-                "addresses of members; by default $ALTHING_ENDPOINTS or " + DEFAULT_ENDPOINT,
+                "addresses of members; by default $ALTHING_ENDPOINTS, the members of `up`, or " + DEFAULT_ENDPOINT,
                 value -> endpoints = value);
         arguments.option(
                 "--user",
@@ -186,7 +187,15 @@ public final class CommonOptions implements HasArguments {
     /// @param more [AlthingOptions#lazily] saves a request if the command sends one that fails without
     ///     a member
     public Althing connect(UnaryOperator<AlthingOptions> more) {
-        Althing althing = connect(addresses(), more);
+        return checked(connect(addresses(), more));
+    }
+
+    /// Connects to the first of the [#addresses()] only. Of the members of `up`, that is one that runs.
+    public Althing connectToFirst() {
+        return checked(connectTo(addresses().getFirst()));
+    }
+
+    private Althing checked(Althing althing) {
         if (!user().isEmpty()) {
             warnIfAuthDisabled(althing);
         }
@@ -239,13 +248,23 @@ public final class CommonOptions implements HasArguments {
     /// Returns the addresses of members, with `https` if a TLS option is set.
     public List<String> addresses() {
         boolean isTlsMeant = authorities() != null || certificate() != null;
-        String known = selectedContext().isEmpty() ? terminal.variable("ALTHING_ENDPOINTS") : "";
-        String other = known.isEmpty() ? context().endpoints() : known;
-        String given = !endpoints.isEmpty() ? endpoints : !other.isEmpty() ? other : DEFAULT_ENDPOINT;
-        return Arrays.stream(given.split(",", -1))
+        String given =
+                hasEndpoints() ? givenEndpoints() : String.join(",", RunningCluster.endpoints(terminal.environment()));
+        return Arrays.stream((given.isEmpty() ? DEFAULT_ENDPOINT : given).split(",", -1))
                 .map(String::strip)
                 .map(each -> isTlsMeant && !each.contains("://") ? "https://" + each : each)
                 .toList();
+    }
+
+    /// Whether an option, the environment or a context names the members.
+    public boolean hasEndpoints() {
+        return !givenEndpoints().isEmpty();
+    }
+
+    private String givenEndpoints() {
+        String known = selectedContext().isEmpty() ? terminal.variable("ALTHING_ENDPOINTS") : "";
+        String other = known.isEmpty() ? context().endpoints() : known;
+        return endpoints.isEmpty() ? other : endpoints;
     }
 
     private ClusterContext context() {

@@ -59,6 +59,9 @@ class LauncherTest {
                 .redirectOutput(out.toFile())
                 .redirectError(error.toFile());
         builder.environment().putAll(LauncherPorts.SHORT_LIVED);
+        // Neither the contexts nor the last cluster of the user who runs the tests.
+        builder.environment().put("XDG_CONFIG_HOME", root.toString());
+        builder.environment().put("XDG_STATE_HOME", root.toString());
         Process process = builder.start();
         if (!process.waitFor(120, TimeUnit.SECONDS)) {
             process.destroyForcibly();
@@ -91,8 +94,12 @@ class LauncherTest {
                 launcher("up", "--detach", "--data", root.resolve("other").toString());
         assertThat(elsewhere.exitCode()).isEqualTo(1);
         assertThat(elsewhere.error())
-                .contains("port 2379, needed by m1, is taken")
+                .contains("port 2379, needed by m1, is taken", "./althing down --data " + data)
                 .hasLineCount(1);
+
+        Ended demo = launcher("demo");
+        assertThat(demo.exitCode()).isEqualTo(1);
+        assertThat(demo.error()).contains("port 2379, needed by m1, is taken by the cluster in " + data);
 
         Process bystander = new ProcessBuilder("sleep", "600").start();
         try {
@@ -134,6 +141,8 @@ class LauncherTest {
 
         assertThat(launcher("stop", "m1", "--kill", "--data", data.toString()).exitCode())
                 .isZero();
+        assertThat(launcher("ctl", "put", "without", "endpoints").out()).startsWith("written at revision");
+        assertThat(launcher("ctl", "snapshot", "save", "any.db").out()).startsWith("saved any.db");
         for (int port : List.of(2181, 8500, 8600, 8080, 8848, 9848, 8091, 8081)) {
             new Socket("127.0.0.1", 10_000 + port).close();
             new Socket("127.0.0.1", 20_000 + port).close();
@@ -146,6 +155,25 @@ class LauncherTest {
             String services = ProcessCluster.page("http://127.0.0.1:18080", "/services/config");
             return services.contains(":28080/") && !services.contains(":8080/");
         });
+    }
+
+    @Test
+    void theShopOfTheDemoPassesItsChecksWhenTheLeaderIsKilled() throws Exception {
+        Ended demo = launcher("demo", "--seconds", "6", "--kill-every", "2");
+
+        assertThat(demo.exitCode()).as(demo.out() + demo.error()).isZero();
+        assumeFalse(demo.error().contains("is taken by another process"), demo.error());
+        assertThat(demo.out())
+                .contains("http://127.0.0.1:2379/ui/", "serverAddr=127.0.0.1:8848,", "Killed the leader", " is back")
+                .containsPattern("Nothing failed: all \\d+ scenes passed their checks. Leaders killed: 1")
+                .containsPattern("RocketMQ +([1-9]\\d*) placed = \\1 shipped")
+                .containsPattern("SDK +([1-9]\\d*) placed = \\1 shipped")
+                .containsPattern("Curator +[1-9]\\d* times held, 0 times by two")
+                .contains("Nacos", "Apollo", "Seata", "jetcd", "consul-api")
+                .doesNotContain("left out");
+        assertThat(Stream.of(2379, 22379, 32379)).allMatch(LauncherPorts::isFree);
+        assertThat(Path.of(demo.out().replaceFirst("(?s).*?logs are in (\\S+).*", "$1")))
+                .doesNotExist();
     }
 
     @Test

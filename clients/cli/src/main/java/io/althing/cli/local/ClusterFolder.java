@@ -1,0 +1,150 @@
+package io.althing.cli.local;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// The folder with the data, the logs and the process ids of a cluster on this machine.
+///
+/// @param path the physical path, so that a process is recognised by it from any working directory
+public record ClusterFolder(Path path) {
+    private static final String MEMBERS = "members=";
+
+    public static ClusterFolder at(String path) {
+        Path absolute = Path.of(path).toAbsolutePath();
+        try {
+            return new ClusterFolder(absolute.toRealPath());
+        } catch (IOException _) {
+            return new ClusterFolder(absolute);
+        }
+    }
+
+    /// Returns the folder of commands without `--data`.
+    static ClusterFolder usual() {
+        return at(".althing");
+    }
+
+    /// Shows that the folder belongs to a cluster, and has the number of members.
+    Path marker() {
+        return path.resolve("althing-cluster");
+    }
+
+    /// Exists while the members are stopped on purpose, which an `up` in the foreground must not report.
+    Path stoppingMarker() {
+        return path.resolve("stopping");
+    }
+
+    /// Returns no members if the folder has no cluster, or if its marker is damaged.
+    public List<LocalMember> members() {
+        try {
+            String text = Files.readString(marker()).strip();
+            int count = text.startsWith(MEMBERS) ? Integer.parseInt(text.substring(MEMBERS.length())) : 0;
+            return members(count <= LocalMember.COUNT_MAX ? count : 0);
+        } catch (IOException | NumberFormatException _) {
+            return List.of();
+        }
+    }
+
+    List<LocalMember> members(int count) {
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(number -> new LocalMember(path, number))
+                .toList();
+    }
+
+    /// Does not depend on the marker, so that members can be stopped when it is damaged.
+    List<LocalMember> running() {
+        return members(LocalMember.COUNT_MAX).stream()
+                .filter(LocalMember::isRunning)
+                .toList();
+    }
+
+    public List<String> endpoints() {
+        return members().stream().map(LocalMember::endpoint).toList();
+    }
+
+    /// Returns the addresses of the members by the label of a protocol besides etcd's.
+    public Map<String, List<String>> servedAddresses() throws IOException {
+        Map<String, List<String>> all = new LinkedHashMap<>();
+        for (LocalMember member : members()) {
+            member.servedAddresses()
+                    .forEach((protocol, address) -> all.computeIfAbsent(protocol, _ -> new ArrayList<>())
+                            .add(address));
+        }
+        return all;
+    }
+
+    /// Returns lines for users: the console, and the setting that points each kind of client to all members.
+    public List<String> clientSettings() throws IOException {
+        Map<String, String> settings = new LinkedHashMap<>();
+        settings.put("endpoints", String.join(",", endpoints()));
+        settings.put("console", members().getFirst().consoleUrl());
+        servedAddresses().forEach((label, addresses) -> settings.put(label, LocalProtocol.setting(label, addresses)));
+        return settings.entrySet().stream()
+                .map(each -> "  %-10s %s".formatted(each.getKey(), each.getValue()))
+                .toList();
+    }
+
+    /// Whether a new cluster can be created here.
+    boolean isUnused() throws IOException {
+        if (!Files.isDirectory(path)) {
+            return !Files.exists(path);
+        }
+        try (Stream<Path> files = Files.list(path)) {
+            return files.findAny().isEmpty();
+        }
+    }
+
+    /// Creates the folder and its marker unless they exist. Returns the folder with its physical path.
+    ClusterFolder create(int count) throws LauncherException {
+        try {
+            Files.createDirectories(path);
+            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
+            if (!Files.exists(marker())) {
+                Files.writeString(marker(), MEMBERS + count + "\n");
+            }
+            return at(path.toString());
+        } catch (IOException e) {
+            throw LauncherException.failed("cannot create " + path + ": " + e);
+        }
+    }
+
+    /// Deletes the files of the cluster, and the folder if it has no others. The marker is the last
+    /// file, so that an interrupted call can be repeated.
+    ///
+    /// @return whether the folder is deleted
+    boolean erase() throws IOException {
+        for (LocalMember member : members(LocalMember.COUNT_MAX)) {
+            deleteTree(member.dataDirectory());
+            Files.deleteIfExists(member.log());
+            Files.deleteIfExists(member.pidFile());
+        }
+        Files.deleteIfExists(stoppingMarker());
+        Files.deleteIfExists(marker());
+        return path.toFile().delete();
+    }
+
+    /// Deletes a file, or a folder with all that it contains. Follows no links.
+    public static void deleteTree(Path root) throws IOException {
+        if (Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
+            try (Stream<Path> files = Files.walk(root)) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.deleteIfExists(file);
+                }
+            }
+        }
+    }
+
+    @Override
+    public String toString() {
+        return path.toString();
+    }
+}

@@ -1,0 +1,270 @@
+package io.althing.cli.local;
+
+import io.althing.client.Althing;
+import io.althing.client.AlthingOptions;
+import io.althing.client.error.AccessDeniedException;
+import io.althing.client.error.AlthingException;
+import io.althing.client.error.AuthenticationException;
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/// Starts and stops the processes of a cluster on this machine. They outlive this JVM, and another
+/// one can stop them.
+public final class ClusterSupervisor {
+    private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
+    private static final Duration READY_LIMIT = Duration.ofSeconds(90);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+    private static final Duration ATTEMPT_LIMIT = Duration.ofSeconds(1);
+
+    private final ClusterFolder folder;
+    private final Launcher launcher;
+    private final PrintStream notes;
+
+    /// The processes that this JVM has started. Their arguments do not identify them at once.
+    private final Map<LocalMember, Process> children = new ConcurrentHashMap<>();
+
+    /// Set with the lock of this object, so that no member starts while a signal stops the others.
+    private volatile boolean isStopping;
+
+    ClusterSupervisor(ClusterFolder folder, Launcher launcher, PrintStream notes) {
+        this.folder = folder;
+        this.launcher = launcher;
+        this.notes = notes;
+    }
+
+    /// Fails if another process has a port without which a new cluster cannot start.
+    public static void checkPorts(int count, Launcher launcher) throws LauncherException, IOException {
+        for (LocalMember member : ClusterFolder.usual().members(count)) {
+            for (int port : List.of(member.clientPort(), member.peerPort())) {
+                if (MemberCommandLine.isTaken(port)) {
+                    String owner = RunningCluster.find(System.getenv())
+                            .map(other ->
+                                    "the cluster in " + other + "; '" + launcher.downCommand(other) + "' stops it.")
+                            .orElse("another process; stop that first (lsof -i :" + port + " shows it).");
+                    throw LauncherException.failed(
+                            "port " + port + ", needed by " + member.name() + ", is taken by " + owner);
+                }
+            }
+        }
+    }
+
+    /// Creates the folder of a cluster, unless it exists.
+    ///
+    /// @param notes for what the user should know, such as a protocol that stays off
+    public static ClusterSupervisor create(ClusterFolder folder, int count, Launcher launcher, PrintStream notes)
+            throws LauncherException {
+        return new ClusterSupervisor(folder.create(count), launcher, notes);
+    }
+
+    public ClusterFolder folder() {
+        return folder;
+    }
+
+    /// Starts all members, and waits until each of them serves. If one does not, stops them all.
+    public void startAll() throws LauncherException, IOException {
+        List<LocalMember> members = folder.members();
+        launch(members);
+        Optional<String> problem = awaitReady(members);
+        if (problem.isEmpty()) {
+            return;
+        }
+        if (isStopping) {
+            throw LauncherException.failed("the cluster was stopped before it was ready.");
+        }
+        var report = new StringBuilder("the cluster did not become ready; stopping it.\n" + problem.get());
+        // A member that has ended shows the reason in its log; the others only waited for it.
+        List<LocalMember> ended = ended(members);
+        for (LocalMember member : ended.isEmpty() ? members : ended) {
+            report.append("\n--- last lines of ").append(member.log());
+            member.lastLogLines(10).forEach(line -> report.append('\n').append(line));
+        }
+        stopAll();
+        throw LauncherException.failed(report.toString());
+    }
+
+    /// Starts a member that is not running, and waits until it serves.
+    public void start(LocalMember member) throws LauncherException, IOException {
+        launch(List.of(member));
+        if (awaitReady(List.of(member)).isEmpty()) {
+            return;
+        }
+        if (ended(List.of(member)).isEmpty()) {
+            throw LauncherException.failed(member.name() + " does not serve yet; see " + member.log());
+        }
+        Files.deleteIfExists(member.pidFile());
+        member.lastLogLines(3).forEach(notes::println);
+        throw LauncherException.failed(member.name() + " has ended; see " + member.log());
+    }
+
+    private synchronized void launch(List<LocalMember> members) throws LauncherException, IOException {
+        if (isStopping) {
+            throw LauncherException.failed("no member starts while the cluster stops.");
+        }
+        Files.deleteIfExists(folder.stoppingMarker());
+        RunningCluster.record(folder, System.getenv());
+        var commandLine = new MemberCommandLine(folder.members());
+        for (LocalMember member : members) {
+            List<String> command = new ArrayList<>(List.of(launcher.script().toString(), "member"));
+            command.addAll(commandLine.flags(member, notes));
+            Process process = new ProcessBuilder(command)
+                    .redirectInput(new File("/dev/null"))
+                    .redirectOutput(
+                            ProcessBuilder.Redirect.appendTo(member.log().toFile()))
+                    .redirectErrorStream(true)
+                    .start();
+            children.put(member, process);
+            Files.writeString(member.pidFile(), process.pid() + "\n");
+        }
+    }
+
+    private List<LocalMember> ended(List<LocalMember> members) {
+        return members.stream()
+                .filter(member ->
+                        children.containsKey(member) && !children.get(member).isAlive())
+                .toList();
+    }
+
+    /// Waits until each member serves a linearizable read. Returns the reason if one does not.
+    private Optional<String> awaitReady(List<LocalMember> members) {
+        long endNanos = System.nanoTime() + READY_LIMIT.toNanos();
+        for (LocalMember member : members) {
+            for (var problem = readAt(member); problem.isPresent(); problem = readAt(member)) {
+                List<LocalMember> ended = ended(members);
+                if (!ended.isEmpty()) {
+                    return Optional.of(ended.getFirst().name() + " has ended.");
+                }
+                if (System.nanoTime() - endNanos >= 0) {
+                    return problem.map(why -> member.endpoint() + " does not serve after " + READY_LIMIT.toSeconds()
+                            + " s (" + why + ")");
+                }
+                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// Returns why a member serves no read.
+    private static Optional<String> readAt(LocalMember member) {
+        try (var _ = new Socket(LocalMember.HOST, member.clientPort())) {
+            // To fail here takes the starting members less processor time than to fail in a client.
+        } catch (IOException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+        AlthingOptions options =
+                AlthingOptions.defaults().timeout(ATTEMPT_LIMIT).refusedTimeout(POLL_INTERVAL);
+        try (Althing althing =
+                Althing.connect(List.of(member.endpoint()), options.shortLived().lazily())) {
+            althing.kv().get("health").await();
+            return Optional.empty();
+        } catch (AuthenticationException | AccessDeniedException _) {
+            // A member checks permissions only after it has confirmed that its state is current.
+            return Optional.empty();
+        } catch (AlthingException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /// Sends SIGTERM to a member, or SIGKILL, and waits until it has ended.
+    public void stop(LocalMember member, boolean isKill) throws LauncherException, IOException {
+        ProcessHandle process = member.process()
+                .orElseThrow(() -> LauncherException.failed(member.name() + " is not running in " + folder + "."));
+        if (isKill) {
+            process.destroyForcibly();
+        } else {
+            process.destroy();
+        }
+        if (!isTrueInTime(() -> process(member).isEmpty())) {
+            throw LauncherException.failed(lateText(member, process) + "; --kill ends it.");
+        }
+        Files.deleteIfExists(member.pidFile());
+    }
+
+    /// Sends SIGTERM to every member, waits, and kills those that have not stopped in time.
+    ///
+    /// @return the members that were running
+    public synchronized List<LocalMember> stopAll() throws IOException {
+        isStopping = true;
+        List<LocalMember> all = folder.members(LocalMember.COUNT_MAX);
+        List<LocalMember> running =
+                all.stream().filter(member -> process(member).isPresent()).toList();
+        BooleanSupplier haveEnded =
+                () -> running.stream().allMatch(member -> process(member).isEmpty());
+        try {
+            Files.writeString(folder.stoppingMarker(), "");
+        } catch (IOException _) {
+            // Members must stop even if the disk is full, or the folder is gone.
+        }
+        running.forEach(member -> process(member).ifPresent(ProcessHandle::destroy));
+        while (!isTrueInTime(haveEnded)) {
+            for (LocalMember member : running) {
+                Optional<ProcessHandle> late = process(member);
+                if (late.isPresent()) {
+                    notes.println(lateText(member, late.get()) + "; killing it.");
+                    if (!late.get().destroyForcibly() && late.get().isAlive()) {
+                        throw new IOException("no permission to stop " + member.name());
+                    }
+                }
+            }
+        }
+        for (LocalMember member : all) {
+            Files.deleteIfExists(member.pidFile());
+        }
+        Files.deleteIfExists(folder.stoppingMarker());
+        return running;
+    }
+
+    private Optional<ProcessHandle> process(LocalMember member) {
+        Process child = children.get(member);
+        return child != null && child.isAlive() ? Optional.of(child.toHandle()) : member.process();
+    }
+
+    /// Waits until the last member has ended, and reports once each member that ends by itself.
+    ///
+    /// @return whether all were stopped on purpose
+    boolean awaitEnd() {
+        Set<LocalMember> failed = new HashSet<>();
+        List<LocalMember> members = folder.members();
+        while (true) {
+            List<LocalMember> ended =
+                    members.stream().filter(member -> process(member).isEmpty()).toList();
+            for (LocalMember member : ended) {
+                // In this order, as the marker is deleted after the process ids.
+                if (!Files.exists(folder.stoppingMarker()) && Files.exists(member.pidFile()) && failed.add(member)) {
+                    notes.println(member.name() + " has stopped; see " + member.log());
+                }
+            }
+            if (ended.size() == members.size()) {
+                return failed.isEmpty();
+            }
+            LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+        }
+    }
+
+    private static String lateText(LocalMember member, ProcessHandle process) {
+        return member.name() + " (pid " + process.pid() + ") did not stop within " + STOP_LIMIT.toSeconds() + " s";
+    }
+
+    private static boolean isTrueInTime(BooleanSupplier condition) {
+        long endNanos = System.nanoTime() + STOP_LIMIT.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - endNanos >= 0) {
+                return false;
+            }
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
+        return true;
+    }
+}

@@ -1,0 +1,20 @@
+package io.althing.cli.local;
+
+import java.nio.file.Path;
+
+/// The shell script that has started this JVM. It starts members too, as it knows their JVM options.
+///
+/// @param name how users call it, such as `./althing`
+public record Launcher(Path script, String name) {
+    /// Reads the system properties that the script sets.
+    public static Launcher ofProperties() {
+        return new Launcher(
+                Path.of(System.getProperty("althing.launcher", "althing")),
+                System.getProperty("althing.launcher.name", "althing"));
+    }
+
+    /// Returns the command that stops the cluster in a folder.
+    public String downCommand(ClusterFolder folder) {
+        return name + " down" + (folder.equals(ClusterFolder.usual()) ? "" : " --data " + folder);
+    }
+}

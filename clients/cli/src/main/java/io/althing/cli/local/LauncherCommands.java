@@ -1,0 +1,193 @@
+package io.althing.cli.local;
+
+import io.althing.cli.terminal.Terminal;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// The launcher's commands for a cluster on this machine.
+public final class LauncherCommands {
+    private final Launcher launcher;
+    private final PrintStream out;
+    private final PrintStream err;
+
+    public LauncherCommands(Launcher launcher, Terminal terminal) {
+        this.launcher = launcher;
+        this.out = terminal.out();
+        this.err = terminal.err();
+    }
+
+    /// Runs `up`, `down`, `stop` or `start`, and returns the exit code.
+    public int run(String command, List<String> words) {
+        var arguments = new LauncherArguments(command, words);
+        try {
+            switch (command) {
+                case "up" -> up(arguments);
+                case "down" -> down(arguments);
+                case "stop" -> stop(arguments);
+                case "start" -> start(arguments);
+                default -> throw LauncherException.misused("unknown command '" + command + "'.");
+            }
+            return 0;
+        } catch (LauncherException e) {
+            return e.report(launcher, err);
+        } catch (IOException e) {
+            return LauncherException.failed(command + " failed: " + e).report(launcher, err);
+        }
+    }
+
+    /// Translates the arguments of `status` for a folder into those for its endpoints.
+    public List<String> statusFlags(List<String> words) throws LauncherException {
+        var arguments = new LauncherArguments("status", words);
+        ClusterFolder folder = arguments.folder();
+        String user = arguments.option("--user", "a name").orElse("");
+        arguments.end();
+        if (members(folder).stream().noneMatch(LocalMember::isRunning)) {
+            throw LauncherException.failed(
+                    "no member is running in " + folder + "; start them with '" + launcher.name() + " up'.");
+        }
+        return List.of("--endpoints", String.join(",", folder.endpoints()), "--user", user);
+    }
+
+    private void up(LauncherArguments arguments) throws LauncherException, IOException {
+        ClusterFolder folder = arguments.folder();
+        Optional<Integer> wanted = arguments.number("--members", LocalMember.COUNT_MAX);
+        boolean isDetached = arguments.flag("--detach");
+        arguments.end();
+        int count = memberCount(folder, wanted);
+        if (!folder.running().isEmpty()) {
+            throw LauncherException.failed(("already running in %s: %s; '%3$s start mN' starts a stopped member,"
+                            + " '%3$s down' stops all (each with --data if you gave it).")
+                    .formatted(folder, String.join(",", folder.endpoints()), launcher.name()));
+        }
+        ClusterSupervisor.checkPorts(count, launcher);
+        ClusterSupervisor supervisor = ClusterSupervisor.create(folder, count, launcher, err);
+        Thread onSignal = new Thread(() -> stopAfterSignal(supervisor), "stop");
+        Runtime.getRuntime().addShutdownHook(onSignal);
+        try {
+            supervisor.startAll();
+            announce(supervisor.folder());
+            out.println(isDetached ? "Stop it with: " + launcher.downCommand(supervisor.folder()) : "Ctrl-C stops it.");
+            if (!isDetached && !supervisor.awaitEnd()) {
+                throw LauncherException.failed("all members have stopped.");
+            }
+        } catch (IOException e) {
+            supervisor.stopAll();
+            throw e;
+        } finally {
+            cancel(onSignal);
+        }
+    }
+
+    private int memberCount(ClusterFolder folder, Optional<Integer> wanted) throws LauncherException, IOException {
+        if (folder.isUnused()) {
+            return wanted.orElse(1);
+        }
+        if (!Files.exists(folder.marker())) {
+            throw LauncherException.failed(
+                    folder + " exists and is not a data folder of Althing; choose another with --data.");
+        }
+        int recorded = folder.members().size();
+        if (recorded == 0) {
+            throw LauncherException.failed(folder.marker() + " is damaged: it must contain members=N with N from 1 to "
+                    + LocalMember.COUNT_MAX + ".");
+        }
+        if (wanted.orElse(recorded) != recorded) {
+            throw LauncherException.failed(("%s holds a cluster with %s member(s), not %s; use --members %2$s,"
+                            + " another --data, or '%s down --erase' first.")
+                    .formatted(folder, recorded, wanted.orElseThrow(), launcher.name()));
+        }
+        return recorded;
+    }
+
+    private void announce(ClusterFolder folder) throws IOException {
+        out.println("Althing is up: " + folder.members().size() + " member(s), data in " + folder);
+        folder.clientSettings().forEach(out::println);
+        out.print("""
+                Try:
+                  export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=%s
+                  etcdctl put greeting hello && etcdctl get greeting
+                  etcdctl watch --prefix '' --rev 1
+                  etcdctl endpoint status --write-out table
+                """.formatted(String.join(",", folder.endpoints())));
+    }
+
+    private void stopAfterSignal(ClusterSupervisor supervisor) {
+        err.println("Stopping ...");
+        try {
+            supervisor.stopAll();
+        } catch (IOException e) {
+            err.println("althing: " + e);
+        }
+    }
+
+    private static void cancel(Thread shutdownHook) {
+        try {
+            Runtime.getRuntime().removeShutdownHook(shutdownHook);
+        } catch (IllegalStateException _) {
+            // A signal has started it.
+        }
+    }
+
+    private void down(LauncherArguments arguments) throws LauncherException, IOException {
+        ClusterFolder folder = arguments.folder();
+        boolean isErased = arguments.flag("--erase");
+        arguments.end();
+        if (!Files.exists(folder.path())) {
+            err.println("Nothing to stop: " + folder + " does not exist.");
+            return;
+        }
+        if (!Files.exists(folder.marker())) {
+            throw LauncherException.failed(
+                    folder + " is not a data folder of Althing (it has no althing-cluster file); nothing was changed.");
+        }
+        String stopped = new ClusterSupervisor(folder, launcher, err)
+                .stopAll().stream().map(LocalMember::name).collect(Collectors.joining(" "));
+        out.println(stopped.isEmpty() ? "Nothing was running in " + folder + "." : "Stopped " + stopped + ".");
+        if (isErased) {
+            out.println(
+                    folder.erase()
+                            ? "Erased " + folder + "."
+                            : "Erased the cluster in " + folder + "; kept other files there.");
+        }
+    }
+
+    private void stop(LauncherArguments arguments) throws LauncherException, IOException {
+        ClusterFolder folder = arguments.folder();
+        boolean isKill = arguments.flag("--kill");
+        LocalMember member = member(folder, arguments.endWithMember());
+        new ClusterSupervisor(folder, launcher, err).stop(member, isKill);
+        out.println("Stopped " + member.name() + ".");
+    }
+
+    private void start(LauncherArguments arguments) throws LauncherException, IOException {
+        ClusterFolder folder = arguments.folder();
+        LocalMember member = member(folder, arguments.endWithMember());
+        if (member.isRunning()) {
+            throw LauncherException.failed(member.name() + " is running in " + folder + " already.");
+        }
+        new ClusterSupervisor(folder, launcher, err).start(member);
+        out.println(member.name() + " serves on " + member.endpoint() + ".");
+    }
+
+    private LocalMember member(ClusterFolder folder, int number) throws LauncherException {
+        List<LocalMember> members = members(folder);
+        if (number > members.size()) {
+            throw LauncherException.failed(
+                    "the cluster in " + folder + " has no m" + number + ", only m1 to m" + members.size() + ".");
+        }
+        return members.get(number - 1);
+    }
+
+    private List<LocalMember> members(ClusterFolder folder) throws LauncherException {
+        List<LocalMember> members = folder.members();
+        if (members.isEmpty()) {
+            throw LauncherException.failed(
+                    "no cluster in " + folder + "; start one with '" + launcher.name() + " up'.");
+        }
+        return members;
+    }
+}

@@ -1,0 +1,127 @@
+package io.althing.cli.local;
+
+import java.io.BufferedReader;
+import java.io.FileReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// One member of a cluster on this machine: its ports, its files and its process.
+///
+/// @param folder of the cluster
+/// @param number from 1 on
+public record LocalMember(Path folder, int number) {
+    static final int COUNT_MAX = 7;
+    static final String HOST = "127.0.0.1";
+
+    private static final List<Integer> CLIENT_PORTS = List.of(2379, 22379, 32379, 42379, 52379, 62379, 12379);
+
+    /// Added to the ports of the other protocols. The sums stay below the ports that the system gives
+    /// to outgoing connections.
+    private static final List<Integer> PORT_OFFSETS = List.of(0, 10_000, 20_000, 10_002, 20_002, 10_004, 20_004);
+
+    public String name() {
+        return "m" + number;
+    }
+
+    int clientPort() {
+        return CLIENT_PORTS.get(number - 1);
+    }
+
+    int peerPort() {
+        return clientPort() + 1;
+    }
+
+    int portOffset() {
+        return PORT_OFFSETS.get(number - 1);
+    }
+
+    public String endpoint() {
+        return HOST + ":" + clientPort();
+    }
+
+    String peerUrl() {
+        return "http://" + HOST + ":" + peerPort();
+    }
+
+    public String consoleUrl() {
+        return "http://" + endpoint() + "/ui/";
+    }
+
+    Path dataDirectory() {
+        return folder.resolve(name());
+    }
+
+    Path log() {
+        return folder.resolve(name() + ".log");
+    }
+
+    Path pidFile() {
+        return folder.resolve(name() + ".pid");
+    }
+
+    /// Returns the first flags of its process. They identify it, even if another checkout started it.
+    List<String> identifyingFlags() {
+        return List.of("--name", name(), "--data-dir", dataDirectory().toString());
+    }
+
+    /// Returns the recorded process if it is running and is this member.
+    Optional<ProcessHandle> process() {
+        String flags = " " + String.join(" ", identifyingFlags()) + " ";
+        try {
+            return ProcessHandle.of(Long.parseLong(Files.readString(pidFile()).strip()))
+                    .filter(process -> process.info().commandLine().orElse("").contains(flags));
+        } catch (IOException | NumberFormatException _) {
+            return Optional.empty();
+        }
+    }
+
+    public boolean isRunning() {
+        return process().isPresent();
+    }
+
+    /// Returns the address of each protocol besides etcd's, as the log has them for the last start.
+    Map<String, String> servedAddresses() throws IOException {
+        Pattern started = Pattern.compile("event=protocol_started protocol=([a-z0-9]+) listen=\\[[a-z]+://([^],]+)");
+        Map<String, String> complete = new LinkedHashMap<>();
+        Map<String, String> latest = new LinkedHashMap<>();
+        readLog(line -> {
+            Matcher protocol = started.matcher(line);
+            if (protocol.find()) {
+                latest.put(protocol.group(1), protocol.group(2));
+            } else if (line.contains("event=serving ")) {
+                complete.clear();
+                complete.putAll(latest);
+                latest.clear();
+            }
+        });
+        return latest.isEmpty() ? complete : latest;
+    }
+
+    List<String> lastLogLines(int count) throws IOException {
+        var last = new ArrayDeque<String>();
+        readLog(line -> {
+            last.add(line);
+            if (last.size() > count) {
+                last.remove();
+            }
+        });
+        return List.copyOf(last);
+    }
+
+    /// A killed process may have left half a character, which [Files#lines] would refuse.
+    private void readLog(Consumer<String> lines) throws IOException {
+        try (var reader = new BufferedReader(new FileReader(log().toFile(), StandardCharsets.UTF_8))) {
+            reader.lines().forEach(lines);
+        }
+    }
+}

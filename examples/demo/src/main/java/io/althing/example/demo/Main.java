@@ -1,0 +1,98 @@
+package io.althing.example.demo;
+
+import io.althing.cli.local.ClusterFolder;
+import io.althing.cli.local.ClusterSupervisor;
+import io.althing.cli.local.Launcher;
+import io.althing.cli.local.LauncherArguments;
+import io.althing.cli.local.LauncherException;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/// `./althing demo`: starts three members in a temporary folder, runs the shop, and removes all of it.
+public final class Main {
+    private static final int MEMBERS = 3;
+    private static final int SECONDS_MAX = 86_400;
+    private static final int INTERRUPTED = 130;
+
+    /// The streams of the process. Those in [System] go to a log once clients run.
+    private final PrintStream out = System.out;
+
+    private final PrintStream err = System.err;
+    private final DemoScreen screen =
+            new DemoScreen(out, System.console() != null && System.console().isTerminal());
+    private final Launcher launcher = Launcher.ofProperties();
+
+    private Main() {}
+
+    public static void main(String[] arguments) {
+        var demo = new Main();
+        try {
+            demo.run(options(List.of(arguments)));
+        } catch (LauncherException e) {
+            System.exit(e.report(demo.launcher, demo.err));
+        } catch (IOException e) {
+            System.exit(LauncherException.failed("demo failed: " + e).report(demo.launcher, demo.err));
+        }
+    }
+
+    private static ShopRun.Options options(List<String> words) throws LauncherException {
+        var arguments = new LauncherArguments("demo", words);
+        var options = new ShopRun.Options(
+                arguments.number("--seconds", SECONDS_MAX).map(Duration::ofSeconds),
+                arguments.number("--kill-every", SECONDS_MAX).map(Duration::ofSeconds));
+        arguments.end();
+        return options;
+    }
+
+    private void run(ShopRun.Options options) throws LauncherException, IOException {
+        ClusterSupervisor.checkPorts(MEMBERS, launcher);
+        Path folder = Files.createTempDirectory("althing-demo");
+        var supervisor = ClusterSupervisor.create(ClusterFolder.at(folder.toString()), MEMBERS, launcher, err);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> end(supervisor, INTERRUPTED), "stop"));
+        boolean isPassed = false;
+        try {
+            var log = new PrintStream(folder.resolve("clients.log").toFile(), StandardCharsets.UTF_8);
+            System.setOut(log);
+            System.setErr(log);
+            screen.print(
+                    "Starting " + MEMBERS + " members; their data and all logs are in " + supervisor.folder() + " ...");
+            supervisor.startAll();
+            screen.print("Open the console, or point a client of your own to the cluster:");
+            supervisor.folder().clientSettings().forEach(screen::print);
+            isPassed = new ShopRun(supervisor, screen).run(options);
+        } catch (LauncherException e) {
+            screen.print("althing: " + e.getMessage());
+        } catch (IOException | RuntimeException e) {
+            screen.print("althing: the demo cannot continue: " + e);
+        } finally {
+            end(supervisor, isPassed ? 0 : 1);
+        }
+    }
+
+    /// Halts the process: the shutdown hooks of some clients would wait for the cluster for many seconds.
+    private synchronized void end(ClusterSupervisor supervisor, int exitCode) {
+        try {
+            screen.close();
+            out.println("Stopping the members ...");
+            supervisor.stopAll();
+            if (exitCode == 1) {
+                out.println("The logs of the members and the clients are kept in " + supervisor.folder() + ".");
+            } else {
+                // Clients that still run would create their files again.
+                Path removed = Path.of(supervisor.folder() + "-removed");
+                ClusterFolder.deleteTree(Files.move(supervisor.folder().path(), removed));
+                out.println(
+                        "Their data is deleted. '" + launcher.name() + " up --members 3' starts a cluster to keep.");
+            }
+        } catch (IOException e) {
+            err.println("althing: " + e);
+        } finally {
+            Runtime.getRuntime().halt(exitCode);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.althing.example.demo;
+
+import static io.althing.cli.local.LocalProtocol.APOLLO;
+import static io.althing.cli.local.LocalProtocol.CONSUL;
+import static io.althing.cli.local.LocalProtocol.NACOS;
+import static io.althing.cli.local.LocalProtocol.ROCKETMQ;
+import static io.althing.cli.local.LocalProtocol.SEATA;
+import static io.althing.cli.local.LocalProtocol.ZOOKEEPER;
+
+import io.althing.cli.local.LocalProtocol;
+import io.althing.client.config.ConfigName;
+import io.althing.example.demo.client.ApolloClients;
+import io.althing.example.demo.client.ConsulApiKeys;
+import io.althing.example.demo.client.CuratorClients;
+import io.althing.example.demo.client.JetcdKeys;
+import io.althing.example.demo.client.NacosClients;
+import io.althing.example.demo.client.RocketMqTopic;
+import io.althing.example.demo.client.SdkCalls;
+import io.althing.example.demo.client.SeataCheckout;
+import io.althing.example.demo.scene.CanaryScene;
+import io.althing.example.demo.scene.KeysScene;
+import io.althing.example.demo.scene.LockScene;
+import io.althing.example.demo.scene.OrdersScene;
+import io.althing.example.demo.scene.Scene;
+import io.althing.example.demo.scene.ServicesScene;
+import io.althing.example.demo.scene.ShippingScene;
+import java.util.List;
+
+/// The scenes of the demo. A new one is a subclass of [Scene], and an entry in [#ALL].
+final class Scenes {
+    private static final String SDK = "SDK";
+
+    /// Connects the clients of a scene. After an exception it is called again.
+    interface Setup {
+        Scene of(Shop shop) throws Exception;
+    }
+
+    /// @param protocols that a member must serve for it
+    record Entry(String name, String client, Setup setup, List<LocalProtocol> protocols) {
+        /// Whether it needs the client of another system, which the archive does not contain.
+        boolean isForeign() {
+            return !client.equals(SDK);
+        }
+    }
+
+    static final List<Entry> ALL = List.of(
+            entry("services", "Nacos", shop -> new ServicesScene(nacos(shop).discovery("payment")), NACOS),
+            entry("services", SDK, shop -> new ServicesScene(SdkCalls.discovery(shop.althing, "stock"))),
+            entry("config", "Apollo, Nacos", Scenes::webPrices, APOLLO, NACOS),
+            entry("config", SDK, Scenes::appPrices),
+            entry("orders", "Seata", Scenes::webOrders, SEATA),
+            entry("orders", SDK, Scenes::appOrders),
+            entry("messages", "RocketMQ", Scenes::webShipping, ROCKETMQ, SEATA),
+            entry("messages", SDK, Scenes::appShipping),
+            entry("lock", "Curator", shop -> new LockScene(curatorMutex(shop), curatorMutex(shop)), ZOOKEEPER),
+            entry("lock", SDK, shop -> new LockScene(sdkMutex(shop), sdkMutex(shop))),
+            entry("keys", "jetcd", shop -> new KeysScene(new JetcdKeys(shop.endpoints), "shop/carts/web/")),
+            entry("keys", "Curator", shop -> new KeysScene(curator(shop), "shop/carts/"), ZOOKEEPER),
+            entry("keys", "consul-api", shop -> new KeysScene(consul(shop), "shop/carts/"), CONSUL),
+            entry("keys", SDK, shop -> new KeysScene(SdkCalls.keys(shop.althing), "shop/carts/app/")));
+
+    private Scenes() {}
+
+    private static Entry entry(String name, String client, Setup setup, LocalProtocol... protocols) {
+        return new Entry(name, client, setup, List.of(protocols));
+    }
+
+    private static Scene webPrices(Shop shop) throws Exception {
+        ConfigName name = ConfigName.of("web-shop", "prices");
+        CanaryScene.publishFirst(shop.althing.configAdmin(), name);
+        return new CanaryScene(
+                shop.althing.configAdmin(),
+                name,
+                ApolloClients.canaryEdition(shop.setting(APOLLO), name, shop.folder),
+                nacos(shop).edition(name));
+    }
+
+    private static Scene appPrices(Shop shop) {
+        ConfigName name = ConfigName.of("app-shop", "prices").environment("production");
+        CanaryScene.publishFirst(shop.althing.configAdmin(), name);
+        return new CanaryScene(
+                shop.althing.configAdmin(),
+                name,
+                SdkCalls.edition(shop.connect(), name, "app-shop-1", CanaryScene.CANARY),
+                SdkCalls.edition(shop.althing, name, "app-shop-2"));
+    }
+
+    private static Scene webOrders(Shop shop) {
+        return new OrdersScene(shop.webOrders, new SeataCheckout(shop.setting(SEATA), shop.webOrders));
+    }
+
+    private static Scene appOrders(Shop shop) {
+        return new OrdersScene(shop.appOrders, SdkCalls.checkout(shop.althing, shop.appOrders));
+    }
+
+    private static Scene webShipping(Shop shop) throws Exception {
+        var topic = new RocketMqTopic(shop.setting(ROCKETMQ), "web-orders", shop.folder);
+        return new ShippingScene(shop.webOrders, topic, "web-warehouse");
+    }
+
+    private static Scene appShipping(Shop shop) throws Exception {
+        return new ShippingScene(shop.appOrders, SdkCalls.messages(shop.althing, "app-orders"), "app-warehouse");
+    }
+
+    private static LockScene.Mutex curatorMutex(Shop shop) {
+        return curator(shop).mutex("/shop/locks/stocktaking");
+    }
+
+    private static LockScene.Mutex sdkMutex(Shop shop) {
+        return SdkCalls.mutex(shop.connect(), "shop/daily-report");
+    }
+
+    private static NacosClients nacos(Shop shop) {
+        return new NacosClients(shop.setting(NACOS), shop.folder);
+    }
+
+    private static CuratorClients curator(Shop shop) {
+        return new CuratorClients(shop.setting(ZOOKEEPER));
+    }
+
+    private static ConsulApiKeys consul(Shop shop) {
+        return new ConsulApiKeys(shop.addresses(CONSUL));
+    }
+}

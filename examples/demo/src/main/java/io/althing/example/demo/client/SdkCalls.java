@@ -1,0 +1,141 @@
+package io.althing.example.demo.client;
+
+import io.althing.client.Althing;
+import io.althing.client.config.ConfigName;
+import io.althing.client.config.ConfigOptions;
+import io.althing.client.config.ConfigParser;
+import io.althing.client.coordination.Grant;
+import io.althing.client.discovery.HealthCheck;
+import io.althing.client.discovery.InstanceOptions;
+import io.althing.client.discovery.ServiceInstance;
+import io.althing.client.discovery.ServiceView;
+import io.althing.client.error.UnavailableException;
+import io.althing.client.error.UnknownOutcomeException;
+import io.althing.client.messaging.NewMessage;
+import io.althing.client.messaging.TopicSettings;
+import io.althing.client.transaction.Codec;
+import io.althing.client.transaction.Reply;
+import io.althing.client.transaction.SagaDefinition;
+import io.althing.example.demo.scene.CanaryScene;
+import io.althing.example.demo.scene.KeysScene;
+import io.althing.example.demo.scene.LockScene;
+import io.althing.example.demo.scene.OrderLedger;
+import io.althing.example.demo.scene.OrdersScene;
+import io.althing.example.demo.scene.ServicesScene;
+import io.althing.example.demo.scene.ShippingScene;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+
+/// The scenes' calls with Althing's SDK.
+public final class SdkCalls {
+    private SdkCalls() {}
+
+    public static ServicesScene.Discovery discovery(Althing althing, String service) {
+        ServiceView view = althing.services().subscribe(service);
+        return new ServicesScene.Discovery() {
+            @Override
+            public void register(int port, String zone) {
+                althing.services()
+                        .register(InstanceOptions.of(service, ServicesScene.HOST, port)
+                                .zone(zone)
+                                .ttl(Duration.ofSeconds(30))
+                                .version("1.0")
+                                .check(HealthCheck.http("http://" + ServicesScene.HOST + ":" + port + "/health")));
+            }
+
+            @Override
+            public List<Integer> ports() {
+                return view.started().await().instances().stream()
+                        .map(ServiceInstance::port)
+                        .toList();
+            }
+        };
+    }
+
+    /// Returns the edition of the price list that a client has.
+    public static Callable<Integer> edition(Althing althing, ConfigName name, String client, String... labels) {
+        var view = althing.configs()
+                .subscribe(
+                        name,
+                        ConfigParser.items(),
+                        ConfigOptions.defaults().client(client).labels(labels));
+        return () -> Integer.valueOf(view.started().await().get().getOrDefault(CanaryScene.EDITION, "0"));
+    }
+
+    /// Places orders as sagas.
+    public static OrdersScene.Checkout checkout(Althing althing, OrderLedger ledger) {
+        SagaDefinition<Long> orders = sagaOf(ledger);
+        althing.transactions().participate(orders);
+        return order -> {
+            while (true) {
+                try {
+                    var saga = orders.saga("order-" + order, order);
+                    boolean isCommitted =
+                            althing.transactions().run(saga).await().isCommitted();
+                    if (isCommitted) {
+                        // A saga has no second phase: what it has not undone is final.
+                        List.of(OrderLedger.Part.values()).forEach(part -> ledger.confirm(part, order));
+                    }
+                    return isCommitted;
+                } catch (UnavailableException | UnknownOutcomeException _) {
+                    // A saga with the same id runs once, and has the same outcome.
+                }
+            }
+        };
+    }
+
+    private static SagaDefinition<Long> sagaOf(OrderLedger ledger) {
+        SagaDefinition<Long> saga = SagaDefinition.of("checkout", Codec.<Long>of(String::valueOf, Long::valueOf));
+        for (OrderLedger.Part part : OrderLedger.Part.values()) {
+            saga = saga.step(
+                    part.name().toLowerCase(Locale.ROOT),
+                    (_, order) -> ledger.reserve(part, order) ? Reply.done() : Reply.refused("the card is declined"),
+                    (_, order) -> {
+                        ledger.cancel(part, order);
+                        return Reply.done();
+                    });
+        }
+        return saga;
+    }
+
+    public static ShippingScene.Messages messages(Althing althing, String topic) {
+        althing.messagingAdmin().create(TopicSettings.of(topic)).await();
+        return new ShippingScene.Messages() {
+            @Override
+            public void send(String text) {
+                althing.topic(topic).publish(NewMessage.of(text).tag("paid")).await();
+            }
+
+            @Override
+            public void subscribe(String group, Consumer<String> handler) {
+                althing.topic(topic).subscribe(group, message -> handler.accept(message.text()));
+            }
+        };
+    }
+
+    public static LockScene.Mutex mutex(Althing althing, String name) {
+        return work -> {
+            try (Grant _ = althing.locks().lock(name).acquire().await()) {
+                work.run();
+            }
+        };
+    }
+
+    public static KeysScene.KeyClient keys(Althing althing) {
+        return new KeysScene.KeyClient() {
+            @Override
+            public void put(String key, String value) {
+                althing.kv().put(key, value).await();
+            }
+
+            @Override
+            public Optional<String> get(String key) {
+                return althing.kv().get(key).await().map(found -> found.value().utf8());
+            }
+        };
+    }
+}
