@@ -16,7 +16,7 @@ commands_of_checkout() {
     cat <<'COMMANDS'
   build                                      build the program if needed; up, serve and ctl do so themselves
   build FOLDER                               build the jar of one module, such as examples/todo
-  dist                                       create an archive that needs only a JDK
+  dist [--platform linux-aarch64]            create an archive that needs only a JDK, for this platform or another
   install                                    install the SDK, the testkit and the Spring Boot starter into the local Maven
                                              repository, for programs that depend on them
   test [Maven arguments]                     the whole test suite
@@ -116,18 +116,29 @@ build() {
 # The archive contains the program, the launcher and documentation. The ahead-of-time cache may belong to an older
 # build, and fits only one build of the JDK, so it is neither used nor packed.
 dist() {
-    [ $# -eq 0 ] || misused "dist does not know '$1'."
     find_jdk
+    read_platform
+    while [ $# -gt 0 ]; do
+        case $1 in
+            --platform) platform=${2:-}; [ $# -lt 2 ] || shift ;;
+            --platform=*) platform=${1#*=} ;;
+            *) misused "dist does not know '$1'." ;;
+        esac
+        shift
+    done
+    case $platform in '' | *[!a-z0-9_-]*) misused '--platform needs a name such as linux-aarch64 or macos-aarch64.' ;; esac
     build_demo
-    name=althing-$(version)
+    name=althing-$(version)-$platform
     folder=$root/target/$name
     rm -rf "$folder"
     mkdir -p "$folder/bin" "$folder/lib" "$folder/completion" "$folder/systemd" \
         && cp "$root/althing" "$folder/bin/" \
         && cp "$root/LICENSE" "$root/ops/archive/README.md" "$folder/" \
-        && cp "$root/ops/systemd/althing.service" "$folder/systemd/" \
+        && cp "$root"/ops/systemd/* "$folder/systemd/" \
         && cp -p "$jar" "$program/ctl.jar" "$program/ctl-libraries.jar" "$demo_jar" "$jvm_options_file" "$folder/" \
         && ln "$program"/lib/*.jar "$folder/lib/" \
+        && "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC \
+            "$root/verification/suite/src/main/java/io/althing/suite/NativeLibraries.java" "$platform" "$folder" \
         && version >"$folder/VERSION" \
         && (aot_cache='' && exec_jar "$brief" ctl completion bash) >"$folder/completion/althing.sh" \
         && "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC \

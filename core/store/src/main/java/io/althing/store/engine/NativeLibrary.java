@@ -90,7 +90,20 @@ public final class NativeLibrary {
         }
     }
 
+    /// An archive has the library of one platform only, and systemd starts it without the launcher.
+    private static void checkPlatform() {
+        String packed = Environment.getJniLibraryFileName("rocksdb");
+        if (RocksDB.class.getResource("/" + packed) == null) {
+            throw new EngineFailure(
+                    "this program was not made for " + System.getProperty("os.name") + " on "
+                            + System.getProperty("os.arch") + " (see its file PLATFORM); use an archive for this"
+                            + " machine, which `./althing dist --platform` makes",
+                    new IOException("there is no " + packed));
+        }
+    }
+
     private static void loadFromTemporaryFile() {
+        checkPlatform();
         try {
             Path directory = Files.createTempDirectory("althing-native-");
             try {

@@ -2,8 +2,13 @@ package io.althing.acceptance.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.testkit.process.FileTrees;
+import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -94,5 +99,29 @@ class ArchiveTest {
                 .contains("_complete_althing");
         assertThat(output(home, "bin/althing", "ctl", "completion", "zsh"))
                 .isEqualTo(Files.readString(home.resolve("completion/althing.sh")));
+        assertThatItIsForOnePlatform(home);
+    }
+
+    private void assertThatItIsForOnePlatform(Path home) throws Exception {
+        String platform = Files.readString(home.resolve("PLATFORM")).strip();
+        assertThat(home.getFileName().toString()).endsWith("-" + platform);
+        Path store;
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(home.resolve("lib"), "rocksdbjni-*.jar")) {
+            store = jars.iterator().next();
+        }
+        try (FileSystem entries = FileSystems.newFileSystem(store);
+                Stream<Path> top = Files.list(entries.getPath("/"))) {
+            List<Path> libraries = top.filter(Files::isRegularFile).toList();
+            assertThat(libraries).hasSize(1);
+            // From here on, it is like an archive for another platform.
+            Files.delete(libraries.getFirst());
+        }
+        FileTrees.delete(Path.of(store.toString().replace(".jar", ".native")));
+        Files.writeString(home.resolve("PLATFORM"), "linux-other\n");
+
+        assertThat(output(home, "bin/althing", "up"))
+                .contains("this archive is for linux-other", "dist --platform " + platform);
+        assertThat(ServerProgram.in(home).run(List.of("serve", "--data-dir=" + root.resolve("data"))))
+                .contains("this program was not made for ");
     }
 }
