@@ -341,7 +341,7 @@ public final class Store implements StoreView, AutoCloseable {
         return publishedState.liveBytes();
     }
 
-    /// An estimate of the heap that keys, resident values and leases need.
+    @Override
     public long memoryBytes() {
         return publishedState.memoryBytes();
     }

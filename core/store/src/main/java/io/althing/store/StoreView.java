@@ -43,6 +43,9 @@ public interface StoreView {
     /// The bytes of current keys and values in all keyspaces. Costs little.
     long liveBytes();
 
+    /// An estimate of the heap that keys, resident values and leases need.
+    long memoryBytes();
+
     /// What is charged to the user with this [io.althing.store.auth.User#account].
     AccountEntry account(long account);
 

@@ -37,7 +37,7 @@ class BenchTest {
     private static final String FIRST = "catch-up";
 
     /// Kill or erase members.
-    private static final List<String> LAST = List.of("outage", "growth", "start", "failover", "newcomer");
+    private static final List<String> LAST = List.of("outage", "growth", "start", "sizing", "failover", "newcomer");
 
     @TempDir
     static Path folder;

@@ -10,6 +10,7 @@ import io.althing.bench.message.DelayedMessageTrial;
 import io.althing.bench.message.FloodTrial;
 import io.althing.bench.message.MessageTrial;
 import io.althing.bench.message.StalledConsumerTrial;
+import io.althing.bench.sizing.SizingTrial;
 import io.althing.bench.subscription.ConfigReleaseTrial;
 import io.althing.bench.subscription.DeadInstanceTrial;
 import io.althing.bench.subscription.OutageTrial;
@@ -36,6 +37,7 @@ public final class Trials {
     private static final List<Trial> ALL = List.of(
             new StartupTrial(),
             new GrowthTrial(),
+            new SizingTrial(),
             new WatchCreationTrial(),
             new WatchFanOutTrial(),
             new WatchPerKeyTrial(),

@@ -188,10 +188,15 @@ public final class BenchCluster implements AutoCloseable {
     /// What the members, which must be JVMs, need on their heaps. Stops each of them for a moment.
     public long liveHeapBytes() throws IOException {
         long sum = 0;
-        for (Process process : processes) {
-            sum += LiveHeap.bytes(process.pid());
+        for (int i = 0; i < processes.size(); i++) {
+            sum += liveHeapBytes(i);
         }
         return sum;
+    }
+
+    /// The same for one member.
+    public long liveHeapBytes(int member) throws IOException {
+        return LiveHeap.bytes(processes.get(member).pid());
     }
 
     @Override

@@ -15,6 +15,8 @@ final class LiveHeap {
     static long bytes(long pid) throws IOException {
         Process histogram = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                        "-J-XX:TieredStopAtLevel=1",
+                        "-J-XX:+UseSerialGC",
                         Long.toString(pid),
                         "GC.class_histogram")
                 .redirectErrorStream(true)
