@@ -6,22 +6,28 @@ COPY --from=node /usr/local/lib/node_modules /usr/local/lib/node_modules
 RUN ln -s ../lib/node_modules/npm/bin/npm-cli.js /usr/local/bin/npm
 WORKDIR /source
 COPY . .
-RUN mvn -q -B -DskipTests -Dspotless.check.skip=true -pl server -am package
+RUN mvn -q -B -DskipTests -Dspotless.check.skip=true -pl server -am package \
+ && java verification/suite/src/main/java/io/althing/suite/NativeLibraries.java "linux-$(uname -m)" server/target/althing
 
 FROM eclipse-temurin:25-jre
 RUN groupadd --system --gid 10001 althing \
  && useradd --system --uid 10001 --gid althing --home-dir /var/lib/althing --shell /usr/sbin/nologin althing \
- && install -d -o althing -g althing -m 0700 /var/lib/althing
+ && install -d -o althing -g althing -m 0700 /var/lib/althing /var/backups/althing
 COPY --from=build /source/server/target/althing /opt/althing
 COPY --chmod=0755 ops/docker/healthcheck /opt/althing/healthcheck
+COPY --chmod=0755 ops/docker/ctl /usr/local/bin/ctl
 # Health checks and metrics without TLS, for this container only. Flags or the environment set everything else.
 ENV ETCD_DATA_DIR=/var/lib/althing/data \
     ETCD_LISTEN_METRICS_URLS=http://127.0.0.1:2381 \
     MALLOC_ARENA_MAX=2
 USER 10001:10001
 VOLUME /var/lib/althing
+# Clients of etcd and the native API; other members.
 EXPOSE 2379 2380
+# ZooKeeper, Consul, DNS, Nacos, Apollo, Seata and RocketMQ, if --protocols and their addresses are given.
+EXPOSE 2181 8500 8600 8600/udp 8848 9848 8080 8091 8081
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s CMD ["/opt/althing/healthcheck", "livez"]
-ENTRYPOINT ["java", "@/opt/althing/jvm.options", "-XX:MaxRAMPercentage=50", "-jar", "/opt/althing/althing.jar"]
+# A container that restarts may get another address, so the JVM must not remember names for its usual 30 s.
+ENTRYPOINT ["java", "@/opt/althing/jvm.options", "-XX:MaxRAMPercentage=50", "-Dsun.net.inetaddr.ttl=2", "-Dsun.net.inetaddr.negative.ttl=1", "-jar", "/opt/althing/althing.jar"]
 CMD ["serve"]

@@ -157,7 +157,8 @@ class OpsFilesTest {
         }
         assertThat(flags).hasSize(2);
         ServerConfig.of(flags);
-        for (String copied : List.of("ops/docker/healthcheck", "server/src/main/launch/jvm.options")) {
+        for (String copied :
+                List.of("ops/docker/healthcheck", "ops/docker/ctl", "server/src/main/launch/jvm.options")) {
             assertThat(ROOT.resolve(copied)).exists();
         }
     }
@@ -183,29 +184,6 @@ class OpsFilesTest {
         return ProcessCluster.awaitEnd(new ProcessBuilder("/bin/bash", script.toString(), probe)
                 .redirectErrorStream(true)
                 .start());
-    }
-
-    @Test
-    void theManifestUsesKnownFlagsAndStableNames() throws Exception {
-        List<Object> parts = documents(OPS.resolve("kubernetes/althing.yaml"));
-        assertThat(values(parts, "kind")).contains("StatefulSet", "Service", "PodDisruptionBudget");
-        for (int member = 0; member < 3; member++) {
-            List<String> arguments = new ArrayList<>();
-            for (Object argument : (List<?>) values(parts, "args").getFirst()) {
-                arguments.add(argument.toString()
-                        .replace("$(POD_NAME)", "althing-" + member)
-                        .replace("$(POD_NAMESPACE)", "default"));
-            }
-            assertThat(arguments.removeFirst()).isEqualTo("serve");
-            ServerConfig config = ServerConfig.of(arguments);
-            assertThat(config.advertisePeerUrls())
-                    .containsExactly("https://althing-" + member + ".althing-peers.default.svc:2380");
-            assertThat(config.listenPeerUrls()).allMatch(url -> url.startsWith("https:"));
-            assertThat(config.listenClientUrls()).allMatch(url -> url.startsWith("https:"));
-        }
-        assertThat(values(parts, "command").toString())
-                .contains("healthcheck, livez")
-                .contains("healthcheck, readyz");
     }
 
     private void accepts(String flags) throws Exception {

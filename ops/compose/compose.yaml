@@ -1,0 +1,129 @@
+# Three members on one machine. The options are variables: see example.env, and docs/operate/compose.md.
+#
+# ${X:+text} is that text if X is set, and otherwise empty. A member ignores empty variables.
+name: althing
+
+x-settings: &settings
+  ALTHING_INITIAL_CLUSTER: m1=http${TLS_DIR:+s}://m1:2380,m2=http${TLS_DIR:+s}://m2:2380,m3=http${TLS_DIR:+s}://m3:2380
+  ALTHING_INITIAL_CLUSTER_TOKEN: ${CLUSTER_TOKEN:-althing}
+  ALTHING_LISTEN_PEER_URLS: http${TLS_DIR:+s}://0.0.0.0:2380
+  ALTHING_LISTEN_CLIENT_URLS: http${TLS_DIR:+s}://0.0.0.0:2379
+  # Otherwise a web page could reach the published ports through a host name of its own.
+  ALTHING_HOST_WHITELIST: localhost,127.0.0.1,m1,m2,m3,${ADVERTISED_HOST:-}
+  # For ctl in the containers.
+  ALTHING_ENDPOINTS: http${TLS_DIR:+s}://m1:2379,http${TLS_DIR:+s}://m2:2379,http${TLS_DIR:+s}://m3:2379
+
+  ALTHING_PROTOCOLS: "${ZOOKEEPER_PORT:+zookeeper,}${CONSUL_PORT:+consul,}${DNS_PORT:+dns,}${NACOS_PORT:+nacos,}\
+    ${APOLLO_PORT:+apollo,}${SEATA_PORT:+seata,}${ROCKETMQ_PORT:+rocketmq,}"
+  ALTHING_ZOOKEEPER_LISTEN_URLS: ${ZOOKEEPER_PORT:+${ZOOKEEPER_TRANSPORT:-tcp}://0.0.0.0:2181}
+  ALTHING_CONSUL_LISTEN_URLS: ${CONSUL_PORT:+${CONSUL_TRANSPORT:-tcp}://0.0.0.0:8500}
+  ALTHING_DNS_LISTEN_TCP: ${DNS_PORT:+tcp://0.0.0.0:8600}
+  ALTHING_DNS_LISTEN_UDP: ${DNS_PORT:+udp://0.0.0.0:8600}
+  ALTHING_NACOS_LISTEN_URLS: ${NACOS_PORT:+${NACOS_TRANSPORT:-tcp}://0.0.0.0:8848}
+  ALTHING_NACOS_GRPC_LISTEN_URLS: ${NACOS_PORT:+${NACOS_TRANSPORT:-tcp}://0.0.0.0:9848}
+  ALTHING_APOLLO_LISTEN_URLS: ${APOLLO_PORT:+${APOLLO_TRANSPORT:-tcp}://0.0.0.0:8080}
+  ALTHING_SEATA_LISTEN_URLS: ${SEATA_PORT:+${SEATA_TRANSPORT:-tcp}://0.0.0.0:8091}
+  ALTHING_ROCKETMQ_LISTEN_URLS: ${ROCKETMQ_PORT:+${ROCKETMQ_TRANSPORT:-tcp}://0.0.0.0:8081}
+  # Apollo's clients ask one member for the addresses of all.
+  ALTHING_APOLLO_SERVICE_ADDRESSES: "${APOLLO_PORT:+${ADVERTISED_HOST:+m1=${ADVERTISED_HOST}:${APOLLO_PORT},\
+    m2=${ADVERTISED_HOST}:1${APOLLO_PORT},m3=${ADVERTISED_HOST}:2${APOLLO_PORT}}}"
+
+  ALTHING_CERT_FILE: ${TLS_DIR:+/tls/client/tls.crt}
+  ALTHING_KEY_FILE: ${TLS_DIR:+/tls/client/tls.key}
+  ALTHING_TRUSTED_CA_FILE: ${CLIENT_CA_FILE:-}
+  ALTHING_CLIENT_CERT_AUTH: ${CLIENT_CA_FILE:+true}
+  ALTHING_PEER_CERT_FILE: ${TLS_DIR:+/tls/client/tls.crt}
+  ALTHING_PEER_KEY_FILE: ${TLS_DIR:+/tls/client/tls.key}
+  ALTHING_PEER_TRUSTED_CA_FILE: ${TLS_DIR:+/tls/client/ca.crt}
+  # A container's address changes, so a member is recognised by the name in its certificate.
+  ALTHING_PEER_SKIP_CLIENT_SAN_VERIFICATION: ${TLS_DIR:+true}
+  ALTHING_PEER_CERT_ALLOWED_HOSTNAME: ${TLS_DIR:+m1,m2,m3}
+
+  ALTHING_BACKUP_TO: ${BACKUP_TO:-}
+
+x-member: &member
+  image: ${MEMBER_IMAGE:-althing:0.1.0}
+  # Other settings of the members, and the credentials for S3.
+  env_file: [{path: members.env, required: false}]
+  restart: unless-stopped
+  stop_grace_period: 60s
+  # The heap is half of it: see docs/operate/sizing.md.
+  mem_limit: ${MEMBER_MEMORY:-1g}
+  ulimits: {nofile: 65536}
+  read_only: true
+  # The JVM unpacks native libraries here.
+  tmpfs: ["/tmp:exec,mode=1777"]
+  cap_drop: [ALL]
+  security_opt: ["no-new-privileges:true"]
+  healthcheck:
+    test: [CMD, /opt/althing/healthcheck, readyz]
+    interval: 5s
+    timeout: 5s
+    start_period: 60s
+
+# A port cannot be left out by a variable. That of a protocol that is off gets any free port, where nothing answers.
+services:
+  m1:
+    <<: *member
+    environment:
+      <<: *settings
+      ALTHING_NAME: m1
+      ALTHING_INITIAL_ADVERTISE_PEER_URLS: http${TLS_DIR:+s}://m1:2380
+      ALTHING_ADVERTISE_CLIENT_URLS: http${TLS_DIR:+s}://${ADVERTISED_HOST:-m1}:2379
+    volumes: ["m1:/var/lib/althing", "${BACKUP_DIR:-backups}:/var/backups/althing", "${TLS_DIR:-no-tls}:/tls/client:ro"]
+    ports:
+      - ${BIND_ADDRESS:-127.0.0.1}:2379:2379
+      - ${BIND_ADDRESS:-127.0.0.1}:${ZOOKEEPER_PORT:-}:2181
+      - ${BIND_ADDRESS:-127.0.0.1}:${CONSUL_PORT:-}:8500
+      - ${BIND_ADDRESS:-127.0.0.1}:${DNS_PORT:-}:8600
+      - ${BIND_ADDRESS:-127.0.0.1}:${DNS_PORT:-}:8600/udp
+      - ${BIND_ADDRESS:-127.0.0.1}:${NACOS_PORT:-}:8848
+      - ${BIND_ADDRESS:-127.0.0.1}:${NACOS_PORT:+${NACOS_GRPC_PORT:-9848}}:9848
+      - ${BIND_ADDRESS:-127.0.0.1}:${APOLLO_PORT:-}:8080
+      - ${BIND_ADDRESS:-127.0.0.1}:${SEATA_PORT:-}:8091
+      - ${BIND_ADDRESS:-127.0.0.1}:${ROCKETMQ_PORT:-}:8081
+  m2:
+    <<: *member
+    environment:
+      <<: *settings
+      ALTHING_NAME: m2
+      ALTHING_INITIAL_ADVERTISE_PEER_URLS: http${TLS_DIR:+s}://m2:2380
+      ALTHING_ADVERTISE_CLIENT_URLS: http${TLS_DIR:+s}://${ADVERTISED_HOST:-m2}:${ADVERTISED_HOST:+2}2379
+    volumes: ["m2:/var/lib/althing", "${BACKUP_DIR:-backups}:/var/backups/althing", "${TLS_DIR:-no-tls}:/tls/client:ro"]
+    ports:
+      - ${BIND_ADDRESS:-127.0.0.1}:22379:2379
+      - ${BIND_ADDRESS:-127.0.0.1}:${ZOOKEEPER_PORT:+1${ZOOKEEPER_PORT}}:2181
+      - ${BIND_ADDRESS:-127.0.0.1}:${CONSUL_PORT:+1${CONSUL_PORT}}:8500
+      - ${BIND_ADDRESS:-127.0.0.1}:${DNS_PORT:+1${DNS_PORT}}:8600
+      - ${BIND_ADDRESS:-127.0.0.1}:${DNS_PORT:+1${DNS_PORT}}:8600/udp
+      - ${BIND_ADDRESS:-127.0.0.1}:${NACOS_PORT:+1${NACOS_PORT}}:8848
+      - ${BIND_ADDRESS:-127.0.0.1}:${NACOS_PORT:+1${NACOS_GRPC_PORT:-9848}}:9848
+      - ${BIND_ADDRESS:-127.0.0.1}:${APOLLO_PORT:+1${APOLLO_PORT}}:8080
+      - ${BIND_ADDRESS:-127.0.0.1}:${SEATA_PORT:+1${SEATA_PORT}}:8091
+      - ${BIND_ADDRESS:-127.0.0.1}:${ROCKETMQ_PORT:+1${ROCKETMQ_PORT}}:8081
+  m3:
+    <<: *member
+    environment:
+      <<: *settings
+      ALTHING_NAME: m3
+      ALTHING_INITIAL_ADVERTISE_PEER_URLS: http${TLS_DIR:+s}://m3:2380
+      ALTHING_ADVERTISE_CLIENT_URLS: http${TLS_DIR:+s}://${ADVERTISED_HOST:-m3}:${ADVERTISED_HOST:+3}2379
+    volumes: ["m3:/var/lib/althing", "${BACKUP_DIR:-backups}:/var/backups/althing", "${TLS_DIR:-no-tls}:/tls/client:ro"]
+    ports:
+      - ${BIND_ADDRESS:-127.0.0.1}:32379:2379
+      - ${BIND_ADDRESS:-127.0.0.1}:${ZOOKEEPER_PORT:+2${ZOOKEEPER_PORT}}:2181
+      - ${BIND_ADDRESS:-127.0.0.1}:${CONSUL_PORT:+2${CONSUL_PORT}}:8500
+      - ${BIND_ADDRESS:-127.0.0.1}:${DNS_PORT:+2${DNS_PORT}}:8600
+      - ${BIND_ADDRESS:-127.0.0.1}:${DNS_PORT:+2${DNS_PORT}}:8600/udp
+      - ${BIND_ADDRESS:-127.0.0.1}:${NACOS_PORT:+2${NACOS_PORT}}:8848
+      - ${BIND_ADDRESS:-127.0.0.1}:${NACOS_PORT:+2${NACOS_GRPC_PORT:-9848}}:9848
+      - ${BIND_ADDRESS:-127.0.0.1}:${APOLLO_PORT:+2${APOLLO_PORT}}:8080
+      - ${BIND_ADDRESS:-127.0.0.1}:${SEATA_PORT:+2${SEATA_PORT}}:8091
+      - ${BIND_ADDRESS:-127.0.0.1}:${ROCKETMQ_PORT:+2${ROCKETMQ_PORT}}:8081
+
+volumes:
+  m1:
+  m2:
+  m3:
+  backups:
+  no-tls:

@@ -1,0 +1,98 @@
+{{/* Refuses values that contradict each other. A schema could too, but could not say what to do. */}}
+{{- define "althing.checkValues" -}}
+{{- $errors := list }}
+{{- $tls := .Values.tls }}
+{{- $backup := .Values.backup }}
+{{- if gt (len (include "althing.name" .)) 52 }}
+{{- $errors = append $errors "The name of the release is too long for the names of pods: use at most 44 characters." }}
+{{- end }}
+
+{{- if and $tls.enabled (not $tls.secretName) }}
+{{- $errors = append $errors (printf "tls.secretName is missing: name a secret with tls.crt, tls.key and ca.crt for the hosts *.%s and %s.%s.svc (ops/make-certificates makes these files), or set tls.enabled=false on a trusted network." (include "althing.peerDomain" .) (include "althing.name" .) .Release.Namespace) }}
+{{- end }}
+{{- range $name := list "secretName" "peerSecretName" "clientCertificates" }}
+{{- if and (get $tls $name) (not $tls.enabled) }}
+{{- $errors = append $errors (printf "tls.%s has no effect while tls.enabled is false: remove one of the two." $name) }}
+{{- end }}
+{{- end }}
+{{- range $name, $protocol := .Values.protocols }}
+{{- if and $protocol.requireTls (not $protocol.enabled) }}
+{{- $errors = append $errors (printf "protocols.%s.requireTls has no effect while the protocol is off: set protocols.%s.enabled=true." $name $name) }}
+{{- else if and $protocol.requireTls (not $tls.enabled) }}
+{{- $errors = append $errors (printf "protocols.%s.requireTls needs a certificate: set tls.enabled=true and tls.secretName." $name) }}
+{{- end }}
+{{- range $flag, $_ := $.Values.settings }}
+{{- if and (hasPrefix (printf "%s-" $name) $flag) (not $protocol.enabled) (ne $flag "zookeeper-cleanup-interval") }}
+{{- $errors = append $errors (printf "settings.%s is for a protocol that is off: set protocols.%s.enabled=true." $flag $name) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- $hasBackup := include "althing.backupLocation" . }}
+{{- if and $backup.s3.url $backup.claimName }}
+{{- $errors = append $errors "backup.s3.url and backup.claimName exclude each other: backups go to one place." }}
+{{- end }}
+{{- if and (or $backup.s3.endpoint $backup.s3.region $backup.s3.credentialsSecretName) (not $backup.s3.url) }}
+{{- $errors = append $errors "backup.s3.url is missing: the other values of backup.s3 have no effect without s3://bucket/prefix." }}
+{{- end }}
+{{- if and (or $backup.interval $backup.fullInterval $backup.retention) (not $hasBackup) }}
+{{- $errors = append $errors "The times of backup have no effect, and no backups are made: set backup.s3.url or backup.claimName." }}
+{{- end }}
+{{- if and (hasPrefix "http://" $backup.s3.endpoint) (ne (toString (get .Values.settings "allow-plaintext")) "true") }}
+{{- $errors = append $errors "backup.s3.endpoint is not https, so others on the network could read all data: on a trusted network, set settings.allow-plaintext=true." }}
+{{- end }}
+
+{{- if and .Values.restore.at (not .Values.restore.cluster) }}
+{{- $errors = append $errors "restore.cluster is missing: give the id that `ctl backup list` prints." }}
+{{- end }}
+{{- if .Values.restore.cluster }}
+{{- if not $hasBackup }}
+{{- $errors = append $errors "restore needs the place of the backups: set backup.s3.url or backup.claimName." }}
+{{- end }}
+{{- if or (not .Values.clusterToken) (ne .Values.clusterState "new") }}
+{{- $errors = append $errors "restore founds a new cluster: set clusterState=new, and a clusterToken that was not used before." }}
+{{- end }}
+{{- end }}
+
+{{- with .Values.external }}
+{{- if and .domain (not .sourceRanges) }}
+{{- $errors = append $errors "external.sourceRanges is missing: name the networks that may reach the load balancers." }}
+{{- else if and (or .sourceRanges .annotations) (not .domain) }}
+{{- $errors = append $errors "external.domain is missing: the other values of external have no effect without it." }}
+{{- end }}
+{{- end }}
+
+{{- $memory := .Values.resources.limits.memory }}
+{{- if and (hasSuffix "Mi" $memory) (lt (trimSuffix "Mi" $memory | atoi) 1024) }}
+{{- $errors = append $errors (printf "resources.limits.memory is %s, and a busy member would be killed: give at least 1Gi." $memory) }}
+{{- end }}
+
+{{- $own := include "althing.flags" . }}
+{{- range $flag, $_ := .Values.settings }}
+{{- if or (contains (printf "--%s=" $flag) $own) (hasPrefix "backup-" $flag) }}
+{{- $errors = append $errors (printf "settings.%s is a flag that the chart sets: use the chart's value for it." $flag) }}
+{{- else if eq $flag "config-file" "force-new-cluster" }}
+{{- $errors = append $errors (printf "settings.%s cannot be given to all members: remove it." $flag) }}
+{{- end }}
+{{- end }}
+
+{{- if $errors }}{{ fail (printf "\n\n%s" (join "\n" $errors)) }}{{ end }}
+{{- end }}
+
+{{/* Refuses an upgrade after which members would not start. `helm template` cannot see the running cluster. */}}
+{{- define "althing.checkUpgrade" -}}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "althing.name" .) }}
+{{- $before := .metadata.annotations | default dict }}
+{{- if ne (get $before "althing.io/peer-scheme") (include "althing.scheme" $) }}
+{{- fail "\n\ntls.enabled cannot be changed, because the members know each other by their URLs: install another release, and restore a backup there." }}
+{{- end }}
+{{- if eq $.Values.clusterState "new" }}
+{{- if or (ne (int .spec.replicas) (int $.Values.members)) (ne (get $before "althing.io/cluster-state") "new") }}
+{{- fail "\n\nThe members are not those that founded the cluster: use `ctl member add` or `ctl member remove` for each change, and keep clusterState=existing from then on." }}
+{{- end }}
+{{- if ne (get $before "althing.io/cluster-token") (include "althing.token" $) }}
+{{- fail (printf "\n\nclusterToken cannot be changed: this cluster has %s." (get $before "althing.io/cluster-token")) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}

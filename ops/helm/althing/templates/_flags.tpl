@@ -1,0 +1,62 @@
+{{/* Who a member is. A restore needs the same flags as the start after it. */}}
+{{- define "althing.identityFlags" -}}
+{{- $peer := printf "%s://POD.%s:2380" (include "althing.scheme" .) (include "althing.peerDomain" .) -}}
+- --name=$(POD_NAME)
+- --data-dir=/var/lib/althing/data
+- --initial-advertise-peer-urls={{ replace "POD" "$(POD_NAME)" $peer }}
+- --initial-cluster={{ include "althing.forEachMember" (list . (printf "POD=%s" $peer) ",") }}
+- --initial-cluster-token={{ include "althing.token" . }}
+{{- end }}
+
+{{- define "althing.backupLocation" -}}
+{{- if .Values.backup.claimName }}/var/backups/althing{{ else }}{{ .Values.backup.s3.url }}{{ end -}}
+{{- end }}
+
+{{/* The flags that follow from the chart's own values. */}}
+{{- define "althing.flags" -}}
+{{- $scheme := include "althing.scheme" . -}}
+{{ include "althing.identityFlags" . }}
+- --initial-cluster-state={{ .Values.clusterState }}
+- --listen-peer-urls={{ $scheme }}://0.0.0.0:2380
+- --listen-client-urls={{ $scheme }}://0.0.0.0:2379
+{{- /* Apollo's clients learn the hosts of the other members from this URL. */}}
+- --advertise-client-urls={{ $scheme }}://$(POD_NAME).{{ include "althing.clientDomain" . }}:2379
+- --listen-metrics-urls=http://{{ ternary "0.0.0.0" "127.0.0.1" .Values.metrics.enabled }}:2381
+{{- $protocols := list }}
+{{- range (include "althing.protocolPorts" . | fromYaml).all }}
+{{- $protocols = append $protocols .of }}
+- --{{ .flag }}={{ .scheme }}://0.0.0.0:{{ .port }}
+{{- end }}
+{{- if .Values.protocols.dns.requireTls }}
+- --dns-listen-udp=
+{{- end }}
+- --protocols={{ uniq $protocols | join "," }}
+{{- if .Values.tls.enabled }}
+- --cert-file=/tls/client/tls.crt
+- --key-file=/tls/client/tls.key
+{{- if .Values.tls.clientCertificates }}
+- --trusted-ca-file=/tls/client/ca.crt
+- --client-cert-auth=true
+{{- end }}
+- --peer-cert-file=/tls/peer/tls.crt
+- --peer-key-file=/tls/peer/tls.key
+- --peer-trusted-ca-file=/tls/peer/ca.crt
+{{- /* A pod's address changes, and DNS follows late. So a member is recognised by the name in its certificate. */}}
+- --peer-skip-client-san-verification=true
+- --peer-cert-allowed-hostname={{ include "althing.forEachMember" (list . (printf "POD.%s" (include "althing.peerDomain" .)) ",") }}
+{{- end }}
+{{- with .Values.backup }}
+{{- range $flag, $value := dict "to" (include "althing.backupLocation" $) "s3-endpoint" .s3.endpoint "s3-region" .s3.region "interval" .interval "full-interval" .fullInterval "retention" .retention }}
+{{- if $value }}
+- {{ printf "--backup-%s=%s" $flag $value | quote }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "althing.settingFlags" -}}
+{{- range $flag, $value := mergeOverwrite (dict "log-format" "json") .Values.settings }}
+{{- /* Helm reads numbers from files as floating-point values, and would print large ones with an exponent. */}}
+- {{ printf "--%s=%v" $flag (ternary (int64 $value) $value (kindIs "float64" $value)) | quote }}
+{{- end }}
+{{- end }}

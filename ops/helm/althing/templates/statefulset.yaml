@@ -1,0 +1,171 @@
+{{- include "althing.checkValues" . }}
+{{- include "althing.checkUpgrade" . }}
+{{- $name := include "althing.name" . }}
+
+{{- define "althing.container" -}}
+image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+env:
+  - name: POD_NAME
+    valueFrom: {fieldRef: {fieldPath: metadata.name}}
+  # For ctl in the container.
+  - name: ALTHING_ENDPOINTS
+    value: {{ include "althing.forEachMember" (list . (printf "%s://POD.%s:2379" (include "althing.scheme" .) (include "althing.peerDomain" .)) ",") }}
+{{- with .Values.backup.s3.credentialsSecretName }}
+envFrom:
+  - secretRef: {name: {{ quote . }}}
+{{- end }}
+resources: {{- toYaml .Values.resources | nindent 2 }}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+volumeMounts:
+  - {name: data, mountPath: /var/lib/althing}
+  - {name: tmp, mountPath: /tmp}
+  {{- if .Values.tls.enabled }}
+  - {name: client-tls, mountPath: /tls/client, readOnly: true}
+  - {name: peer-tls, mountPath: /tls/peer, readOnly: true}
+  {{- end }}
+  {{- if .Values.backup.claimName }}
+  - {name: backups, mountPath: /var/backups/althing}
+  {{- end }}
+  {{- range $number, $secret := .Values.secrets }}
+  - {name: secret-{{ $number }}, mountPath: /secrets/{{ $secret }}, readOnly: true}
+  {{- end }}
+{{- end }}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}
+  labels: {{- include "althing.labels" . | nindent 4 }}
+  # The next upgrade compares its values with these.
+  annotations:
+    althing.io/cluster-state: {{ .Values.clusterState }}
+    althing.io/cluster-token: {{ include "althing.token" . | quote }}
+    althing.io/peer-scheme: {{ include "althing.scheme" . }}
+spec:
+  serviceName: {{ $name }}-members
+  replicas: {{ .Values.members }}
+  # All at once: the first member is not ready before there is a majority.
+  podManagementPolicy: Parallel
+  # An upgrade stops the next member only when the others have learnt the new address of the last one.
+  minReadySeconds: 30
+  selector:
+    matchLabels: {{- include "althing.selector" . | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- merge (include "althing.labels" . | fromYaml) .Values.podLabels | toYaml | nindent 8 }}
+      {{- with .Values.podAnnotations }}
+      annotations: {{- toYaml . | nindent 8 }}
+      {{- end }}
+    spec:
+      automountServiceAccountToken: false
+      # The variables of services named althing-… or etcd-… could be taken for settings.
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 60
+      securityContext: {{- toYaml .Values.podSecurityContext | nindent 8 }}
+      {{- range $key, $value := pick .Values "serviceAccountName" "priorityClassName" "nodeSelector" "tolerations" }}
+      {{- if $value }}
+      {{ $key }}: {{ toJson $value }}
+      {{- end }}
+      {{- end }}
+      {{- with .Values.image.pullSecrets }}
+      imagePullSecrets:
+        {{- range . }}
+        - name: {{ quote . }}
+        {{- end }}
+      {{- end }}
+      affinity:
+        podAntiAffinity:
+          {{- $members := dict "matchLabels" (include "althing.selector" . | fromYaml) }}
+          {{- $sameNode := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" $members }}
+          {{- if eq .Values.antiAffinity "required" }}
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - {{ toJson $sameNode }}
+          {{- else }}
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - {weight: 100, podAffinityTerm: {{ toJson $sameNode }}}
+          {{- end }}
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector: {{ toJson $members }}
+      {{- if .Values.restore.cluster }}
+      initContainers:
+        - name: restore
+          {{- include "althing.container" . | nindent 10 }}
+          # A restore makes this directory last, and a restart must not repeat it.
+          command: [sh, -c, 'test -d /var/lib/althing/data || { rm -rf /var/lib/althing/data.restoring && exec ctl "$@"; }', ctl]
+          args:
+            - snapshot
+            - restore
+            - {{ printf "--from=%s" (include "althing.backupLocation" .) | quote }}
+            - --cluster={{ .Values.restore.cluster }}
+            - {{ printf "--at=%s" (.Values.restore.at | default "latest") | quote }}
+            {{- range $flag, $value := pick .Values.backup.s3 "endpoint" "region" }}
+            {{- if $value }}
+            - {{ printf "--s3-%s=%s" $flag $value | quote }}
+            {{- end }}
+            {{- end }}
+            {{- include "althing.identityFlags" . | nindent 12 }}
+      {{- end }}
+      containers:
+        - name: althing
+          {{- include "althing.container" . | nindent 10 }}
+          args:
+            - serve
+            {{- include "althing.flags" . | nindent 12 }}
+            {{- include "althing.settingFlags" . | trim | nindent 12 }}
+          ports:
+            - {name: clients, containerPort: 2379}
+            - {name: peers, containerPort: 2380}
+            {{- if .Values.metrics.enabled }}
+            - {name: metrics, containerPort: 2381}
+            {{- end }}
+            {{- range (include "althing.protocolPorts" . | fromYaml).all }}
+            - {name: {{ .name }}, containerPort: {{ .port }}, protocol: {{ .protocol }}}
+            {{- end }}
+          # The probes run inside the container, so they need no certificate and no open port.
+          startupProbe:
+            exec: {command: [/opt/althing/healthcheck, livez]}
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 300
+          livenessProbe:
+            exec: {command: [/opt/althing/healthcheck, livez]}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            exec: {command: [/opt/althing/healthcheck, readyz]}
+            periodSeconds: 5
+            timeoutSeconds: 5
+          # `kubectl describe pod` then shows why a member has refused to start.
+          terminationMessagePolicy: FallbackToLogsOnError
+      volumes:
+        # The JVM unpacks native libraries here.
+        - {name: tmp, emptyDir: {}}
+        {{- with .Values.tls }}
+        {{- if .enabled }}
+        - {name: client-tls, secret: {secretName: {{ quote .secretName }}, defaultMode: 0440}}
+        - {name: peer-tls, secret: {secretName: {{ .peerSecretName | default .secretName | quote }}, defaultMode: 0440}}
+        {{- end }}
+        {{- end }}
+        {{- with .Values.backup.claimName }}
+        - {name: backups, persistentVolumeClaim: {claimName: {{ quote . }}}}
+        {{- end }}
+        {{- range $number, $secret := .Values.secrets }}
+        - {name: secret-{{ $number }}, secret: {secretName: {{ quote $secret }}, defaultMode: 0440}}
+        {{- end }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests: {storage: {{ .Values.storage.size }}}
