@@ -97,7 +97,7 @@ spec:
         - name: restore
           {{- include "althing.container" . | nindent 10 }}
           # A restore makes this directory last, and a restart must not repeat it.
-          command: [sh, -c, 'test -d /var/lib/althing/data || { rm -rf /var/lib/althing/data.restoring && exec ctl "$@"; }', ctl]
+          command: [sh, -c, 'test -d /var/lib/althing/data || { rm -rf /var/lib/althing/data.restoring /var/lib/althing/data.replaying && exec ctl "$@"; }', ctl]
           args:
             - snapshot
             - restore

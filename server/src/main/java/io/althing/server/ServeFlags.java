@@ -7,13 +7,16 @@ import io.althing.server.config.ServerConfig;
 import io.althing.server.config.UsageException;
 import io.althing.server.ctl.FileCommands;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Reads the flags of `serve` for commands that work on a member's files.
 final class ServeFlags implements FileCommands.ServeFlagParser {
     @Override
     public MemberOptions member(List<String> serveFlags) {
         try {
-            ServerConfig config = ServerConfig.of(serveFlags);
+            // These commands connect to no member, so URLs with https need no certificate. None is made.
+            ServerConfig config = ServerConfig.of(Stream.concat(Stream.of("--peer-auto-tls"), serveFlags.stream())
+                    .toList());
             return ClusterBootstrap.founding(config).options(config);
         } catch (UsageException e) {
             throw CommandFailure.misused(String.valueOf(e.getMessage()));

@@ -105,6 +105,21 @@ class CtlSnapshotTest {
     }
 
     @Test
+    void aMemberOfAClusterWithTlsIsRestoredWithoutItsCertificate() {
+        Path directory = root.resolve("m0");
+        assertThat(run(
+                        "snapshot",
+                        "restore",
+                        file.toString(),
+                        "--name=m0",
+                        "--data-dir=" + directory,
+                        "--initial-cluster=" + CLUSTER.replace("http:", "https:"),
+                        "--initial-advertise-peer-urls=https://127.0.0.1:7100"))
+                .startsWith("restored member m0");
+        assertThat(directory.resolve("fixtures")).doesNotExist();
+    }
+
+    @Test
     void progressIsShownOnATerminal() throws IOException {
         restore("m0");
         assertThat(ctl.told()).isEmpty();
