@@ -125,16 +125,19 @@ final class SampleData implements AutoCloseable {
                 new Kind("ZooKeeper session", 50, _ -> openSession()));
     }
 
-    /// Returns how many items it has added.
-    int add(Kind kind) throws IOException {
-        int count = Math.max(1, Math.toIntExact(profile.keys()) / kind.rarity());
+    /// Adds half of the items of a kind, and returns how many that is.
+    ///
+    /// @param half 0 or 1
+    int add(Kind kind, int half) throws IOException {
+        int count = Math.max(1, Math.toIntExact(profile.keys()) / kind.rarity() / 2);
+        int first = half * count;
         int batch = kind.batch();
         ClosedLoop.run(
                 "adding each " + kind.name(),
                 Math.ceilDiv(count, batch),
                 Math.ceilDiv(profile.outstanding(), batch),
                 LIMIT_SECONDS,
-                number -> kind.adder().add(number * batch, Math.min(count, (number + 1) * batch)));
+                number -> kind.adder().add(first + number * batch, first + Math.min(count, (number + 1) * batch)));
         // Fails if a watch has ended.
         failures.await(CompletableFuture.completedFuture(null), kind::name);
         return count;

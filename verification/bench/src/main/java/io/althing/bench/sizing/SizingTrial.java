@@ -78,10 +78,14 @@ public final class SizingTrial implements Trial {
         try (SampleData data =
                 new SampleData(benchCluster.endpoints().getFirst(), zooKeeper, consul, scale.loadProfile())) {
             data.awaitServed();
-            Footprint before = Footprint.of(benchCluster);
-            List<Measurement> measurements = new ArrayList<>(totals("at the start", before));
+            List<Measurement> measurements = new ArrayList<>(totals("at the start", Footprint.of(benchCluster)));
+            // The first half fills the caches, which have fixed sizes.
             for (SampleData.Kind kind : data.kinds()) {
-                int count = data.add(kind);
+                data.add(kind, 0);
+            }
+            Footprint before = Footprint.of(benchCluster);
+            for (SampleData.Kind kind : data.kinds()) {
+                int count = data.add(kind, 1);
                 Footprint after = Footprint.of(benchCluster);
                 measurements.addAll(List.of(
                         growth(kind.name() + ": heap", after.heap() - before.heap(), count),

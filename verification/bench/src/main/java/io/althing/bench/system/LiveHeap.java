@@ -10,6 +10,9 @@ import java.util.regex.Pattern;
 final class LiveHeap {
     private static final Pattern TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
 
+    /// A full collection may leave gaps of megabytes between objects, and covers them with these.
+    private static final Pattern FILLER = Pattern.compile("(?m)^ *\\d+: +\\d+ +(\\d+) .*jdk\\.internal\\.vm\\.Filler");
+
     private LiveHeap() {}
 
     static long bytes(long pid) throws IOException {
@@ -26,6 +29,10 @@ final class LiveHeap {
         if (!total.find()) {
             throw new IOException("no histogram of the heap of process " + pid);
         }
-        return Long.parseLong(total.group(1));
+        long gaps = FILLER.matcher(text)
+                .results()
+                .mapToLong(line -> Long.parseLong(line.group(1)))
+                .sum();
+        return Long.parseLong(total.group(1)) - gaps;
     }
 }
