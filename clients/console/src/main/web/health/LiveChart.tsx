@@ -13,6 +13,10 @@ const AXIS_WIDTH = 64;
 /** The shortest time axis; it grows with the data. */
 const SPAN_SECONDS = 120;
 
+function span(first = Infinity, last = Date.now() / 1_000): [number, number] {
+  return [Math.min(first, last - SPAN_SECONDS), last];
+}
+
 function format(chart: Chart, value: number | null): string {
   if (value === null || Number.isNaN(value)) return '–';
   switch (chart.unit) {
@@ -41,7 +45,8 @@ function options(chart: Chart, width: number): uPlot.Options {
     height: HEIGHT,
     cursor: { points: { size: 6 }, drag: { x: false, y: false } },
     scales: {
-      x: { range: (_, min, max) => [Math.min(min, max - SPAN_SECONDS), max] },
+      // For a single sample, uPlot would propose an axis of years.
+      x: { range: ({ data: [times] }) => span(times[0], times[times.length - 1]) },
       y: { range: (_, __, max) => [0, max > 0 ? max * 1.1 : 1] },
     },
     axes: [

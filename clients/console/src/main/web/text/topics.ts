@@ -41,8 +41,8 @@ export const topicsEn = {
   'topics.sent': 'sent',
   'topics.deliveredRate': 'delivered to groups',
   'topics.all': 'all listed topics',
-  'topics.lag': 'Lag: waiting messages',
-  'topics.greatest': 'the groups with the most',
+  'topics.lag': 'Lag',
+  'topics.greatest': 'waiting messages by group',
   'topics.perSecond': 'Sent per second',
 };
 
@@ -87,7 +87,7 @@ export const topicsZh: Record<keyof typeof topicsEn, string> = {
   'topics.sent': '发送',
   'topics.deliveredRate': '投递给消费组',
   'topics.all': '列出的所有主题',
-  'topics.lag': '积压：待消费的消息',
-  'topics.greatest': '积压最多的消费组',
+  'topics.lag': '积压',
+  'topics.greatest': '各消费组待消费的消息',
   'topics.perSecond': '每秒发送',
 };

@@ -80,7 +80,9 @@ export function Topics() {
   const topic = found.items?.find((each) => each.topic.name === chosen)?.topic;
   return (
     <>
-      {found.items && found.items.length > 0 && <TrafficCharts traffic={traffic} topic={topic?.name ?? ''} />}
+      {found.items && found.items.length > 0 && (
+        <TrafficCharts traffic={traffic} topic={topic?.name ?? ''} version={traffic.samples.at(-1)?.seconds ?? 0} />
+      )}
       <section class="panel" data-test="topics">
         <h2>
           {t('topics.title')}

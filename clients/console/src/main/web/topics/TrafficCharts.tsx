@@ -6,12 +6,16 @@ import type { Traffic } from './traffic';
 const LAGS_MAX = 4;
 
 /** The rates and the greatest lags of one topic, or of all if `topic` is empty. */
-export function TrafficCharts(props: { traffic: Traffic; topic: string }) {
-  const { traffic, topic } = props;
+export function TrafficCharts(props: {
+  traffic: Traffic;
+  topic: string;
+  /** Changes with each sample. A component that reads signals is drawn again only if a property has changed. */
+  version: number;
+}) {
+  const { traffic, topic, version } = props;
   const times = traffic.samples.map((each) => each.seconds);
   const lags = traffic.greatestLags(topic, LAGS_MAX);
   const labels = lags.map((each) => visible(topic ? each.group : `${each.group} (${each.topic})`));
-  const version = times.at(-1) ?? 0;
   return (
     <div class="columns" data-test="traffic">
       <LiveChart
