@@ -16,7 +16,7 @@ export const spacesEn = {
   'consul.wrongFlags': 'The flags must be a whole number from 0 to 18446744073709551615.',
   'consul.locked': 'locked',
   'consul.holder': 'Locked by the session',
-  'consul.node': 'on {node}',
+  'consul.node': 'on the node {node}',
   'consul.delete': 'The key {key} is deleted, unless it has changed. This cannot be undone.',
   'consul.deleteLocked':
     'A session holds the lock of {key}. If the key is deleted, another session can acquire the lock at once.',
@@ -38,7 +38,7 @@ export const spacesZh: Record<keyof typeof spacesEn, string> = {
   'consul.wrongFlags': '标志必须是 0 到 18446744073709551615 之间的整数。',
   'consul.locked': '已加锁',
   'consul.holder': '持有锁的会话：',
-  'consul.node': '位于 {node}',
+  'consul.node': '位于节点 {node}',
   'consul.delete': '如果键 {key} 未被修改，则将其删除。此操作无法撤销。',
   'consul.deleteLocked': '有会话持有 {key} 的锁。删除该键后，其他会话可以立即获得该锁。',
 };

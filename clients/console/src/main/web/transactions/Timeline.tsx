@@ -28,7 +28,8 @@ function phasesOf({ times, state, tried, failures }: BranchDescription, isSaga: 
 }
 
 function lasted(millis: number): string {
-  return millis < 1_000 ? `${Math.round(Math.max(0, millis))} ms` : duration(millis / 1_000);
+  const text = millis < 1_000 ? `${Math.round(Math.max(0, millis))} ms` : duration(millis / 1_000);
+  return text.replaceAll(' ', '\u00a0');
 }
 
 /** The phases of each branch on one axis, from the beginning of the transaction to its end or to now. */

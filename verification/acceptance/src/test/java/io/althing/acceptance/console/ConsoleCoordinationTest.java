@@ -592,7 +592,7 @@ class ConsoleCoordinationTest {
             page.keyboard().press("Enter");
             assertThat(branch).containsText("finished by hand");
             assertThat(page.locator("[data-lane=pay] .lasting")).hasCount(0);
-            assertThat(page.locator("[data-lane=pay] small")).hasText(Pattern.compile("^[1-9].* s$"));
+            assertThat(page.locator("[data-lane=pay] small")).hasText(Pattern.compile("^[1-9].*\\ss$"));
             assertThat(page.locator("[data-test=course]")).containsText("committed");
             assertThat(page.locator("[data-transaction=order-7]")).hasCount(0);
         }
