@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.bench.Trials;
 import io.althing.bench.load.LoadProfile;
 import io.althing.bench.load.RequestMix;
+import io.althing.bench.message.FloodTrial;
 import io.althing.bench.system.AlthingSystem;
 import io.althing.bench.system.BenchCluster;
 import io.althing.bench.system.SystemApi;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class BenchTest {
     private static final int REQUESTS_PER_SECOND = 300;
 
+    private static final int FLOOD_REDUCTION = 32;
     private static final Scale SMALL =
             new Scale(new LoadProfile(RequestMix.PUT, 4, 16, REQUESTS_PER_SECOND, 64, 200, 0.1, 0.3), 20, 50, 5, 5, 1);
 
@@ -93,7 +95,7 @@ class BenchTest {
     @ParameterizedTest
     @MethodSource("trials")
     void aTrialEndsWithMeasurements(String word) throws IOException {
-        Trial trial = Trials.of(word);
+        Trial trial = Trials.of(word) instanceof FloodTrial ? new FloodTrial(FLOOD_REDUCTION) : Trials.of(word);
         if (trial.membersMin() > 1 && three == null) {
             three = start("three", 3, SystemApi.ALTHING);
         }

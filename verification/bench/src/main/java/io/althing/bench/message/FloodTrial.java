@@ -54,6 +54,19 @@ public final class FloodTrial implements Trial {
 
     private record Flood(String name, int outstanding, Function<Althing, CompletableFuture<?>> request) {}
 
+    private final int reduction;
+
+    public FloodTrial() {
+        this(1);
+    }
+
+    /// For tests of the trial, which would mostly wait for the end of each flood.
+    ///
+    /// @param reduction divides the outstanding requests of all floods
+    public FloodTrial(int reduction) {
+        this.reduction = reduction;
+    }
+
     private static Flood messages(String name, int outstanding, int bytes) {
         byte[] body = new byte[bytes];
         ThreadLocalRandom.current().nextBytes(body);
@@ -122,7 +135,7 @@ public final class FloodTrial implements Trial {
     }
 
     /// @param heavy clients of one user, one at each member
-    private static List<Measurement> measure(LoadProfile profile, Althing locker, Althing light, List<Althing> heavy)
+    private List<Measurement> measure(LoadProfile profile, Althing locker, Althing light, List<Althing> heavy)
             throws IOException {
         Supplier<Loop> lock = () -> new Loop(
                 1,
@@ -167,8 +180,7 @@ public final class FloodTrial implements Trial {
 
     /// Runs all loads in short turns at all members. The JVMs compile their code again for each kind of
     /// request that is new to them, and on few cores that takes more time than the requests.
-    private static void warmUp(double seconds, Supplier<Loop> lock, Althing light, List<Althing> heavy)
-            throws IOException {
+    private void warmUp(double seconds, Supplier<Loop> lock, Althing light, List<Althing> heavy) throws IOException {
         for (int turn = 0; turn * WARM_UP_TURN_SECONDS <= seconds; turn++) {
             Flood flood = WARM_UP.get(turn % WARM_UP.size());
             List<Loop> loops = List.of(lock.get(), loop(flood, 1, heavy), loop(flood, 5, List.of(light)));
@@ -177,10 +189,10 @@ public final class FloodTrial implements Trial {
     }
 
     /// @param divisor of the number of outstanding requests
-    private static Loop loop(Flood flood, int divisor, List<Althing> clients) {
+    private Loop loop(Flood flood, int divisor, List<Althing> clients) {
         List<Supplier<CompletableFuture<?>>> requests = new ArrayList<>();
         clients.forEach(client -> requests.add(() -> flood.request.apply(client)));
-        return new Loop(flood.outstanding / divisor, requests);
+        return new Loop(Math.max(1, flood.outstanding / divisor / reduction), requests);
     }
 
     /// Keeps a number of requests outstanding.

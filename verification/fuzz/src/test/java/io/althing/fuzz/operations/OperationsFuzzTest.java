@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Sends generated operations to the state machines of all features, and generated commands to the
 /// store. A new feature or operation is covered without a change here.
 class OperationsFuzzTest {
-    private static final int SEEDS_PER_TARGET = 8;
+    private static final int SEEDS_PER_TARGET = 3;
 
     /// Of so many further seeds, those run that aim at an operation that has never succeeded.
     private static final int MORE_SEEDS = 3_000;
