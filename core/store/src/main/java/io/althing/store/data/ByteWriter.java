@@ -5,7 +5,7 @@ import java.util.Arrays;
 
 /// Builds a byte array; numbers are little-endian base-128 varints, small ones in one byte.
 public final class ByteWriter {
-    /// Room after a large value: the few bytes that follow it would double the buffer otherwise.
+    /// Space after a large value: the few bytes that follow it would double the buffer otherwise.
     private static final int SPARE_BYTES = 256;
 
     private byte[] buffer;
