@@ -146,7 +146,10 @@ final class CommandApplier {
             return command instanceof Command.Audited audited ? charged(audited.command()) : change(command.unwrap());
         }
         var result = storedBytes.apply(
-                pendingState.auth().permissions(user), AlarmPolicy.takesSpace(inner), () -> change(inner));
+                pendingState.auth().permissions(user),
+                AlarmPolicy.takesSpace(inner),
+                pendingState.membership().featureLevel(),
+                () -> change(inner));
         return result == null ? failed(Failure.STORED_BYTES_LIMIT) : result;
     }
 

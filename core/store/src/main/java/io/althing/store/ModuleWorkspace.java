@@ -11,6 +11,7 @@ import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.Workspace;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What one module sees of the pending state, and may change.
@@ -162,8 +163,8 @@ final class ModuleWorkspace implements Workspace {
     }
 
     @Override
-    public void onAccount(long account, Runnable work) {
-        pendingState.accounts().onAccount(account, work);
+    public <T> T onAccount(long account, Supplier<T> work) {
+        return pendingState.accounts().onAccount(account, work);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.althing.store;
 
 import io.althing.store.account.AccountEntry;
+import io.althing.store.account.PendingAccounts;
 import io.althing.store.auth.AuthState;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.cluster.MembershipState;
@@ -33,9 +34,6 @@ record PublishedState(
     /// etcd counts an empty store as revision 1.
     static final long FIRST_REVISION = 1;
 
-    /// An estimate of a lease, with its timer at the leader.
-    private static final long LEASE_BYTES = 256;
-
     /// Clients' keys.
     Tree<KeyEntry> keys() {
         return clients.keys();
@@ -52,11 +50,15 @@ record PublishedState(
 
     /// An estimate of the heap that all keyspaces and leases need.
     long memoryBytes() {
-        long sum = clients.memoryBytes() + LEASE_BYTES * leases.size();
+        long sum = clients.memoryBytes() + PendingAccounts.LEASE_BYTES * leases.size();
         for (KeyspaceState module : modules) {
             sum += module.memoryBytes();
         }
         return sum;
+    }
+
+    AccountEntry account(long account) {
+        return AccountEntry.find(accounts, account).atLevel(membershipState.featureLevel());
     }
 
     /// By id.

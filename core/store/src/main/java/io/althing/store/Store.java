@@ -348,7 +348,7 @@ public final class Store implements StoreView, AutoCloseable {
 
     @Override
     public AccountEntry account(long account) {
-        return AccountEntry.find(publishedState.accounts(), account);
+        return publishedState.account(account);
     }
 
     @Override

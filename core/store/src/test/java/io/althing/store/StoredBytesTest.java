@@ -13,15 +13,18 @@ import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.CommandResult.Failure;
+import io.althing.store.command.KeyOperation;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.engine.MemoryDirectory;
 import io.althing.store.module.KeyspaceOptions;
 import io.althing.store.module.ScriptModule;
 import io.althing.store.module.StateMachineModules;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -241,5 +244,52 @@ class StoredBytesTest {
         restart();
         assertThat(store.account(User.account("ann")).leases).isEqualTo(2);
         assertThat(store.account(User.account("bob")).leases).isZero();
+    }
+
+    private void upgradeToThree() {
+        apply(new Command.RaiseFeatureLevel(FeatureLevel.ISOLATED_USERS));
+    }
+
+    @Test
+    void fromLevelThreeAUserWithALimitCannotFillTheMemory() {
+        upgradeToThree();
+        long limit = 5_000;
+        limit("ann", limit);
+        as("bob", Command.GrantLease.ofSeconds(1, 60));
+        as("bob", putOf("large", "x".repeat(1_000)));
+        long before = store.memoryBytes();
+
+        for (int i = 2; i < 200; i++) {
+            as("ann", Command.GrantLease.ofSeconds(i, 60));
+            as("ann", new Command.Put(Bytes.utf8("k" + i), Bytes.EMPTY, 2, false, false, false));
+            as("ann", RESIDENT.request("put r" + i + " 1; attach t" + i + " 1 2"));
+            as("ann", putOf("k" + i, ""));
+        }
+
+        assertThat(store.memoryBytes() - before).isLessThanOrEqualTo(stored("ann"));
+        assertThat(stored("ann")).isBetween(limit - 100, limit);
+        var many = new ArrayList<KeyOperation>(List.of(deleteOf("large")));
+        IntStream.range(0, 50).forEach(i -> many.add(putOf("m" + i, "")));
+        assertThat(as("ann", new Command.Transaction(List.of(), many, List.of())))
+                .as("it frees values, and takes more memory")
+                .isEqualTo(Failure.STORED_BYTES_LIMIT);
+        long counted = stored("ann");
+        restart();
+        assertThat(stored("ann")).isEqualTo(counted);
+    }
+
+    @Test
+    void theUpgradeToLevelThreeCountsTheMemoryOfWhatIsStored() {
+        upgrade();
+        as("ann", putOf("a", "123"));
+        as("ann", Command.GrantLease.ofSeconds(5, 60));
+        assertThat(stored("ann")).isEqualTo(4);
+
+        upgradeToThree();
+
+        assertThat(stored("ann")).isEqualTo(4 + 96 + 256);
+        as("ann", deleteOf("a"));
+        as("ann", new Command.RevokeLease(5));
+        assertThat(stored("ann")).isZero();
     }
 }

@@ -11,6 +11,7 @@ import io.althing.store.watch.KeyEvent;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A part of a keyspace that works like a keyspace of its own, so that the tables of another state
@@ -180,8 +181,8 @@ public final class Subspace {
         }
 
         @Override
-        public void onAccount(long account, Runnable work) {
-            workspace.onAccount(account, work);
+        public <T> T onAccount(long account, Supplier<T> work) {
+            return workspace.onAccount(account, work);
         }
 
         @Override

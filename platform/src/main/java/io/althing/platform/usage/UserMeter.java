@@ -102,7 +102,8 @@ final class UserMeter {
     }
 
     long storedBytes() {
-        return all.accounts.apply(account).storedBytes;
+        // The timers of all features are leases of root, which is not charged.
+        return all.auth.get().permissions(name).isRoot() ? 0 : all.accounts.apply(account).storedBytes;
     }
 
     Totals totals() {

@@ -396,7 +396,7 @@ class LimitsTest {
 
             assertThat(ctl.run("limit", "usage").lines())
                     .anyMatch(line ->
-                            line.matches(user + " +\\d+ +.*B +500 B +2 +0 +stored-bytes 1.0 kB: 0 delayed, 1 refused"));
+                            line.matches(user + " +\\d+ +.*B +596 B +2 +0 +stored-bytes 1.0 kB: 0 delayed, 1 refused"));
         }
         assertThat(ctl.run("limit", "remove", "user", user, "--watches").code()).isZero();
         assertThat(ctl.run("limit", "show", "-o", "json").out())

@@ -1,5 +1,6 @@
 package io.althing.client;
 
+import io.althing.store.auth.User;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
@@ -413,5 +414,35 @@ class NarrowUserTest {
         assertThat(get("", "/v1/kv/anonymous?dc=dc2").statusCode()).isEqualTo(403);
         assertThat(get("", "/v1/kv/user?dc=dc2&token=of-dc2").statusCode()).isEqualTo(200);
         assertThat(CALLED).contains("/v1/kv/user").doesNotContain("/v1/kv/anonymous");
+    }
+
+    private static long storedBytes(String user) {
+        return cluster.member(0).store().account(User.account(user)).storedBytes;
+    }
+
+    @Test
+    void theMessageOfATransactionCountsForItsUser() throws Exception {
+        call("root", "messaging/save-topic", "{'topic': {'name': 'shared-counted'}}");
+        long before = storedBytes("eve");
+
+        begin("eve", "counted", "send", "topic:shared-counted", Base64.getEncoder().encodeToString(new byte[60_000]));
+        Waiting.until(() -> transaction("eve", "counted").contains("COMMITTED"));
+
+        assertThat(storedBytes("eve") - before).as("the input and the message").isGreaterThan(120_000);
+    }
+
+    @Test
+    void theAnswerOfAParticipantCountsForTheUserOfTheTransaction() throws Exception {
+        target.createContext("/large", exchange -> {
+            exchange.sendResponseHeaders(200, 30_000);
+            exchange.getResponseBody().write(new byte[30_000]);
+            exchange.close();
+        });
+        long before = storedBytes("eve");
+
+        begin("eve", "answered", "ask", url(target) + "/large", "");
+        Waiting.until(() -> transaction("eve", "answered").contains("COMMITTED"));
+
+        assertThat(storedBytes("eve") - before).isGreaterThan(30_000);
     }
 }

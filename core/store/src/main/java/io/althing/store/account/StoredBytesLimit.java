@@ -3,6 +3,8 @@ package io.althing.store.account;
 import io.althing.store.auth.UserLimit;
 import io.althing.store.auth.UserLimits;
 import io.althing.store.auth.UserPermissions;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.data.Limit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +12,13 @@ import org.jspecify.annotations.Nullable;
 /// Charges what a command writes to its user, and takes the command back if the user then stores more
 /// than its limit.
 public final class StoredBytesLimit {
+    /// Commands that are allowed while the store is full can add data too, such as sessions, consumer groups
+    /// and dead letters. They go on above the limit, so that a user can finish its work, but not without end.
+    @Limit(
+            of = "data of sessions, consumers and open transactions beyond twice a user's stored-bytes",
+            unit = Limit.Unit.BYTES)
+    private static final long RESERVE_BYTES = 1 << 20;
+
     private final PendingAccounts accounts;
     private final Supplier<Runnable> savepoints;
     private final LongSupplier liveBytes;
@@ -24,29 +33,39 @@ public final class StoredBytesLimit {
 
     /// Returns the result of the change, or null if the limit refuses it. Does not end the command.
     ///
-    /// @param takesSpace false for a command that is applied whatever is stored
-    public <T> @Nullable T apply(UserPermissions user, boolean takesSpace, Supplier<T> change) {
+    /// @param takesSpace false for a command that is allowed while the store is full
+    public <T> @Nullable T apply(UserPermissions user, boolean takesSpace, int featureLevel, Supplier<T> change) {
         long limit = user.limits().get(UserLimit.STORED_BYTES);
+        boolean isFree = limit == UserLimits.UNLIMITED || (!takesSpace && featureLevel < FeatureLevel.ISOLATED_USERS);
         accounts.writer = user.account();
         try {
-            return limit == UserLimits.UNLIMITED || !takesSpace ? change.get() : within(user.account(), limit, change);
+            return isFree ? change.get() : within(limit, takesSpace, featureLevel, change);
         } finally {
             accounts.writer = 0;
         }
     }
 
-    private <T> @Nullable T within(long account, long limit, Supplier<T> change) {
+    private <T> @Nullable T within(long limit, boolean takesSpace, int featureLevel, Supplier<T> change) {
+        long account = accounts.writer;
         var savepoint = savepoints.get();
-        long ownBefore = accounts.get(account).storedBytes;
-        long allBefore = liveBytes.getAsLong();
+        var before = accounts.get(account).atLevel(featureLevel);
+        long allBefore = allBytes(featureLevel);
         T result = change.get();
-        long ownAfter = accounts.get(account).storedBytes;
+        var after = accounts.get(account).atLevel(featureLevel);
+        // The end of a session can leave more behind than it deletes, such as Consul's lock delays.
+        boolean fits = takesSpace
+                ? after.storedBytes <= limit
+                : (after.storedBytes - RESERVE_BYTES) / 2 <= limit || after.leases < before.leases;
         // A command that frees space is applied, even if it takes keys over from other users.
-        if (ownAfter <= limit || ownAfter <= ownBefore || liveBytes.getAsLong() < allBefore) {
+        if (fits || after.storedBytes <= before.storedBytes || allBytes(featureLevel) < allBefore) {
             return result;
         }
         savepoint.run();
         accounts.countRefusal(account);
         return null;
+    }
+
+    private long allBytes(int featureLevel) {
+        return featureLevel < FeatureLevel.ISOLATED_USERS ? liveBytes.getAsLong() : accounts.totalBytes;
     }
 }

@@ -1,7 +1,9 @@
 package io.althing.store.keyspace;
 
+import io.althing.store.account.PendingAccounts;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
+import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.tree.TreeEntry;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +13,8 @@ public sealed class KeyEntry extends TreeEntry permits KeyEntry.Charged, Residen
     /// an old version of a key that is written all the time goes from one to the next.
     private static final int MILESTONE_EVERY = 64;
 
-    /// Estimates of the objects around a key, and of those that a value or a lease adds.
+    /// Estimates of the objects around a key, and of those that a value or a lease adds. They count for the
+    /// limits of users, so they change only with a new feature level.
     private static final int ENTRY_BYTES = 96;
 
     private static final int ATTACHED_BYTES = 80;
@@ -69,9 +72,22 @@ public sealed class KeyEntry extends TreeEntry permits KeyEntry.Charged, Residen
 
     /// Returns an estimate of the heap that every member needs for this key.
     final long memoryBytes() {
-        long ofValue = this instanceof ResidentKeyEntry ? ENTRY_BYTES + valueBytes : 0;
+        return objectBytes() + key().length + (this instanceof ResidentKeyEntry ? valueBytes : 0);
+    }
+
+    private long objectBytes() {
+        long ofValue = this instanceof ResidentKeyEntry ? ENTRY_BYTES : 0;
         long ofLease = lease == 0 ? 0 : ATTACHED_BYTES + 2L * key().length;
-        return ENTRY_BYTES + key().length + ofValue + ofLease;
+        return ENTRY_BYTES + ofValue + ofLease;
+    }
+
+    /// Charges this key to its account. The lease of a module's row may be a timer, which has no user that
+    /// it could be charged to, so the row pays for one.
+    ///
+    /// @param sign 1, or -1 to give the bytes back
+    final void charge(PendingAccounts accounts, int keyspace, int sign) {
+        long ofTimer = lease == 0 || keyspace == KeyspaceId.CLIENTS ? 0 : PendingAccounts.LEASE_BYTES;
+        accounts.charge(account(), sign * sizeBytes(), sign * (objectBytes() + ofTimer));
     }
 
     /// Returns the pair without its value.

@@ -86,7 +86,7 @@ public final class KeyspaceLoader {
             var entry = cursor.entry();
             liveBytes += entry.sizeBytes();
             memoryBytes += entry.memoryBytes();
-            accounts.charge(entry.account(), entry.sizeBytes());
+            entry.charge(accounts, number, 1);
             if (entry.lease != 0) {
                 attachments.put(new LeaseAttachment(entry.lease, number, Bytes.wrap(entry.key())));
             }

@@ -105,9 +105,9 @@ public final class PendingKeyspace {
         var entry = newEntry(old, pair);
         place.put(entry);
         if (old != null) {
-            accounts.charge(old.account(), -old.sizeBytes());
+            old.charge(accounts, number, -1);
         }
-        accounts.charge(entry.account(), entry.sizeBytes());
+        entry.charge(accounts, number, 1);
         isPublished = false;
         liveBytes += entry.sizeBytes() - (old == null ? 0 : old.sizeBytes());
         memoryBytes += entry.memoryBytes() - (old == null ? 0 : old.memoryBytes());
@@ -159,7 +159,7 @@ public final class PendingKeyspace {
     public void delete(KeyEntry old, long at) {
         var key = Bytes.wrap(old.key());
         keys.remove(old.key());
-        accounts.charge(old.account(), -old.sizeBytes());
+        old.charge(accounts, number, -1);
         isPublished = false;
         liveBytes -= old.sizeBytes();
         memoryBytes -= old.memoryBytes();

@@ -2,6 +2,7 @@ package io.althing.store.module;
 
 import io.althing.store.data.Bytes;
 import java.time.Duration;
+import java.util.function.Supplier;
 
 /// What a state machine module may change. All changes of one command make one revision.
 public interface Workspace extends KeyspaceView {
@@ -69,7 +70,16 @@ public interface Workspace extends KeyspaceView {
 
     /// Charges what some work puts to an account from [#accountOf]. For a controller that moves a user's
     /// data to other keys, which would not count for the user's limit otherwise. It is never refused.
-    void onAccount(long account, Runnable work);
+    /// With the account 0, new keys are charged to no user, and others stay with their user.
+    <T> T onAccount(long account, Supplier<T> work);
+
+    /// As before, for work without a result.
+    default void runOnAccount(long account, Runnable work) {
+        onAccount(account, () -> {
+            work.run();
+            return true;
+        });
+    }
 
     /// Returns what takes back all changes of this request that come after this call, for a module
     /// that finds out in the middle of them that it has to refuse the request.

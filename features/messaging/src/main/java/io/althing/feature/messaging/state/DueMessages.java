@@ -3,6 +3,7 @@ package io.althing.feature.messaging.state;
 import static io.althing.feature.messaging.state.entry.MessagingTables.BATCHES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.BLOCKED;
 import static io.althing.feature.messaging.state.entry.MessagingTables.DELIVERIES;
+import static io.althing.feature.messaging.state.entry.MessagingTables.GROUPS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.ORDER_KEYS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.PREPARED;
 import static io.althing.feature.messaging.state.entry.MessagingTables.QUEUES;
@@ -19,6 +20,7 @@ import io.althing.feature.messaging.state.entry.MessagingTables.TaskTimer;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.platform.state.Table;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,7 +71,8 @@ final class DueMessages {
         return switch (task) {
             case DueTask.EndDelivery(var key) ->
                 writer.dispatcher(reader.topic(key.topic()), key.group()) instanceof Dispatcher dispatcher
-                        ? new DeliveryWriter(keys, dispatcher).expire(key)
+                        ? keys.onAccount(
+                                accountOfGroup(key.group()), () -> new DeliveryWriter(keys, dispatcher).expire(key))
                         : 1;
             case DueTask.ServeGroup(var topic, var group) -> writer.serve(reader.topic(topic), group);
             case DueTask.ServeTopic(var name) -> reader.topic(name) instanceof Topic topic ? writer.serve(topic) : 1;
@@ -95,6 +98,11 @@ final class DueMessages {
                 yield 1;
             }
         };
+    }
+
+    /// The retries and dead letters of a group count for the user who has created or saved it.
+    private long accountOfGroup(String group) {
+        return keys.featureLevel() < FeatureLevel.ISOLATED_USERS ? 0 : keys.accountOf(GROUPS.bytesOf(group));
     }
 
     /// Deletes some of the rows whose keys begin with a part, and runs the task again if more can be left.

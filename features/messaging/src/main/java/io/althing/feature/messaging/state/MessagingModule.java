@@ -94,7 +94,8 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
                                 Access.READ, KeyRange.single(MessagingNames.permissionOfTopic(subscription.topic()))),
                         new RangePermission(
                                 Access.WRITE, KeyRange.single(MessagingNames.permissionOfGroup(subscription.group()))));
-            case MessagingOperation.Publish publish -> sending(publish.topic());
+            case MessagingOperation.Publish publish ->
+                publish.account() == 0 ? sending(publish.topic()) : ONLY_CONTROLLERS;
             case MessagingOperation.Prepare prepare -> sending(prepare.topic());
             case MessagingOperation.EndPrepared(var id, var _) ->
                 PREPARED.get(keys, id) instanceof PreparedEntry entry ? sending(entry.topic()) : List.of();

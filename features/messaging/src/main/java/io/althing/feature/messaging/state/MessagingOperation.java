@@ -5,7 +5,9 @@ import io.althing.feature.messaging.state.model.Handle;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.MessagingNames;
 import io.althing.feature.messaging.state.model.Topic;
+import io.althing.platform.encoding.Since;
 import io.althing.platform.encoding.Validated;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Limit;
 import java.util.List;
 
@@ -56,7 +58,15 @@ public sealed interface MessagingOperation extends Validated {
     /// @param sequence a number that the producer uses once; greater for later requests, and not more than
     ///     1,000 behind the greatest one
     /// @param deliverAtMillis since 1970; 0 or in the past for at once, and at most a year ahead
-    record Publish(String topic, List<Message> messages, String producer, long sequence, long deliverAtMillis)
+    /// @param account that of the user for whom a member sends the messages, and whose stored bytes they
+    ///     are; 0 for the caller
+    record Publish(
+            String topic,
+            List<Message> messages,
+            String producer,
+            long sequence,
+            long deliverAtMillis,
+            @Since(FeatureLevel.ISOLATED_USERS) long account)
             implements MessagingOperation {
         /// A year.
         @Limit(of = "delay of a message", unit = Limit.Unit.MILLISECONDS)
@@ -71,6 +81,11 @@ public sealed interface MessagingOperation extends Validated {
 
         public Publish {
             messages = List.copyOf(messages);
+        }
+
+        /// Sends messages of the caller itself.
+        public Publish(String topic, List<Message> messages, String producer, long sequence, long deliverAtMillis) {
+            this(topic, messages, producer, sequence, deliverAtMillis, 0);
         }
 
         @Override

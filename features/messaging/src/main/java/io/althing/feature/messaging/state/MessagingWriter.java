@@ -57,7 +57,9 @@ final class MessagingWriter {
     Result execute(MessagingOperation operation) {
         switch (operation) {
             case Publish publish -> {
-                return publish(publish);
+                return publish.account() == 0
+                        ? publish(publish)
+                        : keys.onAccount(publish.account(), () -> publish(publish));
             }
             case OfSubscription ofSubscription -> {
                 return execute(ofSubscription);

@@ -19,6 +19,8 @@ import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.store.auth.User;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.module.Workspace;
 import java.util.Collections;
 import java.util.List;
@@ -53,9 +55,11 @@ final class TopicWriter {
         if (existing != null
                 && (existing.topic().retentionMillis() != topic.retentionMillis()
                         || existing.topic().retentionBytes() > topic.retentionBytes())) {
-            for (int queue = 0; queue < topic.queues(); queue++) {
-                new DueTask.DeleteOld(topic.name(), queue).runAt(0, keys);
-            }
+            freeSpace(() -> {
+                for (int queue = 0; queue < topic.queues(); queue++) {
+                    new DueTask.DeleteOld(topic.name(), queue).runAt(0, keys);
+                }
+            });
         }
         return existing == null;
     }
@@ -88,8 +92,19 @@ final class TopicWriter {
     }
 
     void delete(String name) {
-        TOPICS.put(keys, name, new TopicEntry(reader.requireTopic(name), true));
-        new DueTask.PurgeTopic(name).runAt(0, keys);
+        freeSpace(() -> {
+            TOPICS.put(keys, name, new TopicEntry(reader.requireTopic(name), true));
+            new DueTask.PurgeTopic(name).runAt(0, keys);
+        });
+    }
+
+    /// Charges the work to root, so that a user who is far above its limit can still free space.
+    private void freeSpace(Runnable work) {
+        if (keys.featureLevel() < FeatureLevel.ISOLATED_USERS) {
+            work.run();
+        } else {
+            keys.runOnAccount(User.account(User.ROOT), work);
+        }
     }
 
     /// Returns whether it did not exist before.

@@ -57,7 +57,8 @@ final class TransactionWriter {
                 decide(log.transaction(id), isCommit, reason);
             case TransactionOperation.ReportSaga(var id, var state, var reason) ->
                 sagas.report(log.transaction(id), state, reason);
-            case TransactionOperation.ReportCall report -> reports.report(report);
+            case TransactionOperation.ReportCall report ->
+                keys.runOnAccount(accountOf(report.transaction()), () -> reports.report(report));
             case TransactionOperation.RunDue(var keepMillis) ->
                 new DueTransactions(keys, log, scheduler).run(keepMillis);
             case TransactionOperation.RetryNow(var id, var branch) -> reports.retryNow(log.transaction(id), branch);
@@ -67,6 +68,13 @@ final class TransactionWriter {
             }
             case TransactionOperation.EnterBarrier enter -> enterBarrier(enter);
         }
+    }
+
+    /// What participants answer counts for the user of the transaction.
+    private long accountOf(String transaction) {
+        return keys.featureLevel() < FeatureLevel.ISOLATED_USERS
+                ? 0
+                : keys.accountOf(TransactionTables.TRANSACTIONS.bytesOf(transaction));
     }
 
     private TransactionEntry undecided(String id) {

@@ -6,13 +6,18 @@ import io.althing.feature.messaging.state.MessagingResponse.Published;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.transactions.service.CallOutcomes;
 import io.althing.feature.transactions.service.ParticipantCaller;
+import io.althing.feature.transactions.state.TransactionReader;
+import io.althing.feature.transactions.state.TransactionsModule;
 import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.feature.transactions.state.model.CallOutcome;
 import io.althing.feature.transactions.state.model.DueCall;
 import io.althing.feature.transactions.state.model.TransactionKind;
+import io.althing.platform.ProtocolContext;
 import io.althing.platform.grpc.GrpcErrors;
+import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
+import io.althing.store.cluster.FeatureLevel;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -30,10 +35,12 @@ import java.util.concurrent.CompletableFuture;
 final class TopicCaller implements ParticipantCaller {
     private static final int PRODUCER_HASH_BYTES = 16;
 
+    private final ProtocolContext context;
     private final MessagingAccess access;
 
-    TopicCaller(MessagingAccess access) {
-        this.access = access;
+    TopicCaller(ProtocolContext context) {
+        this.context = context;
+        this.access = MessagingAccess.of(context);
     }
 
     @Override
@@ -51,11 +58,25 @@ final class TopicCaller implements ParticipantCaller {
                 Collections.emptySortedMap(),
                 due.input(),
                 System.currentTimeMillis());
-        var publish = new MessagingOperation.Publish(topic, List.of(message), producer(due), 0, 0);
+        var publish = new MessagingOperation.Publish(topic, List.of(message), producer(due), 0, 0, account(due));
         return access.send(Caller.of(User.ROOT), Published.class, publish)
                 .thenApply(_ -> CallOutcomes.succeeded(due, "", new byte[0]))
                 .exceptionally(failure -> CallOutcomes.failed(
                         String.valueOf(GrpcErrors.of(failure).getStatus().getDescription())));
+    }
+
+    /// The message counts as stored bytes of the user who has begun the transaction.
+    private long account(DueCall due) {
+        StoreView store = context.member().store();
+        if (!store.auth().isEnabled() || store.membership().featureLevel() < FeatureLevel.ISOLATED_USERS) {
+            return 0;
+        }
+        return context.access(TransactionsModule.MACHINE).readNow(keys -> {
+            var transaction = new TransactionReader(keys).find(due.transaction());
+            return transaction == null
+                    ? 0L
+                    : store.auth().permissions(transaction.user()).account();
+        });
     }
 
     /// Returns the name by which the cluster recognises a repetition. No other branch may have it, or its message

@@ -85,7 +85,7 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
         callers.register("grpc://", grpc);
         callers.register("grpcs://", encryptedGrpc);
         callers.register(BranchCall.WORKER, workers);
-        callers.register(BranchCall.TOPIC, new TopicCaller(MessagingAccess.of(context)));
+        callers.register(BranchCall.TOPIC, new TopicCaller(context));
     }
 
     private static <T> void respond(StreamObserver<T> call, Function<Caller, CompletableFuture<T>> request) {

@@ -1,0 +1,70 @@
+package io.althing.feature.messaging.state;
+
+import static io.althing.feature.messaging.state.MessagingFixture.GROUP;
+import static io.althing.feature.messaging.state.MessagingFixture.TOPIC;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.feature.messaging.state.model.ConsumerGroup;
+import io.althing.feature.messaging.state.model.Topic;
+import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.User;
+import io.althing.store.auth.UserLimit;
+import io.althing.store.auth.UserLimits;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.command.AuthChange;
+import io.althing.store.command.Command;
+import io.althing.store.command.CommandResult;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// A user with the limit `stored-bytes` stores no more through requests that are allowed while the store is full.
+final class UserLimitTest {
+    private final MessagingFixture messaging = MessagingFixture.of(TopicType.ANY);
+
+    @BeforeEach
+    void addUser() {
+        messaging.publish("x".repeat(500_000));
+        List.of(
+                        new Command.RaiseFeatureLevel(FeatureLevel.ISOLATED_USERS),
+                        new AuthChange.AddRole("eve"),
+                        new AuthChange.GrantPermission(
+                                "eve",
+                                new RangePermission(RangePermission.Access.READ_WRITE, KeyRange.prefix(Bytes.EMPTY))),
+                        new AuthChange.AddUser("eve", ""),
+                        new AuthChange.GrantRole("eve", "eve"),
+                        new AuthChange.LimitUser("eve", UserLimits.of(UserLimit.STORED_BYTES, 10_000)),
+                        new AuthChange.AddUser("root", ""),
+                        new AuthChange.GrantRole("root", "root"),
+                        new AuthChange.Enable(Bytes.utf8("key")))
+                .forEach(messaging::apply);
+    }
+
+    private CommandResult as(String user, MessagingOperation operation) {
+        return messaging.apply(messaging.module.command(Caller.of(user), MessagingRequest.of(operation)));
+    }
+
+    @Test
+    void deadLettersEndAboveTheLimitAndTheUserCanStillFreeSpace() {
+        as("eve", new MessagingOperation.SaveGroup(new ConsumerGroup(GROUP, false, 1, 1, 1), true));
+
+        for (int i = 0; i < 10; i++) {
+            as("eve", new MessagingOperation.Take(TOPIC, GROUP, "", 1, 1, 1, false, 0, false));
+            messaging.nowMillis += 1_000;
+            as("root", new MessagingOperation.RunDue());
+            as("eve", new MessagingOperation.SeekTime(TOPIC, GROUP, 0));
+        }
+
+        assertThat(messaging.store.liveBytes()).isBetween(1_500_000L, 2_100_000L);
+        assertThat(as("eve", new MessagingOperation.SaveTopic(Topic.of("more", TopicType.ANY), false)))
+                .isInstanceOf(CommandResult.Failed.class);
+        assertThat(as("eve", new MessagingOperation.DeleteTopic(ConsumerGroup.deadLetters(GROUP))))
+                .isInstanceOf(CommandResult.ModuleResult.class);
+        as("root", new MessagingOperation.RunDue());
+        assertThat(messaging.store.account(User.account("eve")).storedBytes).isLessThan(10_000);
+    }
+}
