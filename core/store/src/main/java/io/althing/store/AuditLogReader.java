@@ -10,8 +10,8 @@ import io.althing.store.engine.Engine;
 
 /// Reads the audit log: changes of the cluster itself, with user and time. Safe from any thread.
 public final class AuditLogReader {
-    /// So many records are kept; the oldest is deleted first.
-    @Limit(of = "records in the audit log", beyond = "the oldest one is deleted")
+    /// So many records are kept.
+    @Limit(of = "records in the audit log", beyond = "the oldest one of the user who has most is deleted")
     public static final int RECORDS_MAX = 10_000;
 
     /// A caller needs permission to read these keys. No key in this range need exist.
@@ -20,7 +20,7 @@ public final class AuditLogReader {
 
     /// Takes one record.
     public interface Visitor {
-        /// @param place counted from 1 on, without gaps, for the lifetime of the cluster
+        /// @param place counted from 1 on for the lifetime of the cluster; deleted records leave gaps
         /// @return whether to continue
         boolean visit(long place, AuditRecord record);
     }

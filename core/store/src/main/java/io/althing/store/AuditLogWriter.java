@@ -1,42 +1,55 @@
 package io.althing.store;
 
 import io.althing.store.cluster.AuditRecord;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.encoding.MetaRows;
 import io.althing.store.encoding.RowWriter;
-import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.TreeMap;
 
 /// Writes the audit log: rows of the meta column, numbered from 1 on. They are no keys with
 /// revisions, as a change of users must not change the revision that clients of etcd see.
 final class AuditLogWriter {
-    private long first;
-    private long next;
+    private static final Comparator<ArrayDeque<Long>> OLDEST = Comparator.comparing(ArrayDeque::getFirst);
+    private static final Comparator<ArrayDeque<Long>> MOST_THEN_OLDEST =
+            Comparator.<ArrayDeque<Long>>comparingInt(places -> -places.size()).thenComparing(OLDEST);
 
-    private AuditLogWriter(long first, long next) {
-        this.first = first;
-        this.next = next;
-    }
+    /// The places of each user's records, ascending; no list is empty.
+    private final TreeMap<String, ArrayDeque<Long>> byUser = new TreeMap<>();
+
+    private int count;
+    private long next = 1;
+
+    private AuditLogWriter() {}
 
     static AuditLogWriter load(Engine engine) {
-        long first = 1;
-        long next = 1;
-        try (var cursor = engine.scan(Column.META, MetaRows.auditKey(0), MetaRows.auditTo())) {
-            while (cursor.next()) {
-                long place = MetaRows.auditPlace(cursor.key());
-                first = next == 1 ? place : first;
-                next = place + 1;
-            }
-        }
-        return new AuditLogWriter(first, next);
+        var writer = new AuditLogWriter();
+        AuditLogReader.read(engine, 0, (place, record) -> {
+            writer.remember(place, record);
+            return true;
+        });
+        return writer;
     }
 
-    /// Writes a record, and deletes the oldest if there are too many.
-    void add(AuditRecord record, RowWriter rows) {
+    private void remember(long place, AuditRecord record) {
+        byUser.computeIfAbsent(record.user(), _ -> new ArrayDeque<>()).addLast(place);
+        count++;
+        next = place + 1;
+    }
+
+    /// Writes a record. If there are too many, this deletes the oldest one of the user who has most, so that
+    /// no user can remove the traces of others. Before feature level 3 it deletes the oldest one of all.
+    void add(AuditRecord record, int featureLevel, RowWriter rows) {
         rows.write(MetaRows.auditKey(next), record.encode());
-        next++;
-        if (next - first > AuditLogReader.RECORDS_MAX) {
-            rows.write(MetaRows.auditKey(first), null);
-            first++;
+        remember(next, record);
+        if (count > AuditLogReader.RECORDS_MAX) {
+            var order = featureLevel < FeatureLevel.ISOLATED_USERS ? OLDEST : MOST_THEN_OLDEST;
+            rows.write(MetaRows.auditKey(Collections.min(byUser.values(), order).removeFirst()), null);
+            byUser.values().removeIf(ArrayDeque::isEmpty);
+            count--;
         }
     }
 }

@@ -300,7 +300,7 @@ final class PendingState {
     }
 
     void recordAudit(AuditRecord record) {
-        audit.add(record, this::writeMeta);
+        audit.add(record, membershipState.featureLevel(), this::writeMeta);
     }
 
     SortedSet<MemberAlarm> alarms() {

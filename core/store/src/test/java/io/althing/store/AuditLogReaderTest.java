@@ -7,6 +7,7 @@ import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.RangePermission.Access;
 import io.althing.store.cluster.AuditAction;
 import io.althing.store.cluster.AuditRecord;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.cluster.RequestOrigin;
 import io.althing.store.command.AuthChange;
@@ -16,6 +17,7 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.engine.MemoryDirectory;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -160,5 +162,23 @@ class AuditLogReaderTest {
     void longNamesAreCut() {
         apply(new AuthChange.AddRole("x".repeat(5_000)).onBehalfOf(Caller.ANONYMOUS.withOrigin(TRACE)));
         assertThat(records().get(1L).action().subject()).hasSize(1024).endsWith("…");
+    }
+
+    @Test
+    void fromLevelThreeAUserDisplacesOnlyItsOwnRecordsAlsoAfterARestart() {
+        apply(new Command.RaiseFeatureLevel(FeatureLevel.ISOLATED_USERS));
+        apply(new AuthChange.AddRole("of root").onBehalfOf(ROOT));
+        Command flood = new Command.RecordAudit(new AuditAction("consumer-group.save", "eve", ""))
+                .onBehalfOf(Caller.of("eve").withOrigin(TRACE));
+
+        store.apply(1, ++index, Collections.nCopies(AuditLogReader.RECORDS_MAX, flood));
+        store.publish();
+        store.flush();
+        store.close();
+        store = Store.open(home.open());
+        apply(flood);
+
+        assertThat(records().keySet()).hasSize(AuditLogReader.RECORDS_MAX).startsWith(1L, 4L);
+        assertThat(records().lastKey()).isEqualTo(AuditLogReader.RECORDS_MAX + 2L);
     }
 }

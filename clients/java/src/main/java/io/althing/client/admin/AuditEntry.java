@@ -5,7 +5,7 @@ import java.time.Instant;
 
 /// An entry of the audit log: one administrative change.
 ///
-/// @param place its number in the log, from 1 on, without gaps
+/// @param place its number in the log, from 1 on; deleted records leave gaps
 /// @param at by the clock of the member that received the request
 /// @param user that made the change; empty if authentication was disabled
 /// @param address of the client; empty if unknown
