@@ -73,10 +73,10 @@ class NarrowUserTest {
                                 "topic/shared",
                                 "/tree",
                                 "eve/",
-                                "key/eve/",
+                                "key/eve/", "key/shared/", "session/", "query/eve",
                                 "transaction/eve/",
                                 "consumer-group/eve"),
-                "ann", List.of("service/ann", "topic/shared"),
+                "ann", List.of("service/ann", "topic/shared", "key/ann/", "key/shared/", "session/"),
                 "agent", List.of("node/db-host"));
         try (Althing althing = cluster.connect()) {
             var access = althing.access();
@@ -444,5 +444,31 @@ class NarrowUserTest {
         Waiting.until(() -> transaction("eve", "answered").contains("COMMITTED"));
 
         assertThat(storedBytes("eve") - before).isGreaterThan(30_000);
+    }
+
+    private static String put(String user, String path, String json) throws Exception {
+        return send(consul(user, path), "PUT", json);
+    }
+
+    @Test
+    void theSessionOfAnotherUserHasTheRulesOfALease() throws Exception {
+        String session = field(put("ann", "/v1/session/create", "{'LockDelay': '0s'}"), "ID");
+        String lock = "[{'KV': {'Verb': 'lock', 'Key': 'eve/lock', 'Session': '" + session + "'}}]";
+        String query = "{'Name': 'eve', 'Session': '" + session + "', 'Service': {'Service': 'eve'}}";
+
+        assertThat(put("eve", "/v1/kv/eve/lock?acquire=" + session, "")).startsWith("403").contains("another user");
+        assertThat(put("eve", "/v1/txn", lock)).startsWith("409").contains("another user");
+        assertThat(send(consul("eve", "/v1/query"), "POST", query)).startsWith("403");
+
+        assertThat(put("ann", "/v1/kv/shared/one?acquire=" + session, "")).startsWith("200 true");
+        assertThat(put("eve", "/v1/kv/shared/two?acquire=" + session, ""))
+                .as("she may write all that it holds")
+                .startsWith("200 true");
+        assertThat(put("ann", "/v1/kv/ann/lock?acquire=" + session, "")).startsWith("200 true");
+        assertThat(put("eve", "/v1/kv/shared/one?release=" + session, "")).startsWith("403");
+        assertThat(put("eve", "/v1/session/destroy/" + session, "")).startsWith("403");
+
+        assertThat(put("ann", "/v1/kv/shared/one?release=" + session, "")).startsWith("200 true");
+        assertThat(put("ann", "/v1/session/destroy/" + session, "")).startsWith("200 true");
     }
 }

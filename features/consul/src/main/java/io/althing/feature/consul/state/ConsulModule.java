@@ -16,6 +16,7 @@ import io.althing.platform.state.RefusalException;
 import io.althing.platform.state.Row;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.Limit;
@@ -73,6 +74,12 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
         if (session == null || !session.node().equals(node)) {
             throw invalidSession(id);
         }
+        // As in Consul, the permission for the node is enough for an idle session.
+        if (keys.featureLevel() >= FeatureLevel.ISOLATED_USERS
+                && !keys.hasClientLease(session.lease())
+                && !ENTRIES.attachedTo(keys, session.lease()).isEmpty()) {
+            throw foreignSession(id);
+        }
         keys.budget().withoutLimit(() -> sessionEnds(session, keys));
         keys.endLease(session.lease());
     }
@@ -108,6 +115,21 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
         return row.lease();
     }
 
+    /// As [#leaseOf], for a session that a request names. It has the rules of a lease: see
+    /// [io.althing.store.command.Authorizer#checkLease].
+    static long usableLeaseOf(@Nullable UUID session, KeyspaceView keys) {
+        long lease = leaseOf(session, keys);
+        if (session != null && keys.featureLevel() >= FeatureLevel.ISOLATED_USERS && !keys.hasClientLease(lease)) {
+            throw foreignSession(session);
+        }
+        return lease;
+    }
+
+    private static RefusalException foreignSession(UUID id) {
+        return Reason.FOREIGN_SESSION.because("Permission denied: session \"" + id
+                + "\" belongs to another user: use the token of that user, or create a session with this one");
+    }
+
     private static RefusalException invalidSession(UUID id) {
         return Reason.NO_SUCH_SESSION.because("invalid session \"" + id + "\"");
     }
@@ -135,7 +157,7 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
         if (query.hasName() && namesake != null && !namesake.value().id().equals(query.id())) {
             throw Reason.QUERY_NAME_TAKEN.because("name \"" + query.name() + "\" aliases an existing query");
         }
-        QUERIES.put(keys, query.id(), query, leaseOf(query.session(), keys));
+        QUERIES.put(keys, query.id(), query, usableLeaseOf(query.session(), keys));
         LAST_CHANGES.add(keys, Change.QUERIES);
     }
 
@@ -188,9 +210,14 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
 
     @Override
     public List<Bytes> namesOf(long lease, KeyspaceView keys) {
+        List<String> locked = ENTRIES.attachedTo(keys, lease);
+        if (locked.isEmpty() && keys.featureLevel() >= FeatureLevel.ISOLATED_USERS) {
+            // Many users create sessions on one node, so an idle one is for its owner only.
+            return List.of();
+        }
         return Stream.concat(
                         sessionOf(lease, keys).map(session -> ConsulView.nameOfSession(session.node())),
-                        ENTRIES.attachedTo(keys, lease).stream().map(ConsulView::nameOfKey))
+                        locked.stream().map(ConsulView::nameOfKey))
                 .toList();
     }
 

@@ -48,6 +48,8 @@ public sealed interface ConsulResponse extends ModuleResponse {
         LOCK_DELAY(Kind.FAILED_PRECONDITION),
         LOCK_NOT_HELD(Kind.FAILED_PRECONDITION),
         NO_SUCH_SESSION(Kind.NOT_FOUND),
+        /// The session belongs to another user.
+        FOREIGN_SESSION(Kind.PERMISSION_DENIED),
         SESSION_EXISTS(Kind.ALREADY_EXISTS),
         NO_SUCH_QUERY(Kind.NOT_FOUND),
         QUERY_EXISTS(Kind.ALREADY_EXISTS),

@@ -9,6 +9,7 @@ import io.althing.feature.consul.state.ConsulResponse.Reason;
 import io.althing.feature.consul.state.ConsulTables.Change;
 import io.althing.feature.consul.state.ConsulTables.Content;
 import io.althing.platform.state.Empty;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.module.Workspace;
 import java.util.Objects;
 import java.util.UUID;
@@ -38,7 +39,7 @@ final class KvWriter {
         if (session == null) {
             throw Reason.NO_SUCH_SESSION.because("missing session");
         }
-        long lease = ConsulModule.leaseOf(session, keys);
+        long lease = ConsulModule.usableLeaseOf(session, keys);
         if (LOCK_DELAYS.contains(keys, key)) {
             throw Reason.LOCK_DELAY.because("failed to lock key \"" + key + "\" due to lock delay");
         }
@@ -51,6 +52,9 @@ final class KvWriter {
     }
 
     KvEntry unlock(KvOperation operation, KvEntry before) {
+        if (keys.featureLevel() >= FeatureLevel.ISOLATED_USERS) {
+            ConsulModule.usableLeaseOf(operation.session(), keys);
+        }
         return put(operation, before.lockIndex(), null, 0, before);
     }
 

@@ -2,6 +2,8 @@ package io.althing.protocol.consul.kv;
 
 import io.althing.feature.consul.state.ConsulModule;
 import io.althing.feature.consul.state.ConsulRequest;
+import io.althing.feature.consul.state.ConsulResponse;
+import io.althing.platform.state.Refusal;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.store.command.Command;
@@ -34,6 +36,12 @@ public final class ConsulCommands {
 
     private static ModuleResponse response(CommandResult result) {
         if (result instanceof CommandResult.ModuleResult(var _, var response)) {
+            var first = response instanceof ConsulResponse.Failed(var errors)
+                    ? errors.getFirst().refusal()
+                    : response;
+            if (first instanceof Refusal refusal && refusal.reason().kind() == Refusal.Kind.PERMISSION_DENIED) {
+                throw new ApiException(403, refusal.message());
+            }
             return response;
         }
         throw new ApiException(500, "unexpected result: " + result);
