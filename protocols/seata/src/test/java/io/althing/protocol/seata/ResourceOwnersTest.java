@@ -12,10 +12,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.seata.core.model.BranchType;
+import org.apache.seata.core.protocol.AbstractResultMessage;
+import org.apache.seata.core.protocol.ResultCode;
 import org.apache.seata.core.protocol.transaction.BranchRegisterRequest;
 import org.apache.seata.core.protocol.transaction.BranchRollbackRequest;
 import org.apache.seata.core.protocol.transaction.GlobalBeginRequest;
 import org.apache.seata.core.protocol.transaction.GlobalBeginResponse;
+import org.apache.seata.core.protocol.transaction.GlobalLockQueryRequest;
 import org.apache.seata.core.protocol.transaction.GlobalRollbackRequest;
 import org.apache.seata.core.protocol.transaction.GlobalStatusRequest;
 import org.apache.seata.core.protocol.transaction.GlobalStatusResponse;
@@ -44,6 +47,33 @@ class ResourceOwnersTest {
         }
     }
 
+    @Test
+    void rowsAreLockedAndQueriedOnlyWithThePermissionForTheirResource() throws Exception {
+        try (var server = new SeataFixture(Map.of())) {
+            enableAuthentication(server);
+            server.certificateUser = "shop";
+            try (var client = RawClient.registered(server.port(), "shop", "")) {
+                var begin = new GlobalBeginRequest();
+                begin.setTimeout(3_600_000);
+                String xid = client.<GlobalBeginResponse>call(begin).getXid();
+
+                for (var request : List.of(new GlobalLockQueryRequest(), new BranchRegisterRequest())) {
+                    request.setXid(xid);
+                    request.setBranchType(BranchType.AT);
+                    request.setLockKey("account:1");
+                    request.setResourceId("jdbc:mysql://db/bank");
+                    AbstractResultMessage refused = client.call(request);
+                    request.setResourceId("jdbc:mysql://db/shop");
+                    AbstractResultMessage allowed = client.call(request);
+
+                    assertThat(refused.getResultCode()).isEqualTo(ResultCode.Failed);
+                    assertThat(refused.getMsg()).contains("transaction-resource/jdbc:mysql://db/bank");
+                    assertThat(allowed.getResultCode()).isEqualTo(ResultCode.Success);
+                }
+            }
+        }
+    }
+
     private static String rollBackOneBranch(RawClient manager, RawClient resource) throws Exception {
         var begin = new GlobalBeginRequest();
         begin.setTimeout(3_600_000);
@@ -61,6 +91,7 @@ class ResourceOwnersTest {
 
     private static void enableAuthentication(SeataFixture server) throws Exception {
         var ofShop = KeyRange.prefix(Bytes.utf8("transaction/shop/"));
+        var database = KeyRange.single(Bytes.utf8("transaction-resource/jdbc:mysql://db/shop"));
         for (AuthChange change : List.of(
                 new AuthChange.AddUser("root", ""),
                 new AuthChange.GrantRole("root", "root"),
@@ -68,6 +99,8 @@ class ResourceOwnersTest {
                 new AuthChange.AddUser("shop", ""),
                 new AuthChange.AddRole("shop"),
                 new AuthChange.GrantPermission("shop", new RangePermission(RangePermission.Access.READ_WRITE, ofShop)),
+                new AuthChange.GrantPermission(
+                        "shop", new RangePermission(RangePermission.Access.READ_WRITE, database)),
                 new AuthChange.GrantRole("shop", "shop"),
                 new AuthChange.Enable(Bytes.utf8("key")))) {
             var applied = new CompletableFuture<Object>();

@@ -27,6 +27,7 @@ import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.platform.state.Row;
 import io.althing.platform.state.Slice;
 import io.althing.platform.state.Timer;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
@@ -64,6 +65,18 @@ public final class TransactionReader {
     /// programs, and to read to have them called.
     public static Bytes workerKey(String name) {
         return Bytes.utf8("transaction-worker/" + name);
+    }
+
+    /// Returns the keys whose permissions are needed to take row locks, or to ask for them: one for each
+    /// resource. There are none before feature level 3.
+    public List<Bytes> resourceKeys(List<String> locks) {
+        return keys.featureLevel() < FeatureLevel.ISOLATED_USERS
+                ? List.of()
+                : locks.stream()
+                        .map(BranchSpec::resourceOf)
+                        .distinct()
+                        .map(resource -> Bytes.utf8("transaction-resource/" + resource))
+                        .toList();
     }
 
     public @Nullable Transaction find(String transaction) {

@@ -121,7 +121,9 @@ public final class TransactionsModule extends TypedStateMachine<TransactionReque
                         Stream.ofNullable(existing == null ? null : existing.application()))
                 .map(application -> new RangePermission(
                         Access.WRITE, KeyRange.single(TransactionReader.permissionKey(application, id))));
-        return Stream.concat(changes, calls(operation).flatMap(TransactionsModule::permissions));
+        var locks =
+                specs(operation).flatMap(spec -> RangePermission.writing(reader.resourceKeys(spec.locks())).stream());
+        return Stream.concat(changes, Stream.concat(locks, calls(operation).flatMap(TransactionsModule::permissions)));
     }
 
     private static Stream<RangePermission> permissions(BranchCall call) {
@@ -140,12 +142,15 @@ public final class TransactionsModule extends TypedStateMachine<TransactionReque
 
     /// Returns the calls that an operation asks for.
     private static Stream<BranchCall> calls(TransactionOperation operation) {
+        BranchCall check = operation instanceof TransactionOperation.Begin begin ? begin.check() : null;
+        return Stream.concat(Stream.ofNullable(check), specs(operation).flatMap(TransactionsModule::calls));
+    }
+
+    /// Returns the branches that an operation adds.
+    private static Stream<BranchSpec> specs(TransactionOperation operation) {
         return switch (operation) {
-            case TransactionOperation.Begin begin ->
-                Stream.concat(
-                        Stream.ofNullable(begin.check()),
-                        begin.branches().stream().flatMap(TransactionsModule::calls));
-            case TransactionOperation.AddBranch add -> calls(add.branch());
+            case TransactionOperation.Begin begin -> begin.branches().stream();
+            case TransactionOperation.AddBranch add -> Stream.of(add.branch());
             default -> Stream.empty();
         };
     }

@@ -5,7 +5,9 @@ import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.node.Member;
+import io.althing.platform.read.ReadPermission;
 import io.althing.store.data.Bytes;
+import io.grpc.Status;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
@@ -13,6 +15,7 @@ import org.apache.seata.core.exception.TransactionExceptionCode;
 import org.apache.seata.core.model.BranchStatus;
 import org.apache.seata.core.model.BranchType;
 import org.apache.seata.core.protocol.ResultCode;
+import org.apache.seata.core.protocol.transaction.AbstractTransactionResponse;
 import org.apache.seata.core.protocol.transaction.BranchRegisterRequest;
 import org.apache.seata.core.protocol.transaction.BranchRegisterResponse;
 import org.apache.seata.core.protocol.transaction.BranchReportRequest;
@@ -49,6 +52,7 @@ final class BranchRequests {
                 return response;
             }
             Failures.response(response, failure, TransactionExceptionCode.BranchRegisterFailed);
+            explainDenial(response, failure, "WRITE", request);
             boolean isRollback =
                     response.getTransactionExceptionCode() == TransactionExceptionCode.LockKeyConflictFailFast;
             if (isRollback && !HOLDS_ROWS.matcher(data).find()) {
@@ -57,6 +61,16 @@ final class BranchRequests {
             }
             return response;
         });
+    }
+
+    /// Seata's clients put this text into their exception.
+    private static void explainDenial(
+            AbstractTransactionResponse response, Throwable failure, String access, BranchRegisterRequest request) {
+        if (Status.fromThrowable(failure).getCode() == Status.Code.PERMISSION_DENIED
+                && !text(request.getLockKey()).isEmpty()) {
+            response.setMsg(response.getMsg() + "; row locks need " + access + " for transaction-resource/"
+                    + request.getResourceId());
+        }
     }
 
     /// The step of a saga needs only an id. It is not stored: calls are for the whole saga, and the
@@ -114,15 +128,19 @@ final class BranchRequests {
     /// Whether no other transaction has locked the rows.
     CompletableFuture<GlobalLockQueryResponse> queryLocks(Client client, BranchRegisterRequest request) {
         var locks = RowLocks.of(text(request.getResourceId()), request.getLockKey());
-        return log.read(
-                        client,
-                        reader -> locks.stream()
-                                .map(reader::lockOwner)
-                                .allMatch(owner -> owner == null || owner.id().equals(request.getXid())))
+        return log.read(client, reader -> {
+                    reader.resourceKeys(locks)
+                            .forEach(key -> log.access().state().require(client.caller(), ReadPermission.of(key)));
+                    return locks.stream()
+                            .map(reader::lockOwner)
+                            .allMatch(owner -> owner == null || owner.id().equals(request.getXid()));
+                })
                 .handle((isFree, failure) -> {
                     var response = new GlobalLockQueryResponse();
                     if (failure != null) {
-                        return Failures.response(response, failure, TransactionExceptionCode.LockableCheckFailed);
+                        Failures.response(response, failure, TransactionExceptionCode.LockableCheckFailed);
+                        explainDenial(response, failure, "READ", request);
+                        return response;
                     }
                     response.setResultCode(ResultCode.Success);
                     response.setLockable(isFree);

@@ -1,5 +1,6 @@
 package io.althing.protocol.seata.transaction;
 
+import io.althing.feature.transactions.state.model.BranchSpec;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -7,8 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Names of the rows that a branch changes.
 final class RowLocks {
-    private static final String SEPARATOR = "^^^";
-
     private RowLocks() {}
 
     /// Returns a name for each row, the same that Seata's server uses.
@@ -22,7 +21,7 @@ final class RowLocks {
                 int colon = table.indexOf(':');
                 for (String row : table.substring(colon + 1).split(",", -1)) {
                     if (colon > 0 && !row.isBlank()) {
-                        locks.add(resource + SEPARATOR + table.substring(0, colon) + SEPARATOR + row);
+                        locks.add(String.join(BranchSpec.LOCK_SEPARATOR, resource, table.substring(0, colon), row));
                     }
                 }
             }

@@ -40,6 +40,9 @@ public record BranchSpec(
 
     public static final int LOCK_LENGTH_MAX = 1_024;
 
+    /// Separates the resource, the table and the row in the name of a row lock, as in Seata's server.
+    public static final String LOCK_SEPARATOR = "^^^";
+
     public BranchSpec {
         after = List.copyOf(after);
         locks = List.copyOf(locks);
@@ -66,5 +69,11 @@ public record BranchSpec(
             throw new IllegalArgumentException("the input of branch \"" + branch + "\" has " + input.length()
                     + " bytes, and at most " + INPUT_BYTES_MAX + " are possible: send a reference");
         }
+    }
+
+    /// Returns the resource of a row lock, such as the URL of a database.
+    public static String resourceOf(String lock) {
+        int end = lock.indexOf(LOCK_SEPARATOR);
+        return end < 0 ? lock : lock.substring(0, end);
     }
 }
