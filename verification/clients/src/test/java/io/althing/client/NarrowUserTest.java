@@ -77,7 +77,7 @@ class NarrowUserTest {
                                 "transaction/eve/",
                                 "consumer-group/eve"),
                 "ann", List.of("service/ann", "topic/shared", "key/ann/", "key/shared/", "session/"),
-                "agent", List.of("node/db-host"));
+                "agent", List.of("node/db-"));
         try (Althing althing = cluster.connect()) {
             var access = althing.access();
             prefixes.forEach((user, granted) -> {
@@ -285,6 +285,7 @@ class NarrowUserTest {
         send(consul("root", "/v1/catalog/register"), "PUT", "{'Node': 'app-host', 'Address': '10.0.0.2'}");
         String instance = "{'instance': {'id': {'node': 'app-host', 'name': 'i'}, 'service': 'eve-native'},"
                 + " 'checks': [{'target': '" + url(local) + "/of-eve', 'interval_millis': 1000}]}";
+        put("root", "/v1/agent/service/register?agent-node=app-host", "{'ID': 'i', 'Name': 'eve-native'}");
         assertThat(call("eve", "services/register", instance)).startsWith("200");
         String own = "{'Name': 'own', 'HTTP': '" + url(local) + "/of-agent', 'Interval': '1s'}";
         assertThat(send(consul("root", "/v1/agent/check/register?agent-node=app-host"), "PUT", own))
@@ -470,5 +471,45 @@ class NarrowUserTest {
 
         assertThat(put("ann", "/v1/kv/shared/one?release=" + session, "")).startsWith("200 true");
         assertThat(put("ann", "/v1/session/destroy/" + session, "")).startsWith("200 true");
+    }
+
+    @Test
+    void aNewInstanceNeedsItsNodeOrTheAgentOfThatNode() throws Exception {
+        String check = "{'CheckID': 'disk', 'Name': 'disk', 'Status': 'warning', 'Output': 'secret', 'Notes': 'secret'}";
+        put("root", "/v1/catalog/register", "{'Node': 'db-two', 'Address': '10.0.0.3', 'Check': " + check + "}");
+        String catalog = "{'Node': 'db-two', 'SkipNodeUpdate': true, 'Service': {'Service': 'eve-guest'}}";
+        String transaction = "[{'Service': {'Verb': 'set', 'Node': 'db-two', 'Service': {'ID': 'g', 'Service': 'eve-guest'}}}]";
+        String instance = "{'instance': {'id': {'node': '%s', 'name': 'g'}, 'service': 'eve-guest'}}";
+        String atAgent = "/v1/agent/service/register?agent-node=db-two";
+        var atOtherAgent = consul("eve", "/v1/catalog/register?agent-node=db-host").header("X-Althing-Agent-Token", TOKENS.get("agent"));
+
+        assertThat(List.of(
+                        put("eve", "/v1/catalog/register", catalog),
+                        put("eve", "/v1/txn", transaction),
+                        put("eve", atAgent, "{'Name': 'eve-guest'}"),
+                        send(atOtherAgent, "PUT", catalog),
+                        call("eve", "services/register", instance.formatted("db-two"))))
+                .allSatisfy(response -> assertThat(response).startsWith("403").contains("node/db-two"));
+        assertThat(call("eve", "services/register", instance.formatted("sdk-ann"))).startsWith("403");
+
+        var throughAgent = consul("eve", atAgent).header("X-Althing-Agent-Token", TOKENS.get("agent"));
+        assertThat(send(throughAgent, "PUT", "{'Name': 'eve-guest'}")).startsWith("200");
+        assertThat(get("eve", "/v1/health/service/eve-guest").body()).contains("warning").doesNotContain("secret");
+        assertThat(get("root", "/v1/health/service/eve-guest").body()).contains("secret");
+    }
+
+    @Test
+    void aProxyNeedsThePermissionForItsDestinationInEveryProtocol() throws Exception {
+        String proxy = "{'Name': 'eve-proxy', 'Kind': 'connect-proxy', 'Port': 1, 'Proxy': {'DestinationServiceName': '%s'}}";
+        var label = new JsonPrimitive("{\"Proxy\": {\"DestinationServiceName\": \"ann\"}}");
+        String instance = "{'instance': {'id': {'name': 'p'}, 'service': 'eve-proxy', 'host': 'h', 'labels': {'consul.fields': " + label + "}}}";
+
+        assertThat(List.of(
+                        put("eve", "/v1/agent/service/register", proxy.formatted("ann")),
+                        call("eve", "services/register", instance)))
+                .allSatisfy(response -> assertThat(response).startsWith("403").contains("service/ann"));
+
+        assertThat(put("eve", "/v1/agent/service/register", proxy.formatted("eve"))).startsWith("200");
+        assertThat(get("root", "/v1/health/connect/eve").body()).contains("eve-proxy");
     }
 }

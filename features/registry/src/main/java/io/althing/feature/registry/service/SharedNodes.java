@@ -21,7 +21,9 @@ public final class SharedNodes {
     /// Executes a request, and creates the node first if the request is refused for the lack of it.
     public static CompletableFuture<RegistryResponse> write(
             StateAccess<RegistryRequest> registry, Caller caller, String node, RegistryRequest request) {
-        return registry.write(caller, request, RegistryResponse.class).thenCompose(response -> {
+        var written = RegistrationRules.check(registry, caller, node, request)
+                .thenCompose(_ -> registry.write(caller, request, RegistryResponse.class));
+        return written.thenCompose(response -> {
             if (!response.isRefusedFor(RegistryResponse.Reason.NO_SUCH_NODE)) {
                 return CompletableFuture.completedFuture(response);
             }

@@ -20,7 +20,7 @@ import java.util.List;
 /// `/v1/health`: what clients ask to find instances that they can call.
 public final class HealthRoutes {
     /// With this parameter an agent asks for the checks that it runs. Its node can have others, which members run:
-    /// a user needs no permission for the node to put them there.
+    /// a user with an instance on the node needs no permission for the node to add them.
     public static final String RUN_BY_AGENT = "run-by-agent";
 
     private HealthRoutes() {}

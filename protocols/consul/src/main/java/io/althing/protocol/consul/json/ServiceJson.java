@@ -2,8 +2,7 @@ package io.althing.protocol.consul.json;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
+import io.althing.feature.registry.service.RegistrationRules;
 import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.InstanceId;
@@ -17,9 +16,6 @@ import java.util.TreeMap;
 
 /// Service instances as `/v1/agent/services` and `/v1/health/service` return them.
 public final class ServiceJson {
-    /// The label with the [#OPAQUE] fields. Clients of Consul do not see it.
-    private static final String OPAQUE_LABEL = "consul.fields";
-
     /// Fields without a meaning for the registry: clients get them back as they registered them.
     private static final List<String> OPAQUE = List.of("Kind", "Proxy", "Connect", "SocketPath", "Ports", "Locality");
 
@@ -41,7 +37,7 @@ public final class ServiceJson {
     }
 
     public static JsonObject of(Instance instance) {
-        JsonObject json = opaqueFields(instance);
+        JsonObject json = RegistrationRules.consulFields(instance);
         json.addProperty("ID", instance.id().name());
         json.addProperty("Service", instance.service());
         json.add("Tags", JsonLists.of(instance.tags()));
@@ -73,20 +69,9 @@ public final class ServiceJson {
         return json;
     }
 
-    /// The fields of an instance that Consul has and the registry has not, such as `Kind`. Clients of
-    /// other protocols can set the label to anything: what is no object is ignored.
-    public static JsonObject opaqueFields(Instance instance) {
-        String text = instance.labels().getOrDefault(OPAQUE_LABEL, "{}");
-        try {
-            return JsonParser.parseString(text) instanceof JsonObject fields ? fields : new JsonObject();
-        } catch (JsonParseException _) {
-            return new JsonObject();
-        }
-    }
-
     private static JsonObject labels(Instance instance) {
         JsonObject labels = JsonLists.of(instance.labels());
-        labels.remove(OPAQUE_LABEL);
+        labels.remove(RegistrationRules.CONSUL_LABEL);
         return labels;
     }
 
@@ -143,7 +128,7 @@ public final class ServiceJson {
 
     private static SortedMap<String, String> parseLabels(JsonFields fields) {
         var labels = new TreeMap<>(fields.textEntries("Meta"));
-        labels.remove(OPAQUE_LABEL);
+        labels.remove(RegistrationRules.CONSUL_LABEL);
         var opaque = new JsonObject();
         for (String field : OPAQUE) {
             JsonElement value = fields.value(field);
@@ -152,7 +137,7 @@ public final class ServiceJson {
             }
         }
         if (!opaque.isEmpty()) {
-            labels.put(OPAQUE_LABEL, opaque.toString());
+            labels.put(RegistrationRules.CONSUL_LABEL, opaque.toString());
         }
         return labels;
     }

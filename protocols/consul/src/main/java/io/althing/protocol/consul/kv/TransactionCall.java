@@ -19,8 +19,8 @@ import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.kv.TransactionStep.OnKeys;
 import io.althing.protocol.consul.kv.TransactionStep.OnRegistry;
-import io.althing.protocol.consul.registry.CheckPermissions;
 import io.althing.protocol.consul.registry.KnownSpellings;
+import io.althing.protocol.consul.registry.RegistrationPermissions;
 import io.althing.protocol.consul.registry.RegistryProposer;
 import io.althing.store.StoreView;
 import io.althing.store.command.Command;
@@ -119,7 +119,7 @@ final class TransactionCall {
             commands.add(new RegistryRequest(changes).command());
         }
         // The results may be long.
-        CheckPermissions.require(
+        RegistrationPermissions.require(
                 call,
                 changes,
                 () -> call.write(new Command.Batch(commands), result -> call.onReader(() -> written(result))));

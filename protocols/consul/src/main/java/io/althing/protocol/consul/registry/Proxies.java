@@ -2,10 +2,11 @@ package io.althing.protocol.consul.registry;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.althing.feature.registry.service.RegistrationRules;
 import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.ServiceInstance;
-import io.althing.protocol.consul.json.ServiceJson;
+import io.althing.store.module.AsciiCase;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -27,13 +28,12 @@ public final class Proxies {
     }
 
     private static boolean isFor(String service, Instance instance) {
-        JsonObject fields = ServiceJson.opaqueFields(instance);
-        if (fields.get("Proxy") instanceof JsonObject proxy
-                && service.equalsIgnoreCase(text(proxy.get("DestinationServiceName")))) {
+        String wanted = AsciiCase.lower(service);
+        if (!wanted.isEmpty() && wanted.equals(AsciiCase.lower(RegistrationRules.destination(instance)))) {
             return true;
         }
-        return service.equalsIgnoreCase(instance.service())
-                && fields.get("Connect") instanceof JsonObject connect
+        return wanted.equals(AsciiCase.lower(instance.service()))
+                && RegistrationRules.consulFields(instance).get("Connect") instanceof JsonObject connect
                 && "true".equals(text(connect.get("Native")));
     }
 

@@ -24,7 +24,7 @@ public final class RegistryProposer {
             done.run();
             return;
         }
-        CheckPermissions.require(
+        RegistrationPermissions.require(
                 call,
                 operations,
                 () -> call.write(new RegistryRequest(operations).command(), result -> {

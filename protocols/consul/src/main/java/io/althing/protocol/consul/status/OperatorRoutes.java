@@ -2,6 +2,7 @@ package io.althing.protocol.consul.status;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.althing.feature.registry.service.RegistrationRules;
 import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryView;
@@ -10,7 +11,6 @@ import io.althing.node.Member;
 import io.althing.node.Member.MemberView;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiRoute;
-import io.althing.protocol.consul.json.ServiceJson;
 import io.althing.store.data.Bytes;
 import java.util.List;
 import java.util.TreeMap;
@@ -86,7 +86,7 @@ public final class OperatorRoutes {
             for (String service : view.services().keySet()) {
                 for (Registered<ServiceInstance> instance : view.instances(service)) {
                     JsonObject fields =
-                            ServiceJson.opaqueFields(instance.value().definition());
+                            RegistrationRules.consulFields(instance.value().definition());
                     String kind = fields.has("Kind") ? fields.get("Kind").getAsString() : "";
                     boolean isNative = fields.get("Connect") instanceof JsonObject connect && connect.has("Native");
                     byKind.computeIfPresent(isNative ? "connect-native" : kind, (_, count) -> count + 1);

@@ -61,7 +61,7 @@ final class InstanceMessages {
         int weight = message.hasWeight() ? message.getWeight() : 1;
         return new Instance(
                 new InstanceId(
-                        node.isEmpty() ? PROGRAMS + message.getService() : node,
+                        node.isEmpty() ? sharedNode(message.getService()) : node,
                         message.getId().getName()),
                 message.getService(),
                 message.getHost(),
@@ -176,5 +176,10 @@ final class InstanceMessages {
                 .setAgeMillis(ageMillis.applyAsLong(createRevision))
                 .setOverdue(instance.isOverdue())
                 .build();
+    }
+
+    /// Returns the node for the instances of a service that name none.
+    static String sharedNode(String service) {
+        return PROGRAMS + service;
     }
 }

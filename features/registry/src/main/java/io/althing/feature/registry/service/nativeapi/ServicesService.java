@@ -19,6 +19,7 @@ import io.althing.api.v1.SetInstanceStateRequest;
 import io.althing.api.v1.SetInstanceStateResponse;
 import io.althing.api.v1.SubscribeRequest;
 import io.althing.api.v1.SubscribeResponse;
+import io.althing.feature.registry.service.RegistrationRules;
 import io.althing.feature.registry.service.SharedNodes;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
@@ -88,9 +89,12 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
                 }
             }
             var changes = new RegistryRequest(operations);
+            Caller caller = AuthenticationInterceptor.currentCaller();
             CompletableFuture<RegistryResponse> written = InstanceMessages.isOnOwnNode(request.getInstance())
-                    ? write(changes)
-                    : SharedNodes.write(registry, AuthenticationInterceptor.currentCaller(), id.node(), changes);
+                    ? RegistrationRules.check(
+                                    registry, caller, InstanceMessages.sharedNode(instance.service()), changes)
+                            .thenCompose(_ -> registry.write(caller, changes, RegistryResponse.class))
+                    : SharedNodes.write(registry, caller, id.node(), changes);
             return written.thenApply(response -> RegisterInstanceResponse.newBuilder()
                     .setRevision(revisionOf(response))
                     .setId(InstanceMessages.message(id))

@@ -1,0 +1,116 @@
+package io.althing.feature.registry.service;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.RegistryRequest;
+import io.althing.feature.registry.state.RegistryView;
+import io.althing.feature.registry.state.model.CheckId;
+import io.althing.feature.registry.state.model.Instance;
+import io.althing.feature.registry.state.model.MemberCheck;
+import io.althing.platform.read.ReadPermission;
+import io.althing.platform.read.StateAccess;
+import io.althing.store.auth.Caller;
+import io.althing.store.data.Bytes;
+import io.althing.store.module.AsciiCase;
+import io.grpc.Status;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// What the registration of an instance needs besides the permission for its service, which apply checks.
+/// The member that receives it checks these rules, because only it knows which agent has passed it on.
+public final class RegistrationRules {
+    /// The label that keeps the fields of Consul's service mesh as JSON. Clients of all protocols can set it.
+    public static final String CONSUL_LABEL = "consul.fields";
+
+    private RegistrationRules() {}
+
+    /// Returns the fields in [#CONSUL_LABEL]; none if it is no JSON object.
+    public static JsonObject consulFields(Instance instance) {
+        String text = instance.labels().get(CONSUL_LABEL);
+        try {
+            return text != null && JsonParser.parseString(text) instanceof JsonObject fields
+                    ? fields
+                    : new JsonObject();
+        } catch (JsonParseException _) {
+            return new JsonObject();
+        }
+    }
+
+    /// Returns the service whose connections an instance accepts as a proxy; empty for none.
+    public static String destination(Instance instance) {
+        return consulFields(instance).get("Proxy") instanceof JsonObject proxy
+                        && proxy.get("DestinationServiceName") instanceof JsonPrimitive name
+                ? name.getAsString()
+                : "";
+    }
+
+    /// Returns the keys that the caller must be allowed to write because the instance is a proxy. Clients
+    /// find it by its destination in any case.
+    public static List<Bytes> destinationKeys(Instance instance) {
+        String service = destination(instance);
+        return service.isEmpty()
+                ? List.of()
+                : List.of(RegistryView.serviceName(service), RegistryView.serviceName(AsciiCase.lower(service)));
+    }
+
+    /// Returns whether the caller must be allowed to write the node: it must for a new instance, except on
+    /// the node of a member, which is the agent of all clients.
+    public static boolean needsNode(Instance instance, RegistryView view) {
+        var ofMember = view.check(new CheckId(instance.id().node(), MemberCheck.NAME));
+        return view.instance(instance.id()) == null && (ofMember == null || !MemberCheck.is(ofMember.value()));
+    }
+
+    /// Checks the rules for a client without an agent. Reads nothing if the caller has all permissions that
+    /// they can require.
+    ///
+    /// @param sharedNode the node that belongs to the service: see [SharedNodes]
+    /// @return fails with `PERMISSION_DENIED` and the missing permission
+    public static CompletableFuture<?> check(
+            StateAccess<RegistryRequest> registry, Caller caller, String sharedNode, RegistryRequest request) {
+        List<Instance> doubtful = new ArrayList<>();
+        for (RegistryOperation operation : request.operations()) {
+            if (operation instanceof RegistryOperation.PutInstance(var instance, var _, var _, var _)
+                    && !missing(
+                                    registry,
+                                    caller,
+                                    instance,
+                                    !instance.id().node().equals(sharedNode))
+                            .isEmpty()) {
+                doubtful.add(instance);
+            }
+        }
+        if (doubtful.isEmpty()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return registry.read(caller, ReadPermission.ANY_USER, keys -> {
+            for (Instance instance : doubtful) {
+                // A caller without this permission must not learn which instances exist.
+                registry.require(caller, ReadPermission.toWrite(RegistryView.serviceName(instance.service())));
+                boolean needsNode =
+                        !instance.id().node().equals(sharedNode) && needsNode(instance, new RegistryView(keys));
+                List<Bytes> missing = missing(registry, caller, instance, needsNode);
+                if (!missing.isEmpty()) {
+                    throw Status.PERMISSION_DENIED
+                            .withDescription(
+                                    "althing: permission denied: this instance needs WRITE for " + missing.getFirst())
+                            .asRuntimeException();
+                }
+            }
+            return true;
+        });
+    }
+
+    private static List<Bytes> missing(
+            StateAccess<RegistryRequest> registry, Caller caller, Instance instance, boolean needsNode) {
+        var keys = new ArrayList<>(destinationKeys(instance));
+        if (needsNode) {
+            keys.add(RegistryView.nodeName(instance.id().node()));
+        }
+        keys.removeIf(key -> registry.mayRead(caller, ReadPermission.toWrite(key)));
+        return keys;
+    }
+}
