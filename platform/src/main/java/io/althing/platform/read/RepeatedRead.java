@@ -52,7 +52,7 @@ final class RepeatedRead<T> {
     }
 
     void runSoon() {
-        readers.execute(isLong, this::run, subscription::fail);
+        readers.execute(subscription.caller, isLong, this::run, subscription::fail);
     }
 
     private void run() {

@@ -88,23 +88,24 @@ public final class StateAccess<O> {
             require(caller, permission);
             return read.apply(keys);
         };
-        await(consistency, () -> attempt(isLong, allowed, result), result::completeExceptionally);
+        await(consistency, () -> attempt(caller, isLong, allowed, result), result::completeExceptionally);
         return result;
     }
 
-    private <T> void attempt(boolean asLong, Function<KeyspaceView, T> read, CompletableFuture<T> result) {
+    private <T> void attempt(
+            Caller caller, boolean asLong, Function<KeyspaceView, T> read, CompletableFuture<T> result) {
         Runnable task = () -> {
             try {
                 result.complete(readNow(keys -> read.apply(keys.charging(StateReaders.budget(asLong)))));
             } catch (RuntimeException e) {
                 if (e instanceof WorkBudget.Exceeded && !asLong) {
-                    attempt(true, read, result);
+                    attempt(caller, true, read, result);
                 } else {
                     result.completeExceptionally(GrpcErrors.of(e));
                 }
             }
         };
-        readers.read(asLong, task, result::completeExceptionally);
+        readers.read(caller, asLong, task, result::completeExceptionally);
     }
 
     /// Reads linearizably if that is possible. Otherwise this reads the member's own state, unless that is

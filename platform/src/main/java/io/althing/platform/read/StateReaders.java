@@ -4,6 +4,7 @@ import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.usage.UserMeters;
+import io.althing.store.auth.Caller;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.Limit;
 import io.althing.store.data.WorkBudget;
@@ -11,11 +12,9 @@ import io.grpc.StatusRuntimeException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 
@@ -23,7 +22,9 @@ import java.util.function.Consumer;
 public final class StateReaders implements AutoCloseable {
     private static final int THREADS_MIN = 4;
 
-    @Limit(of = "reads of features' state that wait for a thread at one member", beyond = "try later")
+    @Limit(
+            of = "reads of features' state that wait for a thread at one member",
+            beyond = "try later; the last eighth is for users who have few")
     static final int WAITING_MAX = 20_000;
 
     /// A read that needs more begins again on the thread for long reads. So it delays no short ones, and
@@ -38,10 +39,8 @@ public final class StateReaders implements AutoCloseable {
     final Member member;
     final UserMeters userMeters;
     final Set<Subscription> subscriptions = ConcurrentHashMap.newKeySet();
-    private final ExecutorService threads;
-    private final ExecutorService longReads;
-    private final Semaphore waitingReads = new Semaphore(WAITING_MAX);
-    private final Semaphore waitingLongReads = new Semaphore(WAITING_MAX);
+    private final ReadQueue shortReads;
+    private final ReadQueue longReads;
     private final Executor watchExecutor;
     private volatile boolean isDrained;
 
@@ -57,12 +56,13 @@ public final class StateReaders implements AutoCloseable {
         this.member = member;
         this.userMeters = userMeters;
         this.watchExecutor = watchExecutor;
-        this.threads = Executors.newFixedThreadPool(
-                Math.max(THREADS_MIN, Runtime.getRuntime().availableProcessors()), threads);
-        this.longReads = Executors.newSingleThreadExecutor(threads);
+        this.shortReads = new ReadQueue(Executors.newFixedThreadPool(
+                Math.max(THREADS_MIN, Runtime.getRuntime().availableProcessors()), threads));
+        this.longReads = new ReadQueue(Executors.newSingleThreadExecutor(threads));
         this.revocations = new Revocations(member, watchExecutor, timers);
         // Each delivery checks the permission. This also ends subscriptions that have nothing to deliver.
-        revocations.onChange(() -> execute(false, () -> subscriptions.forEach(Subscription::isAllowed), _ -> {}));
+        revocations.onChange(
+                () -> execute(Caller.ANONYMOUS, false, () -> subscriptions.forEach(Subscription::isAllowed), _ -> {}));
     }
 
     public Revocations revocations() {
@@ -81,29 +81,29 @@ public final class StateReaders implements AutoCloseable {
     }
 
     /// Runs a single read of a client, unless too many wait.
-    void read(boolean isLong, Runnable task, Consumer<StatusRuntimeException> onRefused) {
-        Semaphore places = isLong ? waitingLongReads : waitingReads;
-        if (!places.tryAcquire()) {
-            onRefused.accept(GrpcErrors.of(Outcome.Reason.OVERLOADED));
-            return;
-        }
-        execute(
-                isLong,
-                () -> {
-                    places.release();
-                    task.run();
-                },
-                onRefused);
+    void read(Caller caller, boolean isLong, Runnable task, Consumer<StatusRuntimeException> onRefused) {
+        offer(caller, isLong, task, true, onRefused);
     }
 
     /// Runs a task of a subscription, which never has more than one waiting.
     ///
     /// @param isLong whether the task reads many keys: see [StateAccess#sizedFor]
-    void execute(boolean isLong, Runnable task, Consumer<StatusRuntimeException> onStopped) {
+    void execute(Caller caller, boolean isLong, Runnable task, Consumer<StatusRuntimeException> onStopped) {
+        offer(caller, isLong, task, false, onStopped);
+    }
+
+    private void offer(
+            Caller caller,
+            boolean isLong,
+            Runnable task,
+            boolean isLimited,
+            Consumer<StatusRuntimeException> onRefused) {
         try {
-            (isLong ? longReads : threads).execute(task);
+            if (!(isLong ? longReads : shortReads).offer(caller, task, isLimited)) {
+                onRefused.accept(GrpcErrors.of(Outcome.Reason.OVERLOADED));
+            }
         } catch (RejectedExecutionException _) {
-            onStopped.accept(GrpcErrors.serverStopped());
+            onRefused.accept(GrpcErrors.serverStopped());
         }
     }
 
@@ -129,7 +129,7 @@ public final class StateReaders implements AutoCloseable {
 
     @Override
     public void close() {
-        threads.shutdown();
-        longReads.shutdown();
+        shortReads.close();
+        longReads.close();
     }
 }

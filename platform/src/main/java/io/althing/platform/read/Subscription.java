@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 /// What one caller follows. It ends when it is closed, when the caller loses the permission, and
 /// before the member stops. Any thread.
 public final class Subscription implements AutoCloseable {
+    final Caller caller;
     private final StateReaders readers;
-    private final Caller caller;
     private final ReadPermission permission;
     private final Consumer<StatusRuntimeException> onEnd;
     private final WatchCounter counter;

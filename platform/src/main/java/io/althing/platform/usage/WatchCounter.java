@@ -35,6 +35,11 @@ public final class WatchCounter implements AutoCloseable {
         count++;
     }
 
+    /// Returns how many watches a caller has at this member, on all its connections; 0 without a user.
+    public long ofUser(Caller caller) {
+        return all.of(caller) instanceof UserMeter meter ? meter.watches.get() : 0;
+    }
+
     /// Counts the end of a watch that was added.
     public synchronized void remove() {
         if (count > 0) {

@@ -25,6 +25,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -255,5 +256,28 @@ class StateAccessTest {
         assertThat(next()).isEqualTo("first=");
         apply(new AuthChange.DeleteUser("ann"));
         assertThat(next()).isEqualTo("PERMISSION_DENIED");
+    }
+
+    @Test
+    void theLongReadsOfOneUserLeaveAnotherAPlaceAndATurn() {
+        for (int i = 0; i <= 2_000; i++) {
+            notes.write(ROOT, new Notes.Write("n" + i, "root", ""), Notes.Done.class);
+        }
+        write("last", "");
+        var large = notes.sizedFor(_ -> NOTES.all().range());
+        var mayEnd = new CompletableFuture<Boolean>();
+        var ended = new AtomicInteger();
+        CompletableFuture<Integer> other;
+        try {
+            for (int i = 0; i < StateReaders.WAITING_MAX + 10; i++) {
+                large.read(
+                        ROOT, PERMISSION, Consistency.SERIALIZABLE, _ -> mayEnd.join() && ended.incrementAndGet() > 0);
+            }
+            other = large.read(ANN, PERMISSION, Consistency.SERIALIZABLE, _ -> ended.get());
+        } finally {
+            mayEnd.complete(true);
+        }
+
+        assertThat(other.join()).as("reads of the flood that came first").isLessThanOrEqualTo(2);
     }
 }

@@ -5,6 +5,7 @@ import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.expansion.CallMemory;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.read.Revocations;
+import io.althing.platform.usage.SharedLimit;
 import io.althing.platform.usage.WatchCounter;
 import io.althing.protocol.etcd.message.EtcdErrors;
 import io.althing.protocol.etcd.message.NewerFields;
@@ -198,7 +199,7 @@ final class StreamWatchers implements AutoCloseable {
         if (requestedId != 0 && watches.containsKey(requestedId)) {
             return EtcdErrors.WATCH_ID_IN_USE;
         }
-        if (member.watches().watcherCount() >= ALL_WATCHERS_MAX) {
+        if (SharedLimit.isReached(ALL_WATCHERS_MAX, member.watches().watcherCount(), counter.ofUser(caller))) {
             return EtcdErrors.TOO_MANY_WATCHERS_ON_MEMBER;
         }
         return watches.size() >= WATCHERS_MAX ? EtcdErrors.TOO_MANY_WATCHERS_IN_STREAM : count();

@@ -345,4 +345,46 @@ class HostileLoadTest {
         auth.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(token))
                 .authDisable(AuthDisableRequest.getDefaultInstance());
     }
+
+    private static Answers watchAs(ManagedChannel channel, String user, int count) {
+        var login =
+                AuthenticateRequest.newBuilder().setName(user).setPassword("p").build();
+        var token = new Metadata();
+        token.put(
+                Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER),
+                Requests.of(AuthGrpc.newBlockingStub(channel))
+                        .authenticate(login)
+                        .getToken());
+        var answers = new Answers();
+        var stream = WatchGrpc.newStub(channel)
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(token))
+                .watch(answers);
+        for (int i = 0; i < count; i++) {
+            stream.onNext(watch("key"));
+        }
+        ProcessCluster.await("all have a response", () -> answers.created.get() + answers.refused.get() == count);
+        return answers;
+    }
+
+    @Test
+    void aUserWithoutLimitsLeavesWatchersForOthers() throws IOException {
+        cluster = new ProcessCluster(root, 1, "--bcrypt-cost=4");
+        cluster.jvmOptions.add(HEAP);
+        cluster.startAll();
+        var auth = Requests.of(AuthGrpc.newBlockingStub(connect()));
+        for (String user : List.of("root", "eve")) {
+            auth.userAdd(AuthUserAddRequest.newBuilder()
+                    .setName(user)
+                    .setPassword("p")
+                    .build());
+            auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
+                    .setUser(user)
+                    .setRole("root")
+                    .build());
+        }
+        auth.authEnable(AuthEnableRequest.getDefaultInstance());
+
+        assertThat(watchAs(connect(), "eve", 22_000).refused).hasPositiveValue();
+        assertThat(watchAs(connect(), "root", 100).created).hasValue(100);
+    }
 }
