@@ -18,10 +18,18 @@ import io.althing.api.v1.ReportHealthRequest;
 import io.althing.api.v1.ServicesGrpc;
 import io.althing.api.v1.SubscribeRequest;
 import io.althing.api.v1.SubscribeResponse;
+import io.althing.feature.registry.service.nativeapi.ServicesService;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.ProtocolOptions;
 import io.althing.platform.SoloMember;
+import io.althing.store.command.Command;
+import io.grpc.Channel;
+import io.grpc.inprocess.InProcessChannelBuilder;
+import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -36,10 +44,14 @@ class ServicesServiceTest {
     /// A client's side of a subscription.
     private final class Subscriber implements StreamObserver<SubscribeResponse> {
         final BlockingQueue<SubscribeResponse> received = new LinkedBlockingQueue<>();
-        final StreamObserver<SubscribeRequest> out =
-                ServicesGrpc.newStub(fixture.channel()).subscribe(this);
+        final StreamObserver<SubscribeRequest> out;
 
         Subscriber(String service, long known) {
+            this(fixture.channel(), service, known);
+        }
+
+        Subscriber(Channel channel, String service, long known) {
+            out = ServicesGrpc.newStub(channel).subscribe(this);
             out.onNext(SubscribeRequest.newBuilder()
                     .setService(service)
                     .setKnownRevision(known)
@@ -132,6 +144,36 @@ class ServicesServiceTest {
         assertThat(change.getInstancesList())
                 .singleElement()
                 .matches(each -> each.getInstance().getId().getName().equals("b"));
+    }
+
+    /// Only the threads for reads have a budget. The one for watches serves all subscribers.
+    @Test
+    void theListAfterACompactionIsReadLikeEveryOther() throws Exception {
+        long known = register("orders", "a").getRevision();
+        register("orders", "b");
+        var compacted = new CompletableFuture<Object>();
+        fixture.member().write(new Command.Compact(register("orders", "c").getRevision()), compacted::complete);
+        compacted.join();
+        var threads = new CopyOnWriteArrayList<String>();
+        try (var context = new ProtocolContext(fixture.member(), ProtocolOptions.DEFAULT);
+                var service = new ServicesService(
+                        context, _ -> threads.add(Thread.currentThread().getName()) ? 0 : 1)) {
+            String name = InProcessServerBuilder.generateName();
+            var server = InProcessServerBuilder.forName(name)
+                    .addService(service)
+                    .build()
+                    .start();
+            var channel = InProcessChannelBuilder.forName(name).build();
+            try {
+                SubscribeResponse list = new Subscriber(channel, "orders", known).change();
+
+                assertThat(list.getComplete()).isTrue();
+                assertThat(threads).hasSize(3).allMatch(thread -> thread.contains("state-reads"));
+            } finally {
+                channel.shutdownNow();
+                server.shutdownNow();
+            }
+        }
     }
 
     @Test

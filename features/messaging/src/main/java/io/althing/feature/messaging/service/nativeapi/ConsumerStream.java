@@ -8,9 +8,12 @@ import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingOperation.Take;
 import io.althing.feature.messaging.state.model.Delivery;
+import io.althing.node.Outcome;
+import io.althing.platform.expansion.CallMemory;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.ResponseBudget;
 import io.althing.store.auth.Caller;
+import io.althing.store.data.Limit;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -32,6 +35,15 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
     private static final long EXPIRES_MILLIS = 300_000;
     private static final long SETTLE_AGAIN_MILLIS = 500;
 
+    @Limit(of = "attempts to store a consumer's acknowledgements, two a second", beyond = "its stream ends")
+    private static final int SETTLE_ATTEMPTS_MAX = 60;
+
+    @Limit(of = "requests with acknowledgements of one consumer under way", beyond = "its stream ends")
+    private static final int SETTLEMENTS_MAX = 100;
+
+    /// An estimate of the memory of a request with the most handles.
+    private static final int SETTLEMENT_BYTES = 64 << 10;
+
     /// The body of a message that is larger than the credit has been granted, too.
     private static final int BYTES_MAX = 4 << 20;
 
@@ -45,6 +57,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
     private final ServerCallStreamObserver<ConsumeResponse> out;
     private final Consumer<ConsumerStream> ended;
     private final ConsumerLease lease;
+    private final CallMemory memory = CallMemory.current();
     private @Nullable ConsumeRequest first;
     private @Nullable SettlementBatch unsettled;
     private int settlementsUnderWay;
@@ -101,6 +114,9 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
     private void settle(SettlementBatch batch, List<Settlement> settlements) {
         for (Settlement settlement : settlements) {
             if (!batch.fits(settlement)) {
+                if (settlementsUnderWay >= SETTLEMENTS_MAX) {
+                    throw GrpcErrors.of(Outcome.Reason.OVERLOADED);
+                }
                 sendUnsettled();
             }
             batch.add(settlement);
@@ -113,26 +129,28 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
     private void sendUnsettled() {
         if (unsettled != null && !unsettled.isEmpty()) {
             settlementsUnderWay++;
-            send(unsettled.drain());
+            memory.hold(SETTLEMENT_BYTES);
+            send(unsettled.drain(), 1);
         }
     }
 
     /// If it was lost, the messages would be delivered again, and those behind them with the same order keys
     /// would wait until then. A repeated one has no effect.
-    private void send(MessagingOperation[] settlements) {
+    private void send(MessagingOperation[] settlements, int attempt) {
         access.send(caller, settlements).whenComplete((_, failure) -> {
             if (failure == null) {
                 settled();
-            } else if (!MessagingAccess.isTemporary(GrpcErrors.of(failure))) {
+            } else if (attempt == SETTLE_ATTEMPTS_MAX || !MessagingAccess.isTemporary(GrpcErrors.of(failure))) {
                 fail(failure);
             } else if (!isOver()) {
-                timers.schedule(() -> send(settlements), SETTLE_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+                timers.schedule(() -> send(settlements, attempt + 1), SETTLE_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
             }
         });
     }
 
     private synchronized void settled() {
         settlementsUnderWay--;
+        memory.hold(-SETTLEMENT_BYTES);
         sendUnsettled();
     }
 

@@ -53,6 +53,7 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
     private long changesBytes;
     private long sentRevision;
     private boolean isListDue;
+    private boolean isListing;
     private boolean isIdle;
     private boolean isOver;
 
@@ -122,13 +123,19 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
         service = request.getService();
         // Before it reads the instances: from now on it delays the confirmation that one is draining.
         subscribers.add(this);
-        var permission = ReadPermission.of(RegistryView.serviceName(service));
+        var permission = permission();
         access().read(caller, permission, consistencyOf(registry), keys -> first(keys, request))
                 .thenAccept(first -> start(first, permission))
-                .exceptionally(failure -> {
-                    fail(failure);
-                    return null;
-                });
+                .exceptionally(this::failed);
+    }
+
+    private ReadPermission permission() {
+        return ReadPermission.of(RegistryView.serviceName(service));
+    }
+
+    private @Nullable Void failed(Throwable cause) {
+        fail(cause);
+        return null;
     }
 
     /// A copy is old anyway, and can be read without a leader.
@@ -200,33 +207,55 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
     }
 
     private synchronized void send() {
-        if (isOver || service.isEmpty() || !out.isReady()) {
+        if (isOver || isListing || service.isEmpty() || !out.isReady()) {
             return;
         }
-        SubscribeResponse.Builder response;
         if (isListDue) {
-            response = access().readNow(this::list);
-            sentRevision = response.getRevision();
             isListDue = false;
-        } else if (changes.isEmpty()) {
-            return;
-        } else {
-            response = response();
-            for (KeyEvent event : changes.values()) {
-                InstanceChange change = InstanceChange.of(registry.event(event));
-                sentRevision = Math.max(sentRevision, change.revision());
-                if (change.instance() == null) {
-                    response.addRemoved(InstanceMessages.message(change.id()));
-                } else {
-                    response.addInstances(
-                            messages.message(change.instance(), event.pair().createRevision()));
-                }
-            }
+            isListing = true;
+            access().read(caller, permission(), Consistency.SERIALIZABLE, this::list)
+                    .thenAccept(this::sendList)
+                    .exceptionally(this::failed);
+        } else if (!changes.isEmpty()) {
+            sendChanges();
         }
-        isIdle = false;
+    }
+
+    /// Changes that have come during the read follow the list, unless it has them.
+    private synchronized void sendList(SubscribeResponse.Builder list) {
+        isListing = false;
+        if (!isOver) {
+            sentRevision = list.getRevision();
+            changes.values().removeIf(event -> event.pair().modRevision() <= sentRevision);
+            if (changes.isEmpty()) {
+                forgetChanges();
+            }
+            isIdle = false;
+            out.onNext(list.build());
+            send();
+        }
+    }
+
+    private void forgetChanges() {
         changes.clear();
         memory.hold(-changesBytes);
         changesBytes = 0;
+    }
+
+    private void sendChanges() {
+        var response = response();
+        for (KeyEvent event : changes.values()) {
+            InstanceChange change = InstanceChange.of(registry.event(event));
+            sentRevision = Math.max(sentRevision, change.revision());
+            if (change.instance() == null) {
+                response.addRemoved(InstanceMessages.message(change.id()));
+            } else {
+                response.addInstances(
+                        messages.message(change.instance(), event.pair().createRevision()));
+            }
+        }
+        isIdle = false;
+        forgetChanges();
         out.onNext(response.setRevision(sentRevision).build());
     }
 
@@ -240,7 +269,7 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
     /// Repeats the revision if nothing was sent since the last call, so that the client knows that its
     /// list is current.
     synchronized void sendProgress() {
-        if (isIdle && !isOver && sentRevision > 0 && out.isReady()) {
+        if (isIdle && !isOver && !isListing && sentRevision > 0 && out.isReady()) {
             out.onNext(response().setRevision(sentRevision).build());
         }
         isIdle = true;
