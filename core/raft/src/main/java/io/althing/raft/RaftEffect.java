@@ -27,7 +27,9 @@ public sealed interface RaftEffect {
     /// Send at once; may be lost.
     record Send(MemberId to, RaftMessage raftMessage) implements RaftEffect {}
 
-    /// These entries are committed: apply them. Contiguous with the previous commit.
+    /// These entries are committed: apply them. Contiguous with the previous commit, except that
+    /// entries before [RecoveredState#window] are left out: read them from the journal when a later one comes.
+    /// One always does, as a leader commits its whole log, which ends with an entry of its own term.
     record Commit(List<LogEntry> entries) implements RaftEffect {
         public Commit {
             entries = List.copyOf(entries);

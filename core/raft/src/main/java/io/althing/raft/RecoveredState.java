@@ -14,7 +14,8 @@ import java.util.List;
 /// @param configurations every CONFIGURATION entry after `start`, ascending, committed or not
 /// @param appliedIndex the last entry that the state machine has applied durably; everything up to
 ///     it is committed
-/// @param window the entries from `appliedIndex + 1` to `lastIndex`
+/// @param window the entries from `appliedIndex + 1` to `lastIndex`. It may begin later, with the last
+///     entry at the latest: see [RaftEffect.Commit]
 public record RecoveredState(
         HardState hardState,
         SnapshotMetadata start,

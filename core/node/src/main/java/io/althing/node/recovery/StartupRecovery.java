@@ -22,12 +22,16 @@ import io.althing.store.StoreLoader;
 import io.althing.store.engine.Engine;
 import io.althing.store.engine.EngineFailure;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.List;
 
 /// Opens store and journal when a member starts, and makes them consistent; refuses damaged ones.
 public final class StartupRecovery {
     private static final int READ_BYTES_MAX = 8 << 20;
+
+    /// The journal can be ahead of the store by more than the heap holds. Older entries are read again when
+    /// they are applied.
+    private static final long WINDOW_BYTES_MAX = 16 << 20;
 
     private StartupRecovery() {}
 
@@ -136,7 +140,8 @@ public final class StartupRecovery {
 
     public static RecoveredState recovered(Journal journal, Store store) throws MemberStartException {
         long appliedIndex = store.applied().index();
-        List<LogEntry> window = new ArrayList<>();
+        var window = new ArrayDeque<LogEntry>();
+        long windowBytes = 0;
         try {
             for (long next = appliedIndex + 1; next <= journal.lastIndex(); ) {
                 List<LogEntry> read = journal.read(next, READ_BYTES_MAX);
@@ -144,7 +149,14 @@ public final class StartupRecovery {
                     throw new CorruptDataException("the journal lacks entry " + next + " although it reaches to "
                             + journal.lastIndex() + "; move the data directory away and add this member as a new one");
                 }
-                window.addAll(read);
+                for (LogEntry entry : read) {
+                    // The last command stays, for its time.
+                    while (entry.kind() == EntryKind.COMMAND && windowBytes > WINDOW_BYTES_MAX) {
+                        windowBytes -= window.removeFirst().sizeBytes();
+                    }
+                    window.addLast(entry);
+                    windowBytes += entry.sizeBytes();
+                }
                 next = read.getLast().index() + 1;
             }
         } catch (JournalException e) {
@@ -157,7 +169,7 @@ public final class StartupRecovery {
                 journal.lastIndex(),
                 journal.configurations(),
                 appliedIndex,
-                window);
+                List.copyOf(window));
     }
 
     /// Returns the time of the last entry that has one, or 0. After a crash the store is behind the journal.
@@ -172,7 +184,7 @@ public final class StartupRecovery {
         return appliedMillis;
     }
 
-    /// Reads entries for a peer; empty if they were compacted meanwhile. Damage found here stops
+    /// Reads entries for a peer or for apply; empty if they were compacted meanwhile. Damage found here stops
     /// the member.
     public static List<LogEntry> fetch(Journal journal, long fromIndex, int maxBytes) {
         try {

@@ -1,5 +1,6 @@
 package io.althing.node.runtime;
 
+import io.althing.journal.Journal;
 import io.althing.node.environment.BatchingQueue;
 import io.althing.node.environment.Environment;
 import io.althing.node.environment.MonotonicClock;
@@ -10,6 +11,7 @@ import io.althing.node.metrics.WriteLatencyMetrics;
 import io.althing.node.recovery.LogEntryHandler;
 import io.althing.node.recovery.SkipMarks;
 import io.althing.node.recovery.SkippedCommands;
+import io.althing.node.recovery.StartupRecovery;
 import io.althing.node.request.CommandBatch;
 import io.althing.node.request.OperationCounter;
 import io.althing.node.request.PendingBatch;
@@ -71,6 +73,7 @@ final class Applier {
 
     private record Reply(PendingBatch batch, long index, long committedNanos, List<CommandResult> commandResults) {}
 
+    private final Journal journal;
     private final WriteQueue writeQueue;
     private final Listener listener;
     private final SerialScheduler scheduler;
@@ -93,6 +96,7 @@ final class Applier {
 
     Applier(
             Store store,
+            Journal journal,
             WriteQueue writeQueue,
             Environment environment,
             JournalSyncTimes syncs,
@@ -100,6 +104,7 @@ final class Applier {
             SkippedCommands skipped,
             Listener listener) {
         this.store = store;
+        this.journal = journal;
         this.writeQueue = writeQueue;
         this.scheduler = environment.apply();
         this.clock = environment.monotonicClock();
@@ -119,7 +124,19 @@ final class Applier {
 
     private void apply(Committed committed) {
         for (LogEntry logEntry : committed.entries) {
+            applyFromJournal(logEntry.index(), committed.atNanos);
             apply(logEntry, committed.atNanos);
+        }
+    }
+
+    /// Applies the entries before this index that the start has not loaded.
+    private void applyFromJournal(long beforeIndex, long committedNanos) {
+        while (index + 1 < beforeIndex) {
+            List<LogEntry> read = StartupRecovery.fetch(journal, index + 1, PUBLISH_BYTES_MAX);
+            if (read.isEmpty()) {
+                throw new IllegalStateException("the journal lacks the committed entry " + (index + 1));
+            }
+            read.stream().filter(entry -> entry.index() < beforeIndex).forEach(entry -> apply(entry, committedNanos));
         }
     }
 

@@ -108,7 +108,14 @@ final class MemberComponents {
         this.periodicTasks =
                 new PeriodicTasks(raft, core, clusterMembership, member, journalWriter, environment, options);
         this.applier = new Applier(
-                store, writeQueue, environment, syncs, applyMonitor, skipped, newAppliedEntryListener(storeFlusher));
+                store,
+                journal,
+                writeQueue,
+                environment,
+                syncs,
+                applyMonitor,
+                skipped,
+                newAppliedEntryListener(storeFlusher));
         this.snapshotManager = newSnapshotManager(storeFlusher, incarnation);
         this.memberReplacements = new MemberReplacements(
                 this::store,

@@ -2,7 +2,11 @@ package io.althing.node.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.journal.Journal;
+import io.althing.journal.JournalOptions;
+import io.althing.journal.disk.LocalDisk;
 import io.althing.node.Outcome;
+import io.althing.node.recovery.StartupRecovery;
 import io.althing.node.runtime.VirtualCluster.Pending;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.Store;
@@ -14,6 +18,7 @@ import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.engine.MemoryDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -328,5 +333,31 @@ class RunningMemberTest {
                                 .count()
                         == 1);
         assertThat(isEqual).as("equal state hashes on all members").isTrue();
+    }
+
+    @Test
+    void aStartKeepsOnlyTheEndOfALongJournalInMemoryAndAppliesAllOfIt() throws Exception {
+        VirtualCluster cluster = new VirtualCluster(root, 9, 1, 1000);
+        MemberId only = cluster.awaitLeader();
+        String value = "x".repeat(1_000_000);
+        for (int i = 0; i < 24; i++) {
+            cluster.put(only, "k" + i, value);
+        }
+        long revision = cluster.member(only).store().revision();
+        cluster.crash(only);
+
+        Path home = root.resolve("m" + only);
+        var identity = MemberStartup.storedIdentity(home).orElseThrow().identity();
+        try (var journal = Journal.open(
+                        new LocalDisk(), home.resolve("journal"), identity, new JournalOptions(1 << 20, 16 << 20));
+                var store = Store.open(new MemoryDirectory().open())) {
+            cluster.initialize(store);
+            assertThat(StartupRecovery.recovered(journal, store).window()).hasSizeLessThan(20);
+        }
+        cluster.start(only);
+        cluster.awaitLeader();
+
+        assertThat(cluster.get(only, "k0")).isEqualTo(value);
+        assertThat(cluster.member(only).store().revision()).isEqualTo(revision);
     }
 }

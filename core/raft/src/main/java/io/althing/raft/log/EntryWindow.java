@@ -71,6 +71,7 @@ final class EntryWindow {
         while (endIndex() > index && size > 0) {
             free(at(endIndex() - 1));
         }
+        firstIndex = Math.min(firstIndex, index);
     }
 
     void dropFirst() {

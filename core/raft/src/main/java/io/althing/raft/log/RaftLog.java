@@ -10,7 +10,7 @@ import java.util.List;
 /// applied, committed and durable index.
 ///
 /// Always `start <= applied <= commit <= last`, and `durable <= last`. Everything above `applied`
-/// is in memory.
+/// is in memory, except for what a start has left in the journal.
 public final class RaftLog {
     /// Entries handed to the journal and not yet reported durable.
     private static final class Pending {
@@ -53,7 +53,8 @@ public final class RaftLog {
         this.durableIndex = lastIndex;
         this.appliedIndex = Math.max(applied, start.position().index());
         this.commitIndex = appliedIndex;
-        this.window = new EntryWindow(appliedIndex + 1);
+        this.window = new EntryWindow(
+                window.isEmpty() ? appliedIndex + 1 : window.getFirst().index());
         window.forEach(this.window::add);
         this.windowMaxBytes = windowMaxBytes;
         this.configurations.add(new ConfigurationAt(start.position().index(), start.configuration()));
@@ -216,11 +217,13 @@ public final class RaftLog {
         require(durableIndex <= lastIndex, "durable beyond the end");
     }
 
-    /// Moves the commit index up and returns the entries that became committed.
+    /// Moves the commit index up and returns the entries that became committed, as far as they are in
+    /// memory.
     public List<LogEntry> commit(long index) {
         require(index >= commitIndex, "the commit index would decrease");
         require(index <= lastIndex, "an entry that is not in the log would be committed");
-        List<LogEntry> committed = window.slice(commitIndex + 1, index + 1, Long.MAX_VALUE);
+        List<LogEntry> committed =
+                window.slice(Math.max(commitIndex + 1, window.firstIndex()), index + 1, Long.MAX_VALUE);
         commitIndex = index;
         return committed;
     }

@@ -242,4 +242,17 @@ class RaftLogTest {
         assertThatThrownBy(() -> log.restart(new SnapshotMetadata(new LogPosition(1, 1), FOUNDING)))
                 .hasMessageContaining("remove committed entries");
     }
+
+    @Test
+    void entriesThatAStartHasLeftInTheJournalAreCommittedAndReplacedLikeOthers() {
+        var start = new SnapshotMetadata(LogPosition.ZERO, FOUNDING);
+        var log = new RaftLog(
+                start, List.of(new TermRun(1, 1)), 9, List.of(), 0, List.of(LogEntry.noop(1, 9)), WINDOW_MAX_BYTES);
+
+        assertThat(log.commit(3)).isEmpty();
+        log.append(List.of(LogEntry.noop(2, 6)));
+
+        assertThat(log.isInWindow(5)).isFalse();
+        assertThat(log.commit(6)).containsExactly(LogEntry.noop(2, 6));
+    }
 }
