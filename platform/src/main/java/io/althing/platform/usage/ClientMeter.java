@@ -28,9 +28,9 @@ public final class ClientMeter implements AutoCloseable {
     private static final long DELAY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(DELAY_MILLIS_MAX);
 
     @Limit(
-            of = "delay of a blocking query of a user above a rate",
+            of = "delay of a blocking query, or of a deletion in etcd's API, of a user above a rate",
             unit = MILLISECONDS,
-            beyond = "the query is refused")
+            beyond = "the request is refused")
     private static final long BLOCKING_DELAY_MILLIS_MAX = 10_000;
 
     /// Counts nothing: for clients of a server without users.
@@ -74,7 +74,7 @@ public final class ClientMeter implements AutoCloseable {
         isRenewal = true;
     }
 
-    /// Declares, before [#admit], that the client expects this request to wait. It is then delayed for
+    /// Declares, before [#admit], that the client can wait for this response. It is then delayed for
     /// longer before it is refused, so it gets its turn while the user's other requests are refused.
     public void markBlocking() {
         if (!isStream) {

@@ -21,6 +21,7 @@ import io.althing.client.limits.UserUsage.Use;
 import io.althing.client.messaging.NewMessage;
 import io.althing.client.messaging.TopicSettings;
 import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.Polling;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import java.io.IOException;
@@ -410,5 +411,31 @@ class LimitsTest {
         assertThat(ctl.run("limit", "set", "user", user, "--watches", "1MB").code())
                 .isEqualTo(2);
         assertThat(ctl.as(user).run("limit", "remove", "user", user).err()).contains("permission denied");
+    }
+
+    /// That is how `etcdctl lock` unlocks.
+    @Test
+    void aKeyIsDeletedWhileTheUsersOtherRequestsAreRefused() throws Exception {
+        root.kv().put("held", "x".repeat(10_000)).await();
+        String url = cluster.endpoint(0).resolve("/v3/").toString();
+        String login = "{\"name\": \"" + user + "\", \"password\": \"" + PASSWORD + "\"}";
+        String token = send("POST", url + "auth/authenticate", "", login)
+                .get()
+                .body()
+                .replaceAll("(?s).*\"token\":\"([^\"]*).*", "$1");
+        String key = "{\"key\": \"aGVsZA==\"}";
+        limit(BYTES_PER_SECOND, 1_000);
+        assertThat(send("POST", url + "kv/range", token, key).get().statusCode())
+                .isEqualTo(200);
+        assertThat(send("POST", url + "kv/range", token, key).get().statusCode())
+                .isEqualTo(429);
+
+        var deletion = send("POST", url + "kv/deleterange", token, key);
+
+        Polling.await(
+                "the deletion is executed or refused",
+                Duration.ofSeconds(30),
+                () -> deletion.isDone() || root.kv().get("held").await().isEmpty());
+        assertThat(root.kv().get("held").await()).isEmpty();
     }
 }

@@ -1,7 +1,9 @@
 package io.althing.node.request;
 
 import io.althing.node.Outcome;
+import io.althing.node.metrics.LogThrottle;
 import io.althing.store.StoreView;
+import io.althing.store.auth.Caller;
 import io.althing.store.command.Authorizer;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandCodec;
@@ -21,6 +23,11 @@ import org.jspecify.annotations.Nullable;
 /// This member's state may lack a permission that another member has just acknowledged, so a write is
 /// refused only after a linearizable read. Later writes of the same user wait for that, to keep their order.
 public final class WriteAuthorization {
+    private static final System.Logger LOG = System.getLogger(WriteAuthorization.class.getName());
+
+    /// Guarded by itself.
+    private static final LogThrottle THROTTLE = new LogThrottle();
+
     @Limit(
             of = "writes of one user that wait while a member confirms that a permission is missing",
             unit = Limit.Unit.BYTES,
@@ -99,9 +106,33 @@ public final class WriteAuthorization {
                 () -> refuse.accept(new Outcome.Unavailable<>(reason, true));
             case Outcome.Answered<StoreView>(var current) -> {
                 List<CommandResult> refusals = refusals(current, commands);
+                if (!refusals.isEmpty()) {
+                    explainLease(current, commands.getFirst());
+                }
                 yield refusals.isEmpty() ? propose : () -> refuse.accept(new Outcome.Answered<>(refusals));
             }
         };
+    }
+
+    /// Clients of etcd compare the text of the error, so only the log can tell that a lease is the reason.
+    private static void explainLease(StoreView state, Command command) {
+        String user = userOf(command);
+        long id = user.isEmpty() ? 0 : state.authorizer().forbiddenLease(Caller.of(user), command);
+        if (id != 0 && isLogged(user)) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "event=lease_denied user=\"{0}\" lease={1} note=\"another user has granted this lease, and it is"
+                            + " empty or has keys that this user may not write:"
+                            + " grant and use a lease as the same user\"",
+                    user,
+                    Long.toHexString(id));
+        }
+    }
+
+    private static boolean isLogged(String user) {
+        synchronized (THROTTLE) {
+            return THROTTLE.admit(user, System.nanoTime()) >= 0;
+        }
     }
 
     private static String userOf(Command command) {

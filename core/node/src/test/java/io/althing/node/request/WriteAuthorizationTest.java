@@ -7,6 +7,7 @@ import io.althing.store.Store;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -17,6 +18,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -107,5 +110,25 @@ class WriteAuthorizationTest {
         endRead();
         endRead();
         assertThat(events).containsExactly("OVERLOADED true", "UNAUTHENTICATED", "PERMISSION_DENIED");
+    }
+
+    @Test
+    void theLogExplainsARefusalForTheLeaseOfAnotherUser() {
+        apply(new Command.RaiseFeatureLevel(FeatureLevel.BOUNDED_WORK));
+        apply(Command.GrantLease.ofSeconds(0xabc, 60));
+        var put = new Command.Put(Bytes.utf8("own"), Bytes.EMPTY, 0xabc, false, false, false);
+        var lock = new Command.Transaction(List.of(), List.of(put), List.of());
+        Logger logger = Logger.getLogger(WriteAuthorization.class.getName());
+        logger.setFilter(line -> !events.add(new SimpleFormatter().formatMessage(line)));
+        try {
+            for (Command each : List.of(put, lock)) {
+                authorization.check(List.of(each.onBehalfOf(ANN)), () -> {}, _ -> {});
+                endRead();
+            }
+        } finally {
+            logger.setFilter(null);
+        }
+
+        assertThat(events).hasSize(2).allMatch(line -> line.startsWith("event=lease_denied user=\"ann\" lease=abc "));
     }
 }

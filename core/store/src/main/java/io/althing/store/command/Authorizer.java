@@ -10,6 +10,7 @@ import io.althing.store.data.StoreInvariant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -79,6 +80,25 @@ public final class Authorizer {
     /// once something is attached, if it may write all of that: it could delete it anyway.
     public @Nullable Failure checkLease(Caller caller, long leaseId) {
         return authorize(caller, userPermissions -> allowsLease(caller, userPermissions, leaseId));
+    }
+
+    /// Returns a lease that a refused command names and that its user may not use; 0 if there is none.
+    public long forbiddenLease(Caller caller, Command command) {
+        return leasesOf(command.unwrap())
+                .filter(lease -> lease != 0 && checkLease(caller, lease) == Failure.PERMISSION_DENIED)
+                .findFirst()
+                .orElse(0);
+    }
+
+    private static LongStream leasesOf(Object operation) {
+        return switch (operation) {
+            case Command.Put put -> LongStream.of(put.lease());
+            case Command.RevokeLease revoke -> LongStream.of(revoke.id());
+            case Command.Transaction transaction ->
+                Stream.concat(transaction.success().stream(), transaction.failure().stream())
+                        .flatMapToLong(Authorizer::leasesOf);
+            default -> LongStream.empty();
+        };
     }
 
     /// Checks the renewal of a lease. The owner may renew it; others need permission to write

@@ -304,4 +304,24 @@ class LoginTest {
             System.clearProperty("zookeeper.fips-mode");
         }
     }
+
+    @Test
+    void aUserKeepsItsNodesAfterAuthenticationIsDisabled() throws Exception {
+        try (var server = new ZooKeeperFixture()) {
+            enableAuthentication(server);
+            var before = server.client();
+            before.addAuthInfo("digest", "ann:1".getBytes(UTF_8));
+            before.create("/app", new byte[1], ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+
+            apply(server, new AuthChange.Disable().onBehalfOf(Caller.of("root")));
+
+            var ann = server.client();
+            ann.addAuthInfo("digest", "ann:1".getBytes(UTF_8));
+            assertThat(ann.getData("/app", false, null)).hasSize(1);
+            var other = server.client();
+            other.addAuthInfo("digest", "ann:2".getBytes(UTF_8));
+            assertThatThrownBy(() -> other.getData("/app", false, null))
+                    .isInstanceOf(KeeperException.NoAuthException.class);
+        }
+    }
 }

@@ -81,11 +81,11 @@ final class LoginRequests {
         String[] userAndPassword = login.split(":", 2);
         String user = userAndPassword[0];
         var identity = new Identity("digest", user + ":" + hash(login));
-        var auth = environment.member().store().auth();
+        User known = environment.member().store().auth().user(user);
         if (identity.id().equals(environment.options().superDigest())) {
             credentials.logIn(User.ROOT);
             reply.accept(credentials.add(SUPER) && credentials.add(identity) ? Response.EMPTY : FAILED);
-        } else if (!auth.isEnabled() || admitsAnonymous() && (auth.user(user) == null || userAndPassword.length == 1)) {
+        } else if (acceptsAnyDigest() && (known == null || userAndPassword.length == 1)) {
             reply.accept(credentials.add(identity) ? Response.EMPTY : FAILED);
         } else if (userAndPassword.length == 1) {
             reply.accept(FAILED);
@@ -94,8 +94,10 @@ final class LoginRequests {
         }
     }
 
-    private boolean admitsAnonymous() {
-        return environment.authentication().anonymous().user() != null;
+    /// The password of a user is compared while authentication is off too: ACLs may name that user.
+    private boolean acceptsAnyDigest() {
+        return !environment.member().store().auth().isEnabled()
+                || environment.authentication().anonymous().user() != null;
     }
 
     /// Where any digest is accepted, one that is not compared yet can neither be refused nor be taken for a
@@ -104,7 +106,7 @@ final class LoginRequests {
         User known = environment.member().store().auth().user(user);
         var attempt =
                 new WrongDigests.Attempt(client.address(), identity.id(), known == null ? "" : known.passwordHash());
-        if (admitsAnonymous() && environment.wrongDigests().contains(attempt)) {
+        if (acceptsAnyDigest() && environment.wrongDigests().contains(attempt)) {
             reply.accept(credentials.add(identity) ? Response.EMPTY : FAILED);
             return;
         }
@@ -112,7 +114,7 @@ final class LoginRequests {
                 then -> environment.authentication().checkPassword(user, client.address(), password, then), check -> {
                     if (check == PasswordCheck.CORRECT) {
                         reply.accept(loggedIn(user, identity));
-                    } else if (!admitsAnonymous()) {
+                    } else if (!acceptsAnyDigest()) {
                         reply.accept(FAILED);
                     } else if (check == PasswordCheck.WRONG) {
                         environment.wrongDigests().add(attempt);
