@@ -1,6 +1,5 @@
 package io.althing.client;
 
-import io.althing.store.auth.User;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
@@ -9,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.althing.agent.AgentProcess;
 import io.althing.client.admin.Permission;
 import io.althing.client.kv.Keys;
+import io.althing.store.auth.User;
 import io.althing.testkit.TestCluster;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -73,7 +73,10 @@ class NarrowUserTest {
                                 "topic/shared",
                                 "/tree",
                                 "eve/",
-                                "key/eve/", "key/shared/", "session/", "query/eve",
+                                "key/eve/",
+                                "key/shared/",
+                                "session/",
+                                "query/eve",
                                 "transaction/eve/",
                                 "consumer-group/eve"),
                 "ann", List.of("service/ann", "topic/shared", "key/ann/", "key/shared/", "session/"),
@@ -426,7 +429,12 @@ class NarrowUserTest {
         call("root", "messaging/save-topic", "{'topic': {'name': 'shared-counted'}}");
         long before = storedBytes("eve");
 
-        begin("eve", "counted", "send", "topic:shared-counted", Base64.getEncoder().encodeToString(new byte[60_000]));
+        begin(
+                "eve",
+                "counted",
+                "send",
+                "topic:shared-counted",
+                Base64.getEncoder().encodeToString(new byte[60_000]));
         Waiting.until(() -> transaction("eve", "counted").contains("COMMITTED"));
 
         assertThat(storedBytes("eve") - before).as("the input and the message").isGreaterThan(120_000);
@@ -457,7 +465,9 @@ class NarrowUserTest {
         String lock = "[{'KV': {'Verb': 'lock', 'Key': 'eve/lock', 'Session': '" + session + "'}}]";
         String query = "{'Name': 'eve', 'Session': '" + session + "', 'Service': {'Service': 'eve'}}";
 
-        assertThat(put("eve", "/v1/kv/eve/lock?acquire=" + session, "")).startsWith("403").contains("another user");
+        assertThat(put("eve", "/v1/kv/eve/lock?acquire=" + session, ""))
+                .startsWith("403")
+                .contains("another user");
         assertThat(put("eve", "/v1/txn", lock)).startsWith("409").contains("another user");
         assertThat(send(consul("eve", "/v1/query"), "POST", query)).startsWith("403");
 
@@ -475,13 +485,16 @@ class NarrowUserTest {
 
     @Test
     void aNewInstanceNeedsItsNodeOrTheAgentOfThatNode() throws Exception {
-        String check = "{'CheckID': 'disk', 'Name': 'disk', 'Status': 'warning', 'Output': 'secret', 'Notes': 'secret'}";
+        String check =
+                "{'CheckID': 'disk', 'Name': 'disk', 'Status': 'warning', 'Output': 'secret', 'Notes': 'secret'}";
         put("root", "/v1/catalog/register", "{'Node': 'db-two', 'Address': '10.0.0.3', 'Check': " + check + "}");
         String catalog = "{'Node': 'db-two', 'SkipNodeUpdate': true, 'Service': {'Service': 'eve-guest'}}";
-        String transaction = "[{'Service': {'Verb': 'set', 'Node': 'db-two', 'Service': {'ID': 'g', 'Service': 'eve-guest'}}}]";
+        String transaction =
+                "[{'Service': {'Verb': 'set', 'Node': 'db-two', 'Service': {'ID': 'g', 'Service': 'eve-guest'}}}]";
         String instance = "{'instance': {'id': {'node': '%s', 'name': 'g'}, 'service': 'eve-guest'}}";
         String atAgent = "/v1/agent/service/register?agent-node=db-two";
-        var atOtherAgent = consul("eve", "/v1/catalog/register?agent-node=db-host").header("X-Althing-Agent-Token", TOKENS.get("agent"));
+        var atOtherAgent = consul("eve", "/v1/catalog/register?agent-node=db-host")
+                .header("X-Althing-Agent-Token", TOKENS.get("agent"));
 
         assertThat(List.of(
                         put("eve", "/v1/catalog/register", catalog),
@@ -490,26 +503,36 @@ class NarrowUserTest {
                         send(atOtherAgent, "PUT", catalog),
                         call("eve", "services/register", instance.formatted("db-two"))))
                 .allSatisfy(response -> assertThat(response).startsWith("403").contains("node/db-two"));
-        assertThat(call("eve", "services/register", instance.formatted("sdk-ann"))).startsWith("403");
+        assertThat(call("eve", "services/register", instance.formatted("sdk-ann")))
+                .startsWith("403");
 
         var throughAgent = consul("eve", atAgent).header("X-Althing-Agent-Token", TOKENS.get("agent"));
         assertThat(send(throughAgent, "PUT", "{'Name': 'eve-guest'}")).startsWith("200");
-        assertThat(get("eve", "/v1/health/service/eve-guest").body()).contains("warning").doesNotContain("secret");
+        assertThat(get("eve", "/v1/health/service/eve-guest").body())
+                .contains("warning")
+                .doesNotContain("secret");
+        assertThat(call("eve", "services/instances", "{'service': 'eve-guest'}"))
+                .contains("disk")
+                .doesNotContain("secret");
         assertThat(get("root", "/v1/health/service/eve-guest").body()).contains("secret");
     }
 
     @Test
     void aProxyNeedsThePermissionForItsDestinationInEveryProtocol() throws Exception {
-        String proxy = "{'Name': 'eve-proxy', 'Kind': 'connect-proxy', 'Port': 1, 'Proxy': {'DestinationServiceName': '%s'}}";
+        String proxy =
+                "{'Name': 'eve-proxy', 'Kind': 'connect-proxy', 'Port': 1, 'Proxy': {'DestinationServiceName': '%s'}}";
         var label = new JsonPrimitive("{\"Proxy\": {\"DestinationServiceName\": \"ann\"}}");
-        String instance = "{'instance': {'id': {'name': 'p'}, 'service': 'eve-proxy', 'host': 'h', 'labels': {'consul.fields': " + label + "}}}";
+        String instance =
+                "{'instance': {'id': {'name': 'p'}, 'service': 'eve-proxy', 'host': 'h', 'labels': {'consul.fields': "
+                        + label + "}}}";
 
         assertThat(List.of(
                         put("eve", "/v1/agent/service/register", proxy.formatted("ann")),
                         call("eve", "services/register", instance)))
                 .allSatisfy(response -> assertThat(response).startsWith("403").contains("service/ann"));
 
-        assertThat(put("eve", "/v1/agent/service/register", proxy.formatted("eve"))).startsWith("200");
+        assertThat(put("eve", "/v1/agent/service/register", proxy.formatted("eve")))
+                .startsWith("200");
         assertThat(get("root", "/v1/health/connect/eve").body()).contains("eve-proxy");
     }
 }

@@ -166,7 +166,9 @@ public final class RegistryReader {
         for (var check : nodeChecks.computeIfAbsent(instance.id().node(), this::checksOfNode)) {
             var node = MemberCheck.is(check.value()) ? view.node(instance.id().node()) : null;
             if (node == null || !MemberCheck.isIgnoredBy(instance, node.value(), check.value())) {
-                boolean isShown = check.value().id().name().equals(MemberCheck.NAME) || maySeeNode(instance.id().node());
+                // Each node has the check serfHealth, which must not make every response count as filtered.
+                boolean isShown = check.value().id().name().equals(MemberCheck.NAME)
+                        || maySeeNode(instance.id().node());
                 checks.add(CheckJson.of(isShown ? check : withoutDetails(check), null));
             }
         }
@@ -174,13 +176,9 @@ public final class RegistryReader {
         return checks;
     }
 
-    /// Clients need the health of a node's checks to choose instances, but not what the checks do or report.
     private static Registered<Check> withoutDetails(Registered<Check> registered) {
-        Check check = registered.value();
         return new Registered<>(
-                new Check(check.id(), check.id().name(), "", check.health(), "", "", CheckDefinition.REPORTED),
-                registered.createRevision(),
-                registered.changeRevision());
+                registered.value().withoutDetails(), registered.createRevision(), registered.changeRevision());
     }
 
     private List<Registered<Check>> checksOfNode(String node) {

@@ -116,7 +116,8 @@ final class RegistryListing {
                 boolean isOfNode = check.instance().isEmpty();
                 if (check.health() != Health.PASSING
                         && (isOfNode || unhealthy.contains(new InstanceId(node, check.instance())))) {
-                    response.addFailing(failing(check));
+                    boolean isShown = !isOfNode || mayRead.test(RegistryView.nodeName(node));
+                    response.addFailing(failing(isShown ? check : check.withoutDetails()));
                 }
             }
         }

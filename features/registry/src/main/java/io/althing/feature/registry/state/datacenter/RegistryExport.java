@@ -179,7 +179,12 @@ public final class RegistryExport {
     }
 
     private void add(Registered<Check> check) {
-        add(new RegistryOperation.PutCheck(check.value(), RegistryOperation.ANY));
+        Check whole = check.value();
+        boolean isShown = !whole.instance().isEmpty()
+                || mayRead.test(RegistryView.nodeName(whole.id().node()));
+        // A copy runs no checks.
+        add(new RegistryOperation.PutCheck(
+                isShown ? whole.withoutSecrets() : whole.withoutDetails(), RegistryOperation.ANY));
     }
 
     private void add(RegistryOperation operation) {

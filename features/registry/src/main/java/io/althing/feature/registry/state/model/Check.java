@@ -28,4 +28,17 @@ public record Check(
         }
         return new Check(id, title, instance, health, output, notes, definition.withOption(USER_OPTION, user));
     }
+
+    /// Returns this check of a node for a caller who may read an instance on the node, but not the node. That
+    /// caller needs the health to choose instances, but not what the check does or reports.
+    public Check withoutDetails() {
+        return id.name().equals(MemberCheck.NAME)
+                ? this
+                : new Check(id, id.name(), instance, health, "", "", CheckDefinition.REPORTED);
+    }
+
+    /// Returns this check without the password, the headers and the body of its request.
+    public Check withoutSecrets() {
+        return new Check(id, title, instance, health, output, notes, definition.withoutSecrets());
+    }
 }

@@ -65,10 +65,20 @@ public record CheckDefinition(
     CheckDefinition withOption(String name, String value) {
         var more = new TreeMap<>(options);
         more.put(name, value);
+        return with(target, more);
+    }
+
+    CheckDefinition withoutSecrets() {
+        var fewer = new TreeMap<>(options);
+        fewer.keySet().removeIf(name -> name.equals("body") || name.startsWith("header."));
+        return with(targetWithoutPassword(), fewer);
+    }
+
+    private CheckDefinition with(String otherTarget, SortedMap<String, String> otherOptions) {
         return new CheckDefinition(
                 kind,
-                target,
-                more,
+                otherTarget,
+                otherOptions,
                 interval,
                 timeout,
                 successesBeforePassing,
