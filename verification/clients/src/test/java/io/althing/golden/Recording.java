@@ -45,6 +45,7 @@ final class Recording {
             new ZooKeeperScenario(recording).run();
             core.cluster();
             core.authentication();
+            new UsersScenario(recording).run();
             cluster.stop(0);
         }
     }

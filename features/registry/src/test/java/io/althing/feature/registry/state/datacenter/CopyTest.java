@@ -34,6 +34,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -281,5 +282,37 @@ class CopyTest {
         assertDone(apply(module.command(new DatacenterRequest.Forget("dc2", revision))));
         assertThat(store.keys(DatacentersModule.NUMBER).count(new KeyRange(Bytes.EMPTY, null)))
                 .isZero();
+    }
+
+    @Test
+    void theReaderOfAServiceGetsNoSecretOfItsChecksAndNoDetailOfThoseOfItsNode() {
+        var options = new TreeMap<>(Map.of("header.Authorization", "secret", "body", "secret", "method", "POST"));
+        var http = new CheckDefinition(
+                CheckKind.HTTP,
+                "http://ann:secret@web/",
+                options,
+                Duration.ofSeconds(9),
+                Duration.ZERO,
+                1,
+                1,
+                1,
+                Duration.ZERO,
+                "");
+        var web = new Instance(
+                new InstanceId("n1", "web-1"), "web", "", 80, List.of(), new TreeMap<>(), new TreeMap<>(), 1, 1, false);
+        var own = new Check(new CheckId("n1", "http"), "", "web-1", Health.PASSING, "", "", http);
+        var ofNode = new Check(new CheckId("n1", "disk"), "secret", "", Health.CRITICAL, "secret", "secret", http);
+        assertDone(register(
+                new RegistryOperation.PutNode(
+                        new Node("n1", "", "10.0.0.1", new TreeMap<>(), new TreeMap<>()), RegistryOperation.ANY),
+                new RegistryOperation.PutInstance(web, InstanceState.UP, 0, RegistryOperation.ANY),
+                new RegistryOperation.PutCheck(own, RegistryOperation.ANY),
+                new RegistryOperation.PutCheck(ofNode, RegistryOperation.ANY)));
+
+        copyList(RegistryView.serviceName("web")::equals);
+
+        assertThat(content(copy()).toString())
+                .contains("disk", "POST", "CRITICAL")
+                .doesNotContain("secret");
     }
 }
