@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 final class ShopRun {
     private static final Duration TICK = Duration.ofMillis(250);
     private static final Duration PUBLISH_INTERVAL = Duration.ofSeconds(2);
-    private static final Duration START_LIMIT = Duration.ofMinutes(3);
+    private static final Duration START_LIMIT = Duration.ofMinutes(5);
     private static final Duration SETTLE_LIMIT = Duration.ofSeconds(90);
 
     /// @param duration from the first step of the last scene on; empty to run until the user ends it
@@ -51,6 +51,10 @@ final class ShopRun {
             isOpen = true;
             runOpen(options);
             isOpen = false;
+        } else if (!isQuit && !hasFailed()) {
+            screen.keep(table());
+            screen.print("FAILED: not all clients have connected within " + START_LIMIT.toMinutes() + " minutes.");
+            return false;
         }
         kills.finish();
         showUntil(SETTLE_LIMIT, "The killed member starts again ...", () -> !kills.isBusy());

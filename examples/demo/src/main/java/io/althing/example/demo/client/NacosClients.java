@@ -10,7 +10,9 @@ import io.althing.example.demo.scene.CanaryScene;
 import io.althing.example.demo.scene.ServicesScene;
 import java.io.StringReader;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
@@ -30,14 +32,19 @@ public final class NacosClients {
     public ServicesScene.Discovery discovery(String service) throws NacosException {
         NamingService caller = NacosFactory.createNamingService(serverAddr);
         return new ServicesScene.Discovery() {
-            /// A client has one instance of a service.
+            /// By port, as a client has one instance of a service.
+            private final Map<Integer, NamingService> registrants = new HashMap<>();
+
             @Override
             public void register(int port, String zone) throws NacosException {
                 var instance = new Instance();
                 instance.setIp(ServicesScene.HOST);
                 instance.setPort(port);
                 instance.addMetadata("zone", zone);
-                NacosFactory.createNamingService(serverAddr).registerInstance(service, instance);
+                NamingService known = registrants.get(port);
+                NamingService registrant = known == null ? NacosFactory.createNamingService(serverAddr) : known;
+                registrants.put(port, registrant);
+                registrant.registerInstance(service, instance);
             }
 
             /// Asks the cluster: the client's own copy would hide what is missing there.

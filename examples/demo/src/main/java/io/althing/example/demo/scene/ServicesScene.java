@@ -25,13 +25,13 @@ public final class ServicesScene extends Scene {
     private final Discovery discovery;
     private final List<Integer> ports = new ArrayList<>();
     private final AtomicLong calls = new AtomicLong();
+    private int registered;
     private volatile int listed;
 
-    public ServicesScene(Discovery discovery) throws Exception {
+    public ServicesScene(Discovery discovery) throws IOException {
         this.discovery = discovery;
         for (int i = 0; i < INSTANCES; i++) {
             ports.add(startInstance());
-            discovery.register(ports.getLast(), "zone-" + (char) ('a' + i));
         }
     }
 
@@ -48,13 +48,16 @@ public final class ServicesScene extends Scene {
 
     @Override
     public void step() throws Exception {
+        for (; registered < INSTANCES; registered++) {
+            discovery.register(ports.get(registered), "zone-" + (char) ('a' + registered));
+        }
         if (calls.get() == 0) {
             Waiting.until("all instances are listed", () -> discovery.ports().containsAll(ports));
         }
         List<Integer> found = discovery.ports();
-        listed = found.size();
-        check(found.containsAll(ports), "only " + listed + " of " + INSTANCES + " instances were listed");
-        int port = found.get((int) (calls.get() % found.size()));
+        listed = (int) ports.stream().filter(found::contains).count();
+        check(listed == INSTANCES, "only " + listed + " of " + INSTANCES + " instances were listed");
+        int port = ports.get((int) (calls.get() % INSTANCES));
         URI.create("http://" + HOST + ":" + port + "/").toURL().openStream().close();
         calls.incrementAndGet();
     }
