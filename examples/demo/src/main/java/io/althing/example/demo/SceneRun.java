@@ -20,6 +20,7 @@ final class SceneRun {
     private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
 
     private final Scenes.Entry entry;
+    private final CountDownLatch opening = new CountDownLatch(1);
     private final CountDownLatch finishing = new CountDownLatch(1);
     private final AtomicLong retries = new AtomicLong();
     private final AtomicLong slowestNanos = new AtomicLong();
@@ -54,6 +55,7 @@ final class SceneRun {
         untilSuccess(step);
         retries.set(0);
         isStarted = true;
+        opening.await();
         boolean isLast;
         do {
             // One step begins after the demo's end: it shows that the client still works.
@@ -91,9 +93,15 @@ final class SceneRun {
         return isStarted;
     }
 
+    /// Lets the scene continue after its first step. Clients that still start would slow it down.
+    void open() {
+        opening.countDown();
+    }
+
     /// Lets the scene do one more step, and settle.
     void finish() {
         finishing.countDown();
+        open();
     }
 
     boolean isOver() {

@@ -48,6 +48,7 @@ final class ShopRun {
         showUntil(START_LIMIT, "The clients connect ...", () -> isQuit || hasFailed() || areAllStarted());
         if (areAllStarted()) {
             screen.event("The shop is open.");
+            runs.forEach(SceneRun::open);
             isOpen = true;
             runOpen(options);
             isOpen = false;
