@@ -128,8 +128,18 @@ dist() {
     done
     case $platform in '' | *[!a-z0-9_-]*) misused '--platform needs a name such as linux-aarch64 or macos-aarch64.' ;; esac
     build_demo
+    mkdir -p "$root/target" || exit 1
     name=althing-$(version)-$platform
     folder=$root/target/$name
+    if ! with_progress 'Packing the archive' "$root/target/dist.log" pack; then
+        cat "$root/target/dist.log" >&2
+        fail "no archive was made; see above."
+    fi
+    rm -rf "$folder"
+    echo "Made $folder.tar.gz"
+}
+
+pack() {
     rm -rf "$folder"
     mkdir -p "$folder/bin" "$folder/lib" "$folder/completion" "$folder/systemd" \
         && cp "$root/althing" "$folder/bin/" \
@@ -143,9 +153,7 @@ dist() {
         && (aot_cache='' && exec_jar "$brief" ctl completion bash) >"$folder/completion/althing.sh" \
         && "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC \
             "$root/verification/suite/src/main/java/io/althing/suite/LicenseNotices.java" "$root/server/target/libraries" >"$folder/NOTICES" \
-        && tar -C "$root/target" -czf "$folder.tar.gz" "$name" || fail "no archive was made; see above."
-    rm -rf "$folder"
-    echo "Made $folder.tar.gz"
+        && tar -C "$root/target" -czf "$folder.tar.gz" "$name"
 }
 
 install_artifacts() {

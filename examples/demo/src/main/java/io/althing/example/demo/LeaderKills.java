@@ -59,6 +59,7 @@ final class LeaderKills {
                 killAndRestart();
             } catch (LauncherException | IOException | InterruptedException | RuntimeException e) {
                 failure = String.valueOf(e.getMessage());
+                events.accept("FAILED: " + failure);
             } finally {
                 isBusy.set(false);
             }

@@ -144,8 +144,9 @@ final class ShopRun {
     private String summary() {
         List<LocalMember> running =
                 members.stream().filter(LocalMember::isRunning).toList();
-        long failed = runs.stream().filter(run -> run.failure().isPresent()).count();
-        return "%d of %d members up, %d killed so far, %d checks failed. %s"
+        long failed = runs.stream().filter(run -> run.failure().isPresent()).count()
+                + kills.failure().stream().count();
+        return "%d of %d members run, %d killed so far, %d checks failed. %s"
                 .formatted(
                         running.size(),
                         members.size(),

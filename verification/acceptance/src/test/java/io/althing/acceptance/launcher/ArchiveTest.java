@@ -62,8 +62,8 @@ class ArchiveTest {
 
     private Path unpacked() throws Exception {
         String made = output(root, LauncherTest.CHECKOUT.resolve("althing").toString(), "dist");
-        assertThat(made).startsWith("Made ").endsWith(".tar.gz\n");
-        Path archive = Path.of(made.substring("Made ".length()).strip());
+        assertThat(made).startsWith("Packing the archive ...").endsWith(".tar.gz\n");
+        Path archive = Path.of(made.lines().toList().getLast().substring("Made ".length()));
         output(root, "tar", "xzf", archive.toString());
         return root.resolve(archive.getFileName().toString().replace(".tar.gz", ""));
     }
@@ -91,6 +91,7 @@ class ArchiveTest {
         assertThat(Tutorial.follow(home.resolve("README.md"), home, environment()))
                 .isGreaterThan(4);
 
+        assertThat(output(home, "bin/althing", "demo", "--seconds", "1")).contains("SDK only", "Nothing failed");
         assertThat(output(home, "bin/althing", "--version")).matches("althing \\d+\\.\\d+\\.\\d+.*\n");
         assertThat(output(home, "bin/althing", "test")).contains("'test' needs a checkout of the source code");
         assertThat(home.resolve("NOTICES")).content().contains("netty-common", "MIT", "preact");
