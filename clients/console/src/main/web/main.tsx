@@ -1,6 +1,8 @@
 import { render } from 'preact';
 import 'uplot/dist/uPlot.min.css';
 import './console.css';
+import './app/frame.css';
+import './overview/overview.css';
 import './views.css';
 import { App } from './app/App';
 import { watchCluster } from './app/state';

@@ -1,39 +1,40 @@
-import { Access } from '../access/Access';
-import { isLoginNeeded, logout, user } from '../api/gateway';
+import { useEffect } from 'preact/hooks';
 import { leaderOf, nameOf } from '../api/cluster';
-import { Audit } from '../audit/Audit';
-import { Cluster } from '../cluster/Cluster';
-import { Configs } from '../configs/Configs';
-import { Coordination } from '../coordination/Coordination';
-import { Health } from '../health/Health';
-import { Keys } from '../keys/Keys';
-import { Leases } from '../keys/Leases';
-import { Dialog } from '../parts/Dialog';
-import { Lab } from '../lab/Lab';
+import { isLoginNeeded, logout, user } from '../api/gateway';
 import { Age } from '../parts/Age';
-import { Services } from '../services/Services';
-import { language, t } from '../text';
-import { Topics } from '../topics/Topics';
-import { Transactions } from '../transactions/Transactions';
+import { Dialog } from '../parts/Dialog';
+import { Icon } from '../parts/Icon';
+import { Search } from '../search/Search';
+import { t } from '../text';
 import { Login } from './Login';
-import { nextTheme, theme } from './theme';
-import { address, page, PAGES } from './route';
+import { isMenuOpen, Navigation } from './Navigation';
+import { VIEWS } from './pages';
+import { page, visits } from './route';
 import { picture, self, trouble } from './state';
 
 function Head() {
   const leader = picture.value && leaderOf(picture.value);
+  const title = t(`nav.${page.value}`);
+  useEffect(() => {
+    document.title = `${title} · Althing`;
+  }, [title]);
   return (
     <header>
-      <a class="brand" href={address('cluster')}>Althing</a>
-      <nav aria-label={t('nav.label')}>
-        {PAGES.map((each) => (
-          <a key={each} href={address(each)} aria-current={page.value === each ? 'page' : undefined}>
-            {t(`nav.${each}`)}
-          </a>
-        ))}
-      </nav>
+      <button
+        type="button"
+        class="menu"
+        aria-label={t('nav.menu')}
+        aria-controls="side"
+        aria-expanded={isMenuOpen.value}
+        onClick={() => (isMenuOpen.value = true)}
+      >
+        <Icon path="M2 4h12M2 8h12M2 12h12" />
+      </button>
+      <h1>{title}</h1>
       <div class="where">
-        {self.value && <span title={t('head.memberTitle')}>{t('head.member', { name: nameOf(self.value) })}</span>}
+        {self.value && (
+          <span class="optional" title={t('head.memberTitle')}>{t('head.member', { name: nameOf(self.value) })}</span>
+        )}
         {picture.value && (
           <span class={leader ? '' : 'bad'}>
             {leader ? t('head.leader', { name: nameOf(leader) }) : t('summary.noLeader')}
@@ -44,11 +45,8 @@ function Head() {
             {t('head.logout', { name: user.value })}
           </button>
         )}
-        <button type="button" onClick={() => (language.value = language.value === 'en' ? 'zh' : 'en')} lang="">
-          {language.value === 'en' ? '中文' : 'English'}
-        </button>
-        <button type="button" onClick={nextTheme} title={t('theme.title')}>{t(`theme.${theme.value}`)}</button>
       </div>
+      {!isLoginNeeded.value && <Search />}
     </header>
   );
 }
@@ -76,16 +74,20 @@ function Trouble() {
 }
 
 export function App() {
-  const views = {
-    cluster: Cluster, keys: Keys, leases: Leases, coordination: Coordination, services: Services, configs: Configs,
-    transactions: Transactions, topics: Topics, health: Health, access: Access, audit: Audit, lab: Lab,
-  };
-  const View = views[page.value];
+  const View = VIEWS[page.value].view;
   return (
     <>
-      <Head />
-      <Trouble />
-      <main class={page.value}>{isLoginNeeded.value && !user.value ? <Login /> : <View />}</main>
+      <button type="button" class="skip" onClick={() => document.querySelector('main')?.focus()}>
+        {t('nav.skip')}
+      </button>
+      <Navigation />
+      <div class="content">
+        <Head />
+        <Trouble />
+        <main key={`${page.value} ${visits.value}`} class={page.value} tabIndex={-1}>
+          {isLoginNeeded.value && !user.value ? <Login /> : <View />}
+        </main>
+      </div>
       {isLoginNeeded.value && user.value && (
         <Dialog title={t('login.again')} close={() => undefined}><Login /></Dialog>
       )}

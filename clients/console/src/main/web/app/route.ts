@@ -1,13 +1,14 @@
-import { computed, signal } from '@preact/signals';
+import { batch, computed, signal } from '@preact/signals';
 
 /**
  * The current page and its parameters, stored after the `#` of the address, so that links to them can be
  * shared.
  */
 
+/** In the order of the navigation. */
 export const PAGES = [
-  'cluster', 'keys', 'leases', 'coordination', 'services', 'configs', 'transactions', 'topics', 'health', 'access',
-  'audit', 'lab',
+  'overview', 'keys', 'leases', 'coordination', 'services', 'configs', 'topics', 'transactions', 'cluster', 'health',
+  'access', 'audit', 'lab',
 ] as const;
 export type Page = (typeof PAGES)[number];
 
@@ -16,7 +17,7 @@ window.addEventListener('hashchange', () => (hash.value = location.hash));
 
 export const page = computed<Page>(() => {
   const name = hash.value.replace(/^#\/?/, '').split('?')[0];
-  return PAGES.find((each) => each === name) ?? 'cluster';
+  return PAGES.find((each) => each === name) ?? 'overview';
 });
 
 export const parameters = computed(() => new URLSearchParams(hash.value.split('?')[1] ?? ''));
@@ -34,4 +35,16 @@ export function replace(to: Page, values: Record<string, string>): void {
 
 export function go(to: Page, values: Record<string, string> = {}): void {
   location.hash = address(to, values);
+}
+
+/** Counts the calls of `visit`. */
+export const visits = signal(0);
+
+/** Opens an address anew, also if its page is open already and has read its parameters only once. */
+export function visit(to: string): void {
+  location.hash = to;
+  batch(() => {
+    hash.value = location.hash;
+    visits.value++;
+  });
 }

@@ -28,6 +28,11 @@ export const self = computed<MemberPicture | undefined>(() =>
   picture.value?.members.find((member) => member.id === picture.value?.self),
 );
 
+/** Returns the name of a member, or its id if it has been removed. */
+export function memberName(id: string): string {
+  return picture.value?.members.find((member) => member.id === id)?.name || id;
+}
+
 /** Current round trip times in seconds, by `from>to`. */
 export const latencies = signal<ReadonlyMap<string, number>>(new Map());
 

@@ -2,14 +2,16 @@ import { useEffect, useState } from 'preact/hooks';
 import { disarm, metricsOf, nameOf } from '../api/cluster';
 import { reason } from '../api/gateway';
 import { figure, type Figures } from '../api/metrics';
-import { picture } from '../app/state';
+import { parameters } from '../app/route';
+import { picture, self } from '../app/state';
+import { Attention } from '../overview/Attention';
 import { Confirm } from '../parts/Dialog';
 import { Age } from '../parts/Age';
 import { useRefresh } from '../parts/useRefresh';
 import { count, duration, size, t } from '../text';
 import { Busy } from './Busy';
 import { LiveChart } from './LiveChart';
-import { CHARTS, Recording } from './series';
+import { Recording } from './series';
 
 const PERIOD_MILLIS = 1_000;
 
@@ -55,11 +57,6 @@ function Facts(props: { figures: Figures }) {
 function Alarms(props: { figures: Figures }) {
   const [selected, setSelected] = useState('');
   const up = (props.figures.get('althing_alarms') ?? []).filter((sample) => sample.value > 0);
-  const plaintext = props.figures.get('althing_plaintext_listener') ?? [];
-  const failures = figure(props.figures, 'althing_apply_failures_total');
-  const failedIndex = figure(props.figures, 'althing_apply_last_failure_index');
-  const clockError = figure(props.figures, 'althing_clock_error_seconds') || 0;
-  const behind = figure(props.figures, 'althing_cluster_time_behind_seconds') || 0;
   const quota = figure(props.figures, 'etcd_server_quota_backend_bytes');
   const used = figure(props.figures, 'etcd_mvcc_db_total_size_in_use_in_bytes');
   return (
@@ -82,16 +79,6 @@ function Alarms(props: { figures: Figures }) {
           {' '}{t('health.quota', { used: size(used), quota: size(quota), percent: ((100 * used) / quota).toFixed(1) })}
         </span>
       )}
-      {figure(props.figures, 'althing_apply_stuck') > 0 && <p class="bad">{t('health.applyStuck')}</p>}
-      {failures > 0 && (
-        <p class="warn">{t('health.applyFailed', { count: count(failures), index: String(failedIndex) })}</p>
-      )}
-      {clockError !== 0 && <p class="warn">{t('health.clockWrong', { time: duration(Math.abs(clockError)) })}</p>}
-      {behind > 0 && <p class="warn">{t('health.clockJump', { time: duration(behind) })}</p>}
-      {behind < 0 && <p class="warn">{t('health.timeAhead', { time: duration(-behind) })}</p>}
-      {plaintext.length > 0 && (
-        <p class="warn">{t('health.plaintext', { urls: plaintext.map(({ labels }) => labels['url']).join(', ') })}</p>
-      )}
       {selected && (
         <Confirm
           title={t('disarm.title', { kind: selected })}
@@ -107,10 +94,11 @@ function Alarms(props: { figures: Figures }) {
 
 /** The metrics of a member, updated live. */
 export function Health() {
-  const [chosen, setChosen] = useState('');
+  const [chosen, setChosen] = useState(parameters.peek().get('member') ?? '');
   const [version, setVersion] = useState(0);
   const [failure, setFailure] = useState<{ why: string; sinceMillis: number } | null>(null);
-  const member = chosen || picture.value?.self || '';
+  const shown = picture.value?.members.find((each) => nameOf(each) === chosen) ?? self.value;
+  const member = shown?.id ?? '';
   const recording = recordingOf(member);
 
   async function sample(isOver: () => boolean): Promise<boolean> {
@@ -140,7 +128,7 @@ export function Health() {
             type="button"
             role="radio"
             aria-checked={each.id === member}
-            onClick={() => setChosen(each.id)}
+            onClick={() => setChosen(nameOf(each))}
           >
             {nameOf(each)}{each.status ? '' : ` (${t('role.silent')})`}
           </button>
@@ -158,11 +146,11 @@ export function Health() {
           <Facts figures={recording.latest} />
         </section>
       )}
-      <Busy member={member} />
+      {shown && <Attention subject={nameOf(shown)} />}
       <div class="charts">
-        {CHARTS.map((chart, i) => (
+        {recording.charts.map((chart, i) => (
           <LiveChart
-            key={`${member} ${chart.title}`}
+            key={`${member} ${chart.title} ${recording.protocols}`}
             chart={chart}
             times={recording.times}
             values={recording.values[i] ?? []}
@@ -170,6 +158,7 @@ export function Health() {
           />
         ))}
       </div>
+      <Busy member={member} />
     </>
   );
 }

@@ -1,7 +1,7 @@
 import { useEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
 import { redraw } from '../app/theme';
-import { count, duration, language, size, t } from '../text';
+import { count, duration, language, rate, size, t } from '../text';
 import type { Chart as Measured, Line } from './series';
 
 /** A chart without the source of its values. */
@@ -11,7 +11,7 @@ const HEIGHT = 170;
 const AXIS_WIDTH = 64;
 
 /** The shortest time axis; it grows with the data. */
-const SPAN_SECONDS = 120;
+const SPAN_SECONDS = 60;
 
 function span(first = Infinity, last = Date.now() / 1_000): [number, number] {
   return [Math.min(first, last - SPAN_SECONDS), last];
@@ -25,15 +25,22 @@ function format(chart: Chart, value: number | null): string {
     case 'bytes':
       return size(Math.round(value));
     case 'perSecond':
-      return value < 10 && value > 0 ? value.toFixed(1) : count(Math.round(value));
+      return value < 1 ? String(Number(value.toFixed(2))) : rate(value);
     case 'count':
       return count(value);
   }
 }
 
+/** Returns the value of a colour in the current theme, which a canvas does not know. */
+function colour(name: string): string {
+  const probe = document.body.appendChild(document.createElement('span'));
+  probe.style.color = `var(${name})`;
+  const { color } = getComputedStyle(probe);
+  probe.remove();
+  return color;
+}
+
 function options(chart: Chart, width: number): uPlot.Options {
-  const style = getComputedStyle(document.documentElement);
-  const colour = (name: string): string => style.getPropertyValue(name).trim();
   const axis: uPlot.Axis = {
     stroke: colour('--quiet'),
     grid: { stroke: colour('--line'), width: 1 },
@@ -56,9 +63,9 @@ function options(chart: Chart, width: number): uPlot.Options {
     series: [
       { label: t('health.time'), value: '{HH}:{mm}:{ss}' },
       ...chart.lines.map((line, i) => ({
-        label: t(line.text),
-        stroke: colour(`--series-${i + 1}`),
-        dash: i === 0 ? [] : [8 - 2 * i, 3],
+        label: line.label ?? t(line.text),
+        stroke: colour(`--series-${line.colour ?? i + 1}`),
+        dash: i === 0 || line.colour ? [] : [8 - 2 * i, 3],
         width: 1.5,
         spanGaps: false,
         value: (_: uPlot, value: number | null) => format(chart, value),
@@ -102,7 +109,7 @@ export function LiveChart(props: {
       <h2>{t(props.chart.title)}{props.subject && <bdi class="subject">{props.subject}</bdi>}</h2>
       <p class="now">
         {props.chart.lines.map((line, i) => (
-          <span key={line.text} class={`series-${i + 1}`}>
+          <span key={i} class={`series-${line.colour ?? i + 1}`}>
             {line.label ?? t(line.text)} <b>{format(props.chart, latest[i] ?? NaN)}</b>
           </span>
         ))}

@@ -1,4 +1,5 @@
 import { figure, parse, quantile, type Figures } from '../api/metrics';
+import { colourOf, titleOf } from '../api/traffic';
 import type { Text } from '../text';
 
 /** The charts, and how their values are computed from two successive samples of the metrics. */
@@ -7,6 +8,8 @@ export interface Line {
   readonly text: Text;
   /** Shown in place of the text. */
   readonly label?: string;
+  /** The number of its colour, if that is not its position. */
+  readonly colour?: number;
   readonly value: (before: Figures, after: Figures, seconds: number) => number;
 }
 
@@ -35,7 +38,24 @@ function percentile(text: Text, name: string, q: number, labels: Record<string, 
 const STAGES = 'althing_write_stage_seconds';
 const SYNC = 'etcd_disk_wal_fsync_duration_seconds';
 
-export const CHARTS: readonly Chart[] = [
+const REQUESTS = 'althing_protocol_requests_total';
+
+function byProtocol(protocols: readonly string[]): Chart[] {
+  const chart = (title: Text, unit: Chart['unit'], line: typeof rate, name: string): Chart => ({
+    title,
+    unit,
+    lines: protocols.map((protocol) => (
+      { ...line(title, name, { protocol }), label: titleOf(protocol), colour: colourOf(protocol) }
+    )),
+  });
+  return [
+    chart('health.requests', 'perSecond', rate, REQUESTS),
+    chart('health.errors', 'perSecond', rate, 'althing_protocol_errors_total'),
+    chart('health.connections', 'count', gauge, 'althing_protocol_connections'),
+  ];
+}
+
+const CHARTS: readonly Chart[] = [
   {
     title: 'health.throughput',
     unit: 'perSecond',
@@ -96,18 +116,28 @@ export const SAMPLES_MAX = 600;
 
 /** The samples of one member; at most [SAMPLES_MAX] are kept. */
 export class Recording {
-  readonly times: number[] = [];
-  readonly values: number[][][] = CHARTS.map((chart) => chart.lines.map(() => []));
+  /** The names of the protocols that the member serves. */
+  protocols: string | null = null;
+  charts: readonly Chart[] = [];
+  times: number[] = [];
+  values: number[][][] = [];
   latest: Figures | null = null;
   private latestMillis = 0;
 
   add(text: string, atMillis: number): void {
     const figures = parse(text);
+    const names = (figures.get(REQUESTS) ?? []).map(({ labels }) => labels['protocol'] ?? '');
+    if (names.join() !== this.protocols) {
+      this.protocols = names.join();
+      this.charts = [...byProtocol(names.sort((a, b) => colourOf(a) - colourOf(b))), ...CHARTS];
+      this.times = [];
+      this.values = this.charts.map((chart) => chart.lines.map(() => []));
+    }
     const before = this.latest;
     if (before) {
       const seconds = Math.max(0.001, (atMillis - this.latestMillis) / 1_000);
       this.times.push(atMillis / 1_000);
-      CHARTS.forEach((chart, c) =>
+      this.charts.forEach((chart, c) =>
         chart.lines.forEach((line, l) => this.values[c]?.[l]?.push(line.value(before, figures, seconds))),
       );
       if (this.times.length > SAMPLES_MAX) {

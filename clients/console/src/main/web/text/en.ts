@@ -3,6 +3,7 @@ import { coordinationEn } from './coordination';
 import { emptyEn } from './empty';
 import { spacesEn } from './spaces';
 import { limitsEn } from './limits';
+import { overviewEn } from './overview';
 import { servicesEn } from './services';
 import { topicsEn } from './topics';
 import { transactionsEn } from './transactions';
@@ -15,6 +16,7 @@ export const en = {
   ...limitsEn,
   ...spacesEn,
   ...emptyEn,
+  ...overviewEn,
   ...topicsEn,
   'nav.label': 'Pages',
   'nav.cluster': 'Cluster',
@@ -207,24 +209,16 @@ export const en = {
   'health.member': 'Member',
   'health.silent': 'No metrics since',
   'health.state': 'State',
-  'health.clockWrong': 'The clock of this member differs from those of the majority by {time}, and is ignored. Set it.',
-  'health.clockJump':
-    'The clocks have jumped ahead by {time}. The cluster follows within ten minutes: if they are wrong, set them now.',
-  'health.timeAhead': 'The time of the cluster is {time} ahead of the clocks. Delays and time-outs keep their length.',
   'health.noAlarms': 'No alarms.',
   'health.alarm': 'Alarm {kind}.',
-  'health.applyStuck': 'This member is stuck and applies no writes. See event=apply_stuck in its log.',
-  'health.applyFailed': 'Failed or skipped commands: {count}, the last at index {index}. Report event=apply_failed.',
   'health.noSpace': 'The data exceeds its quota, so writes are refused. Delete keys, then disarm.',
   'health.corrupt': 'The data of a member differs from the others: replace the member, then disarm.',
   'disarm.title': 'Disarm {kind}?',
   'disarm.body': 'Remove the cause first; otherwise the alarm is raised again.',
   'disarm.action': 'Disarm',
-  'health.plaintext':
-    'This member listens without TLS on {urls}: others on the network can read and change the traffic.',
   'health.quota': 'Data: {used} of {quota} ({percent} %).',
   'health.time': 'Time',
-  'health.throughput': 'Throughput, per second',
+  'health.throughput': 'Keys of etcd, per second',
   'health.puts': 'puts',
   'health.ranges': 'reads',
   'health.deletes': 'deletes',

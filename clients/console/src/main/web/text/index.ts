@@ -31,6 +31,11 @@ export function count(value: number): string {
   return value.toLocaleString(language.value === 'zh' ? 'zh-CN' : 'en-US');
 }
 
+/** Formats a number of events per second. */
+export function rate(value: number): string {
+  return value < 10 && value > 0 ? value.toFixed(1) : count(Math.round(value));
+}
+
 const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
 
 export function size(bytes: number): string {

@@ -4,6 +4,7 @@ import { coordinationZh } from './coordination';
 import { emptyZh } from './empty';
 import { spacesZh } from './spaces';
 import { limitsZh } from './limits';
+import { overviewZh } from './overview';
 import { servicesZh } from './services';
 import { topicsZh } from './topics';
 import { transactionsZh } from './transactions';
@@ -16,6 +17,7 @@ export const zh: Record<keyof typeof en, string> = {
   ...limitsZh,
   ...spacesZh,
   ...emptyZh,
+  ...overviewZh,
   ...topicsZh,
   'nav.label': '页面',
   'nav.cluster': '集群',
@@ -203,22 +205,16 @@ export const zh: Record<keyof typeof en, string> = {
   'health.member': '成员',
   'health.silent': '没有数据，始于',
   'health.state': '状态',
-  'health.clockWrong': '此成员的时钟与多数成员相差 {time}，已被忽略。请校正时钟。',
-  'health.clockJump': '时钟向前跳变了 {time}。集群将在十分钟内跟随；如果时钟有误，请立即校正。',
-  'health.timeAhead': '集群时间比时钟快 {time}。延迟和超时的时长保持不变。',
   'health.noAlarms': '没有告警。',
   'health.alarm': '告警 {kind}。',
-  'health.applyStuck': '该成员已卡住，不再应用写入。请查看其日志中的 event=apply_stuck。',
-  'health.applyFailed': '失败或被跳过的命令：{count} 条，最近一条位于索引 {index}。请报告日志中的 event=apply_failed。',
   'health.noSpace': '数据超出配额：拒绝写入。请先删除键，再解除告警。',
   'health.corrupt': '有成员与其他成员不一致：请先替换它，再解除告警。',
   'disarm.title': '解除告警 {kind}？',
   'disarm.body': '请在原因消除后再解除；否则告警会再次出现。',
   'disarm.action': '解除告警',
-  'health.plaintext': '它在 {urls} 上监听且未启用 TLS：网络上的其他人可以读取和篡改传输内容。',
   'health.quota': '数据：{used} / {quota}（{percent} %）。',
   'health.time': '时间',
-  'health.throughput': '吞吐量（每秒）',
+  'health.throughput': 'etcd 的键（每秒）',
   'health.puts': '写入',
   'health.ranges': '读取',
   'health.deletes': '删除',

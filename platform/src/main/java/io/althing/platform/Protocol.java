@@ -56,6 +56,13 @@ public interface Protocol extends MetricsSource, AutoCloseable {
         return List.of();
     }
 
+    /// Returns how many requests the cluster could not serve, as far as neither the status of HTTP
+    /// nor that of gRPC shows it. The server counts those, and all requests and connections. Any
+    /// thread.
+    default long errorsInResponses() {
+        return 0;
+    }
+
     @Override
     default void writeMetrics(PrometheusText out) {}
 

@@ -117,7 +117,9 @@ class ProtocolModuleTest {
             assertThat(get(http, server, "/linesman").statusCode()).isEqualTo(404);
             assertThat(get(http, server, "/metrics").body())
                     .contains("\nalthing_lines_requests_total 4\n")
-                    .contains("\nalthing_protocol_connections{protocol=\"lines\"} 2\n");
+                    .as("the server counts by itself, also on the client port")
+                    .contains("\nalthing_protocol_requests_total{protocol=\"lines\"} 5\n")
+                    .contains("\nalthing_protocol_connections{protocol=\"lines\"} 3\n");
 
             InetSocketAddress own = server.protocolAddresses(NAME).get(1);
             assertThat(send(http, own, "/" + "long".repeat(5_000) + "/a", "").body())
@@ -125,6 +127,9 @@ class ProtocolModuleTest {
             assertThat(send(http, own, "/a", "x".repeat(21)).statusCode()).isEqualTo(413);
 
             assertThat(echo(server.protocolAddresses(NAME).getLast(), "hello")).isEqualTo("hello");
+            assertThat(get(http, server, "/metrics").body())
+                    .contains("\nalthing_protocol_requests_total{protocol=\"lines\"} 7\n")
+                    .contains("\nalthing_protocol_errors_total{protocol=\"lines\"} 0\n");
 
             assertThat(waiting.ask("WAIT a")).isEqualTo("WAITING");
             assertThat(client.ask("PUT a 2")).isEqualTo("OK");

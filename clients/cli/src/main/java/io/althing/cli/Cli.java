@@ -21,6 +21,7 @@ import io.althing.cli.coordination.LockCommand;
 import io.althing.cli.coordination.SessionCommands;
 import io.althing.cli.diagnostics.CheckCommands;
 import io.althing.cli.diagnostics.DoctorCommand;
+import io.althing.cli.diagnostics.ProtocolsCommand;
 import io.althing.cli.diagnostics.SlowCommand;
 import io.althing.cli.diagnostics.TopCommand;
 import io.althing.cli.importer.ImportCommand;
@@ -315,6 +316,11 @@ public final class Cli {
                         () -> new TopCommand(terminal),
                         "Show members, throughput, latency and queues live, until Ctrl-C.",
                         "Rates and latencies cover the time since the previous update."),
+                Subcommand.of(
+                        "protocols",
+                        () -> new ProtocolsCommand(terminal),
+                        "Show each protocol with its addresses, connections, requests and errors, over all members.",
+                        "Errors are requests that the cluster could not serve, since the members started."),
                 Subcommand.of(
                         "slow",
                         () -> new SlowCommand(terminal),

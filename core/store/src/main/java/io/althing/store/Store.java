@@ -15,7 +15,6 @@ import io.althing.store.command.MemoryBudget;
 import io.althing.store.command.RangePageQuery;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyRange;
 import io.althing.store.data.StoreInvariant;
 import io.althing.store.data.StoreSize;
 import io.althing.store.encoding.KeyspaceId;
@@ -214,8 +213,8 @@ public final class Store implements StoreView, AutoCloseable {
     }
 
     @Override
-    public CommandResult.Range rangeWithoutValues(KeyRange range) {
-        return RangeReader.read(reads.source(publishedState), RangeQuery.withoutValues(range), MemoryBudget.UNBOUNDED);
+    public CommandResult.Range rangeUnchecked(RangeQuery query) {
+        return RangeReader.read(reads.source(publishedState), query, MemoryBudget.UNBOUNDED);
     }
 
     /// Reads the next page of a range; safe from any thread.

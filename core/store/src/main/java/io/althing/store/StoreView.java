@@ -7,6 +7,7 @@ import io.althing.store.cluster.MembershipState;
 import io.althing.store.command.Authorizer;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.KeyOperation;
+import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.StoreSize;
@@ -38,7 +39,12 @@ public interface StoreView {
 
     /// Keys of a range with their revisions and leases, without values and without a check of
     /// permissions.
-    CommandResult.Range rangeWithoutValues(KeyRange range);
+    default CommandResult.Range rangeWithoutValues(KeyRange range) {
+        return rangeUnchecked(RangeQuery.withoutValues(range));
+    }
+
+    /// Reads the current keys of clients on this thread, without a check of permissions.
+    CommandResult.Range rangeUnchecked(RangeQuery query);
 
     /// The bytes of current keys and values in all keyspaces. Costs little.
     long liveBytes();

@@ -2,6 +2,7 @@ package io.althing.platform.feature;
 
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.controller.ControllerSpec;
+import io.althing.platform.search.NameSource;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.module.StateMachineModule;
@@ -23,6 +24,11 @@ public interface Feature {
 
     /// Returns the background work. A member runs it after [#start], and the simulator without it.
     default List<ControllerSpec> controllers() {
+        return List.of();
+    }
+
+    /// Returns the kinds of names that the console's search finds.
+    default List<NameSource> nameSources() {
         return List.of();
     }
 

@@ -6,11 +6,13 @@ import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.activity.ActivitySource;
 import io.althing.platform.endpoint.HttpRoute;
+import io.althing.platform.feature.Features;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.gateway.JsonGateway;
 import io.althing.platform.grpc.JsonRoute;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.permission.RouteAccess;
+import io.althing.platform.search.SearchService;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -39,6 +41,12 @@ final class NativeProtocol implements Protocol, ActivitySource {
                 new MembersService(member, context.timers(), InstantSource.system()),
                 activity,
                 new LimitsService(member),
+                new SearchService(
+                        member,
+                        Features.installed().stream()
+                                .flatMap(feature -> feature.nameSources().stream())
+                                .toList(),
+                        context.threads("search")),
                 new AuditService(member, context.backgroundExecutor())));
         features.forEach(feature -> all.addAll(feature.nativeServices()));
         this.definitions = all.stream().map(BindableService::bindService).toList();

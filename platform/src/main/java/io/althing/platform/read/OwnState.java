@@ -6,6 +6,7 @@ import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.VersionCompactedException;
 import io.grpc.Status;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Reads the latest state that a member has applied.
 public final class OwnState {
@@ -16,9 +17,14 @@ public final class OwnState {
     /// @param read is called again with a later state if a compaction has overtaken it
     /// @throws io.grpc.StatusRuntimeException with `UNAVAILABLE` while the store is closed
     public static <T> T read(Member member, int stateMachine, Function<KeyspaceView, T> read) {
+        return read(() -> read.apply(member.store().keys(stateMachine)));
+    }
+
+    /// The same for a function that takes its views from the store itself.
+    public static <T> T read(Supplier<T> read) {
         while (true) {
             try {
-                return read.apply(member.store().keys(stateMachine));
+                return read.get();
             } catch (VersionCompactedException _) {
                 // There is a later state.
             } catch (EngineClosedException _) {

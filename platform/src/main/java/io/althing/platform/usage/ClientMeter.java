@@ -194,6 +194,12 @@ public final class ClientMeter implements AutoCloseable {
         return known == null ? Long.MAX_VALUE : Math.ceilDiv(known.limits().get(UserLimit.REQUESTS_PER_SECOND), 10);
     }
 
+    /// Returns the users that have sent requests over this connection; none while authentication is
+    /// off.
+    public synchronized List<String> userNames() {
+        return users.stream().map(each -> each.name).sorted().toList();
+    }
+
     private long nanoTime() {
         return Objects.requireNonNull(all).nanoTime();
     }

@@ -14,6 +14,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
+import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,11 @@ public final class UsageInterceptor implements ServerInterceptor {
                 }
             }
         };
+    }
+
+    /// Returns the meter that [#connections] has given to a connection.
+    public static ClientMeter meterOf(Attributes connection) {
+        return Objects.requireNonNullElse(connection.get(CONNECTION), ClientMeter.NONE);
     }
 
     /// Runs a task whose calls through [#forwarding] count for a connection of HTTP/1.1.

@@ -68,6 +68,13 @@ public final class UserMetrics implements MetricsSource {
                         .forEach((limit, max) -> out.sample((double) max, "user", label, "limit", limit.label()));
             }
         });
+        out.gauge("althing_user_slowed_recently", "Delays and refusals by limits in the last 10 to 20 seconds.");
+        write(
+                out,
+                groups,
+                user -> user.recentUse().stream()
+                        .mapToDouble(use -> (double) use.delayed() + use.refused())
+                        .sum());
         out.counter("althing_user_slowed_total", "How often a limit has delayed or refused a user here.");
         groups.forEach((label, users) -> {
             var totals = users.stream().map(UserMeter::totals).toList();

@@ -1,5 +1,6 @@
 package io.althing.server.console;
 
+import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -10,14 +11,15 @@ import io.althing.node.environment.Peer;
 import io.althing.node.transport.MemberInfoRequest;
 import io.althing.node.transport.NettyPeerNetwork;
 import io.althing.node.transport.PeerQueryClient;
+import io.althing.server.traffic.ProtocolTraffic;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,11 +32,14 @@ public final class ClusterOverview implements AutoCloseable {
     /// A member that does not respond in this time is shown as silent.
     private static final Duration OVERVIEW_TIMEOUT = Duration.ofMillis(800);
 
+    /// For larger responses of all members.
+    private static final Duration ALL_TIMEOUT = Duration.ofSeconds(2);
+
     /// A request to a single member may take longer.
     private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(5);
 
     /// Consoles share a result for this time.
-    private static final long FRESH_NANOS = Duration.ofMillis(200).toNanos();
+    private static final Duration FRESH = Duration.ofMillis(200);
 
     private static final int REASON_CHARS_MAX = 200;
 
@@ -46,11 +51,7 @@ public final class ClusterOverview implements AutoCloseable {
     private final InstantSource clock;
     private final Map<Long, LastContact> lastContacts = new ConcurrentHashMap<>();
 
-    /// Guards the fields below: one thread sends requests, the others wait for its result.
-    private final ReentrantLock lock = new ReentrantLock();
-
-    private @Nullable JsonObject last;
-    private long lastNanos;
+    private final SharedResult<JsonObject> picture = new SharedResult<>(FRESH, this::collect);
 
     /// Created by the first request; guarded by this object.
     private @Nullable PeerQueryClient call;
@@ -70,12 +71,15 @@ public final class ClusterOverview implements AutoCloseable {
             NettyPeerNetwork network,
             Supplier<String> metrics,
             Supplier<String> activity,
+            ProtocolTraffic traffic,
             InstantSource clock) {
         MemberOverview memberOverview = new MemberOverview(member, network);
         Function<MemberInfoRequest.Topic, String> own = topic -> switch (topic) {
             case STATUS -> memberOverview.status().toString();
             case METRICS -> metrics.get();
             case ACTIVITY -> activity.get();
+            case TRAFFIC -> new Gson().toJson(traffic.report());
+            case CLIENTS -> new Gson().toJson(traffic.clients());
         };
         network.memberInfoSource(own);
         return new ClusterOverview(member, memberOverview, own, network, clock);
@@ -98,16 +102,48 @@ public final class ClusterOverview implements AutoCloseable {
     /// The current status, in JSON. `now` is the time of this call, also if the rest is a shared result: `ctl doctor`
     /// compares the members' clocks by it.
     String current() {
-        lock.lock();
-        try {
-            if (last == null || System.nanoTime() - lastNanos > FRESH_NANOS) {
-                last = collect();
-                lastNanos = System.nanoTime();
+        JsonObject copy = picture().deepCopy();
+        copy.addProperty("now", clock.millis());
+        return copy.toString();
+    }
+
+    /// Returns the status of all members, which the caller must not change.
+    JsonObject picture() {
+        return picture.get();
+    }
+
+    List<Member.MemberView> members() {
+        return member.members();
+    }
+
+    boolean isAuthOn() {
+        return member.store().auth().isEnabled();
+    }
+
+    /// A member that has never started has only an id.
+    static String nameOf(Member.MemberView view) {
+        return view.name().isEmpty() ? Long.toHexString(view.id()) : view.name();
+    }
+
+    /// Requests information from all members at once, and returns the responses by the ids of those
+    /// that respond in time.
+    Map<Long, String> fromAll(MemberInfoRequest.Topic topic) {
+        Map<Long, String> answers = new ConcurrentHashMap<>();
+        forEachAtOnce(member.members(), view -> {
+            try {
+                boolean isOwn = view.id() == member.status().memberId();
+                answers.put(view.id(), isOwn ? own.apply(topic) : ask(view.peerUrls(), topic, ALL_TIMEOUT));
+            } catch (IOException _) {
+                // The status of the member has the reason.
             }
-            last.addProperty("now", clock.millis());
-            return last.toString();
-        } finally {
-            lock.unlock();
+        });
+        return answers;
+    }
+
+    private static void forEachAtOnce(List<Member.MemberView> views, Consumer<Member.MemberView> task) {
+        try (var threads = Executors.newThreadPerTaskExecutor(
+                Thread.ofVirtual().name("cluster-overview").factory())) {
+            views.forEach(view -> threads.execute(() -> task.accept(view)));
         }
     }
 
@@ -129,28 +165,18 @@ public final class ClusterOverview implements AutoCloseable {
     private JsonObject collect() {
         List<Member.MemberView> views = member.members();
         Map<Long, JsonObject> collected = new ConcurrentHashMap<>();
-        Map<Long, Thread> asking = new HashMap<>();
-        for (Member.MemberView view : views) {
-            asking.put(
-                    view.id(),
-                    Thread.ofVirtual().name("cluster-overview").start(() -> collected.put(view.id(), collect(view))));
-        }
+        forEachAtOnce(views, view -> collected.put(view.id(), collect(view)));
         JsonArray members = new JsonArray();
         for (Member.MemberView view : views) {
-            try {
-                asking.getOrDefault(view.id(), Thread.currentThread()).join();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
             JsonObject each = collected.get(view.id());
             members.add(each == null ? memberInfo(view) : each);
         }
         lastContacts.keySet().removeIf(id -> views.stream().noneMatch(view -> view.id() == id));
-        JsonObject picture = new JsonObject();
-        picture.addProperty("cluster", Long.toHexString(clusterId));
-        picture.addProperty("self", Long.toHexString(member.status().memberId()));
-        picture.add("members", members);
-        return picture;
+        JsonObject out = new JsonObject();
+        out.addProperty("cluster", Long.toHexString(clusterId));
+        out.addProperty("self", Long.toHexString(member.status().memberId()));
+        out.add("members", members);
+        return out;
     }
 
     private JsonObject collect(Member.MemberView view) {
@@ -162,7 +188,8 @@ public final class ClusterOverview implements AutoCloseable {
             out.addProperty("answerMicros", (System.nanoTime() - beganNanos) / 1_000);
             lastContact = new LastContact(clock.millis(), 0);
         } catch (IOException e) {
-            String reason = String.valueOf(e.getMessage());
+            // Netty puts the name of its system call first.
+            String reason = String.valueOf(e.getMessage()).replaceFirst("^\\w+\\(\\.\\.\\) failed.*?: ", "");
             out.addProperty(
                     "error", reason.length() > REASON_CHARS_MAX ? reason.substring(0, REASON_CHARS_MAX) : reason);
             lastContact = new LastContact(

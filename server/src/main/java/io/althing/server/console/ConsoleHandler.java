@@ -26,6 +26,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -73,6 +74,9 @@ public final class ConsoleHandler {
     private final HttpRouter<Route> router = new HttpRouter<>(List.of(
             new Route(RoutePattern.ANY_METHOD, ROOT + "/cluster", RouteAccess.USER, this::ask),
             new Route(RoutePattern.ANY_METHOD, ROOT + "/metrics", RouteAccess.USER, this::ask),
+            new Route(RoutePattern.ANY_METHOD, ROOT + "/protocols", RouteAccess.USER, this::ask),
+            new Route(RoutePattern.ANY_METHOD, ROOT + "/attention", RouteAccess.USER, this::ask),
+            new Route(RoutePattern.ANY_METHOD, ROOT + "/clients", RouteAccess.ROOT, this::ask),
             new Route(RoutePattern.ANY_METHOD, ROOT + "/activity", RouteAccess.ROOT, this::ask),
             // Browsers send no token with an upgrade, so the Lab checks that of each message.
             new Route(
@@ -91,6 +95,8 @@ public final class ConsoleHandler {
     private final MetricsAccess metricsAccess;
     private final JsonGateway gateway;
     private final ClusterOverview overview;
+    private final ClusterTraffic traffic;
+    private final ClusterAttention attention;
     private final ConsoleAssets consoleAssets = new ConsoleAssets();
     private final Lab lab = new Lab(this::denial);
 
@@ -98,6 +104,8 @@ public final class ConsoleHandler {
         this.metricsAccess = metricsAccess;
         this.gateway = gateway;
         this.overview = clusterOverview;
+        this.traffic = new ClusterTraffic(clusterOverview, InstantSource.system());
+        this.attention = new ClusterAttention(clusterOverview, InstantSource.system());
     }
 
     /// Returns the paths of the console, with who may use them.
@@ -185,26 +193,34 @@ public final class ConsoleHandler {
     }
 
     private void respond(Exchange exchange, Request request, String body) {
-        String name = request.name;
-        if (name.equals("cluster")) {
-            exchange.send(HttpResponseStatus.OK, JSON, overview.current().getBytes(StandardCharsets.UTF_8));
-            return;
+        switch (request.name) {
+            case "cluster" -> exchange.sendJson(overview.current());
+            case "protocols" -> exchange.sendJson(traffic.protocols());
+            case "clients" -> exchange.sendJson(traffic.clients());
+            case "attention" -> exchange.sendJson(attention.findings(showsAllMetrics(request)));
+            default -> respondOfMember(exchange, request, body);
         }
+    }
+
+    private boolean showsAllMetrics(Request request) {
+        return metricsAccess
+                .showsAll(request.http.headers(), request.client)
+                .exceptionally(_ -> false)
+                .join();
+    }
+
+    private void respondOfMember(Exchange exchange, Request request, String body) {
         Matcher asked = MEMBER.matcher(body);
         if (!asked.matches()) {
             exchange.refuse(HttpResponseStatus.BAD_REQUEST, "{\"member\":\"<id in hexadecimal>\"} is expected", "");
             return;
         }
         try {
-            boolean isActivity = name.equals("activity");
+            boolean isActivity = request.name.equals("activity");
             MemberInfoRequest.Topic topic =
                     isActivity ? MemberInfoRequest.Topic.ACTIVITY : MemberInfoRequest.Topic.METRICS;
             String text = overview.fromMember(Long.parseUnsignedLong(asked.group(1), 16), topic);
-            if (!isActivity
-                    && !metricsAccess
-                            .showsAll(request.http.headers(), request.client)
-                            .exceptionally(_ -> false)
-                            .join()) {
+            if (!isActivity && !showsAllMetrics(request)) {
                 text = MetricsAccess.publicPart(text);
             }
             exchange.send(HttpResponseStatus.OK, isActivity ? JSON : TEXT, text.getBytes(StandardCharsets.UTF_8));
@@ -285,6 +301,10 @@ public final class ConsoleHandler {
                 response.headers().set(HttpHeaderNames.CONTENT_ENCODING, "gzip");
             }
             write(response);
+        }
+
+        void sendJson(String json) {
+            send(HttpResponseStatus.OK, JSON, json.getBytes(StandardCharsets.UTF_8));
         }
 
         void send(HttpResponseStatus status, String contentType, byte[] body) {

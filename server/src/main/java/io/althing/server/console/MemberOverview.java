@@ -41,6 +41,7 @@ public final class MemberOverview {
         out.addProperty("electionTimeoutMillis", status.electionTimeoutMillis());
         out.addProperty("pendingWrites", member.pendingWrites());
         out.addProperty("upSeconds", (System.nanoTime() - startedNanos) / 1_000_000_000L);
+        out.addProperty("nowMillis", System.currentTimeMillis());
         store(out, member.store());
         campaigns(out, nodeMetrics.elections);
         out.add("links", links(nodeMetrics));

@@ -106,8 +106,8 @@ public final class ClientListener implements AutoCloseable {
                 config.tracing() == null ? null : Tracing.start(config.tracing(), member.metrics().writeLatencyMetrics);
         ClientListener listener = new ClientListener(loops, tls, tracing, config, member);
         String version = EtcdOptions.DEFAULT.version();
-        GrpcMetrics calls =
-                new GrpcMetrics(protocols.allServices(), config.clients().isExtensive());
+        GrpcMetrics calls = new GrpcMetrics(
+                protocols.allServices(), protocols.traffic(), config.clients().isExtensive());
         EtcdMetrics etcdMetrics = new EtcdMetrics(member, network, version, config.storageQuota());
         Map<String, Supplier<Instant>> certificates = new TreeMap<>(peerCertificates);
         if (tls != null) {
@@ -125,14 +125,13 @@ public final class ClientListener implements AutoCloseable {
                         config.featureLevelMax()),
                 new BackupMetrics(member.metrics().backup),
                 calls,
-                new ProcessMetrics(),
-                listener.protocolListener));
+                new ProcessMetrics()));
         sources.addAll(protocols.metrics());
         MetricsPage page = new MetricsPage(sources);
         var metricsAccess = new MetricsAccess(protocols.context());
         HttpPages pages = new HttpPages(member, version, page, metricsAccess, etcdMetrics);
-        ClusterOverview clusterOverview =
-                ClusterOverview.of(member, network, page::text, protocols::activityJson, InstantSource.system());
+        ClusterOverview clusterOverview = ClusterOverview.of(
+                member, network, page::text, protocols::activityJson, protocols.traffic(), InstantSource.system());
         listener.clusterOverview = clusterOverview;
         JsonGateway gateway = config.clients().hasGateway() ? protocols.gateway() : null;
         HttpServices http = new HttpServices(
@@ -142,7 +141,8 @@ public final class ClientListener implements AutoCloseable {
                 gateway == null ? null : new ConsoleHandler(gateway, clusterOverview, metricsAccess),
                 protocols.httpRouter(),
                 member::isCaughtUp,
-                protocols.userMeters());
+                protocols.userMeters(),
+                protocols.traffic());
         try {
             listener.listen(config, member, protocols, calls, http);
         } catch (IOException e) {
@@ -158,8 +158,7 @@ public final class ClientListener implements AutoCloseable {
             throws IOException {
         routes = () -> Stream.concat(protocols.declaredRoutes().stream(), http.ownRoutes())
                 .toList();
-        GrpcPorts ports =
-                new GrpcPorts(config, loops, tls, connectionLimits, tracing, calls, protocols.userMeters(), httpRules);
+        GrpcPorts ports = new GrpcPorts(config, loops, tls, connectionLimits, tracing, calls, protocols, httpRules);
         member.metrics()
                 .budget("inbound", ports.budget()::heldBytes, ports.budget().bytesMax());
         ConnectionMemory memory = connectionLimits.memory();
@@ -184,7 +183,7 @@ public final class ClientListener implements AutoCloseable {
             metrics.add(MetricsListener.open(loops, endpoint, http.onlyPages(), httpRules, monitors, shown));
         }
         for (RunningProtocols.RunningProtocol protocol : protocols.all()) {
-            protocolListener.open(protocol, protocols.userMeters());
+            protocolListener.open(protocol, protocols);
             protocolServers.put(protocol.name(), openGrpc(ports, protocols, protocol));
         }
     }
@@ -203,6 +202,10 @@ public final class ClientListener implements AutoCloseable {
                         protocols.metered(endpoint.services()),
                         endpoint.connections(),
                         null));
+                protocols
+                        .traffic()
+                        .of(protocol.name())
+                        .listensOn(url, opened.getLast().getListenSockets().getFirst());
             }
         }
         return opened;

@@ -4,7 +4,6 @@ import io.althing.node.transport.NettyChannels;
 import io.althing.platform.expansion.CountedRequests;
 import io.althing.platform.grpc.CoalescingBufferAllocator;
 import io.althing.platform.usage.UsageInterceptor;
-import io.althing.platform.usage.UserMeters;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.limit.ConnectionLimits;
 import io.althing.server.limit.InboundBudget;
@@ -57,7 +56,7 @@ final class GrpcPorts {
     private final @Nullable Tracing tracing;
     private final GrpcMetrics calls;
     private final InboundBudget budget;
-    private final UserMeters userMeters;
+    private final RunningProtocols protocols;
     private final HttpRules httpRules;
 
     GrpcPorts(
@@ -67,10 +66,10 @@ final class GrpcPorts {
             ConnectionLimits connectionLimits,
             @Nullable Tracing tracing,
             GrpcMetrics calls,
-            UserMeters userMeters,
+            RunningProtocols protocols,
             HttpRules httpRules) {
         this.httpRules = httpRules;
-        this.userMeters = userMeters;
+        this.protocols = protocols;
         this.config = config;
         this.loops = loops;
         this.tls = tls;
@@ -108,7 +107,8 @@ final class GrpcPorts {
                 .withChildOption(
                         ChannelOption.RECVBUF_ALLOCATOR, new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(1))
                 .addTransportFilter(CoalescingBufferAllocator.transportFilter())
-                .addTransportFilter(UsageInterceptor.connections(userMeters))
+                .addTransportFilter(UsageInterceptor.connections(protocols.userMeters()))
+                .addTransportFilter(protocols.traffic().grpcConnections())
                 .directExecutor()
                 .addStreamTracerFactory(calls)
                 .addStreamTracerFactory(budget)

@@ -3,6 +3,8 @@ package io.althing.server.listener;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpEndpoint;
 import io.althing.platform.endpoint.HttpExchange;
+import io.althing.server.traffic.HttpErrorCounter;
+import io.althing.server.traffic.ProtocolCounts;
 import io.althing.store.data.Limit;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -27,29 +29,40 @@ final class HttpEndpointHandler extends SimpleChannelInboundHandler<FullHttpRequ
 
     private final Consumer<HttpExchange> handler;
     private final ClientConnection client;
+    private final ProtocolCounts counts;
 
     /// The last request and its response.
     private @Nullable RouteExchange last;
 
-    private HttpEndpointHandler(Consumer<HttpExchange> handler, ClientConnection client) {
+    private HttpEndpointHandler(Consumer<HttpExchange> handler, ClientConnection client, ProtocolCounts counts) {
+        this.counts = counts;
         this.handler = handler;
         this.client = client;
     }
 
     /// The handlers of a new connection, codecs first.
     static List<ChannelHandler> handlers(
-            Channel channel, HttpEndpoint endpoint, HttpRules httpRules, ClientConnection client) {
+            Channel channel,
+            HttpEndpoint endpoint,
+            HttpRules httpRules,
+            ClientConnection client,
+            ProtocolCounts counts) {
         return HttpPipeline.handlers(
                 channel,
                 new HttpServerCodec(URL_BYTES_MAX, HEADER_BYTES_MAX, CHUNK_BYTES_MAX),
                 endpoint.bodyBytesMax(),
                 httpRules,
-                new HttpEndpointHandler(endpoint.handler(), client));
+                new HttpEndpointHandler(endpoint.handler(), client, counts));
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        context.pipeline().addBefore(context.name(), null, new HttpErrorCounter(() -> counts));
     }
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
-
+        counts.countRequest();
         last = new RouteExchange(context, request, client);
         if (request.decoderResult().isSuccess()) {
             handler.accept(last);

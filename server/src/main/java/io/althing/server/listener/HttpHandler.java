@@ -9,6 +9,9 @@ import io.althing.platform.usage.ClientMeter;
 import io.althing.platform.usage.UsageInterceptor;
 import io.althing.server.console.ConsoleHandler;
 import io.althing.server.limit.RequestDeadline;
+import io.althing.server.traffic.HttpErrorCounter;
+import io.althing.server.traffic.OpenConnection;
+import io.althing.server.traffic.ProtocolCounts;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -50,6 +53,12 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private final BooleanSupplier isCertificateIgnored;
     private final ClientMeter meter;
 
+    /// Null until this handler is added.
+    private @Nullable OpenConnection connection;
+
+    /// The protocol of the current request; null for the server's own pages.
+    private @Nullable ProtocolCounts protocol;
+
     /// The response to the current request.
     private @Nullable PendingResponse open;
 
@@ -69,6 +78,16 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         context.channel().closeFuture().addListener(_ -> meter.close());
+        connection = services.traffic().connect(context.channel(), meter);
+        context.pipeline().addBefore(context.name(), null, new HttpErrorCounter(() -> protocol));
+    }
+
+    private void count(String path) {
+        protocol = services.traffic().ofPath(path);
+        if (protocol != null && connection != null) {
+            protocol.countRequest();
+            connection.uses(protocol);
+        }
     }
 
     @Override
@@ -79,6 +98,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         String path = uri.path();
         var found = services.router().find(isHead ? "GET" : request.method().name(), uri.rawPath());
         HttpRoute route = found instanceof HttpRouter.Found<HttpRoute> match ? match.route() : null;
+        count(route == null ? path : route.path());
         JsonGateway gateway = services.gateway();
         ConsoleHandler console = services.console();
         if (!request.decoderResult().isSuccess()) {

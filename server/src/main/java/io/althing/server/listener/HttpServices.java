@@ -7,6 +7,7 @@ import io.althing.platform.gateway.JsonGateway;
 import io.althing.platform.permission.DeclaredRoute;
 import io.althing.platform.usage.UserMeters;
 import io.althing.server.console.ConsoleHandler;
+import io.althing.server.traffic.ProtocolTraffic;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -28,10 +29,12 @@ record HttpServices(
         @Nullable ConsoleHandler console,
         HttpRouter<HttpRoute> router,
         BooleanSupplier isCaughtUp,
-        UserMeters userMeters) {
+        UserMeters userMeters,
+        ProtocolTraffic traffic) {
     /// For a port of monitoring: the same pages, and no access to data.
     HttpServices onlyPages() {
-        return new HttpServices(pages, null, isGatewayPath, null, new HttpRouter<>(List.of()), () -> false, userMeters);
+        return new HttpServices(
+                pages, null, isGatewayPath, null, new HttpRouter<>(List.of()), () -> false, userMeters, traffic);
     }
 
     /// Returns the routes that belong to no protocol.

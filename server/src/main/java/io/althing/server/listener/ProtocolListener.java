@@ -4,17 +4,15 @@ import io.althing.node.transport.NettyChannels;
 import io.althing.platform.Protocol;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.UdpEndpoint;
-import io.althing.platform.metrics.MetricsSource;
-import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.usage.ByteCounter;
 import io.althing.platform.usage.ClientMeter;
-import io.althing.platform.usage.UserMeters;
 import io.althing.server.limit.ConnectionLimits;
 import io.althing.server.limit.FlowControl;
 import io.althing.server.listener.RunningProtocols.RunningProtocol;
 import io.althing.server.tls.ClientTls;
+import io.althing.server.traffic.ProtocolCounts;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -45,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The ports that protocols have besides the client port, with the certificates and the connection
 /// limits of the client port. Clients wait until [#serve] is called.
-final class ProtocolListener implements MetricsSource {
+final class ProtocolListener {
     private static final long CLOSE_MILLIS_MAX = 500;
 
     private record TcpPort(
@@ -77,65 +75,85 @@ final class ProtocolListener implements MetricsSource {
     }
 
     /// Opens all ports of a protocol, without accepting connections.
-    void open(RunningProtocol running, UserMeters userMeters) throws IOException {
+    void open(RunningProtocol running, RunningProtocols protocols) throws IOException {
+        ProtocolCounts counts = protocols.traffic().of(running.name());
         List<Channel> opened = ports.computeIfAbsent(running.name(), any -> new ArrayList<>());
-        for (TcpPort endpoint : tcpPorts(running.protocol())) {
+        for (TcpPort endpoint : tcpPorts(running.protocol(), counts)) {
             ChannelGroup accepted = connections.computeIfAbsent(
                     running.name(), any -> new DefaultChannelGroup(GlobalEventExecutor.INSTANCE));
             for (ListenUrl url : running.configured().settings().get(endpoint.listen())) {
-                opened.add(listen(running, url, endpoint, accepted, userMeters));
+                opened.add(listen(running, url, endpoint, accepted, protocols));
             }
         }
         for (UdpEndpoint endpoint : running.protocol().udpEndpoints()) {
             for (ListenUrl url : running.configured().settings().get(endpoint.listen())) {
                 opened.add(bound(
                         running,
+                        counts,
                         url,
                         new Bootstrap()
                                 .group(loops)
                                 .channel(Epoll.isAvailable() ? EpollDatagramChannel.class : NioDatagramChannel.class)
                                 .option(ChannelOption.AUTO_READ, false)
-                                .handler(endpoint.handlers().get())
+                                .handler(new ChannelInitializer<Channel>() {
+                                    @Override
+                                    protected void initChannel(Channel channel) {
+                                        channel.pipeline()
+                                                .addLast(
+                                                        counts.requestCounter(),
+                                                        endpoint.handlers().get());
+                                    }
+                                })
                                 .bind(NettyChannels.resolve(url.address()))));
             }
         }
     }
 
-    private List<TcpPort> tcpPorts(Protocol protocol) {
+    private List<TcpPort> tcpPorts(Protocol protocol, ProtocolCounts counts) {
         var tcp = protocol.tcpEndpoints().stream()
                 .map(endpoint -> new TcpPort(
                         endpoint.listen(),
                         (channel, client) -> counted(
-                                channel, client.meter(), endpoint.handlers().apply(client)),
+                                channel,
+                                client.meter(),
+                                counts,
+                                endpoint.handlers().apply(client)),
                         endpoint.detectsTls()));
         var http = protocol.httpEndpoints().stream()
                 .map(endpoint -> new TcpPort(
                         endpoint.listen(),
-                        (channel, client) -> HttpEndpointHandler.handlers(channel, endpoint, httpRules, client),
+                        (channel, client) -> HttpEndpointHandler.handlers(channel, endpoint, httpRules, client, counts),
                         true));
         return Stream.concat(tcp, http).toList();
     }
 
     /// Counts the bytes that a protocol's decoder collects until it has a message, and all bytes for
-    /// the user. With HTTP each exchange does the latter: a connection can have several users.
-    private static List<ChannelHandler> counted(Channel channel, ClientMeter meter, List<ChannelHandler> handlers) {
+    /// the user. With HTTP each exchange does the latter: a connection can have several users. Each
+    /// message is a request; without a decoder, each read is.
+    private static List<ChannelHandler> counted(
+            Channel channel, ClientMeter meter, ProtocolCounts counts, List<ChannelHandler> handlers) {
         var counted = new ArrayList<>(handlers);
+        int decoded = 0;
         for (int i = handlers.size() - 2; i >= 0; i--) {
             if (handlers.get(i) instanceof ByteToMessageDecoder) {
-                counted.add(i + 1, FlowControl.of(channel).messageCounter());
+                decoded = i + 1;
+                counted.add(decoded, FlowControl.of(channel).messageCounter());
                 break;
             }
         }
+        counted.add(decoded, counts.requestCounter());
         counted.addFirst(new ByteCounter(meter));
         return counted;
     }
 
     private Channel listen(
-            RunningProtocol running, ListenUrl url, TcpPort endpoint, ChannelGroup accepted, UserMeters userMeters)
+            RunningProtocol running, ListenUrl url, TcpPort endpoint, ChannelGroup accepted, RunningProtocols protocols)
             throws IOException {
         SocketAddress address = NettyChannels.resolve(url.address());
+        ProtocolCounts counts = protocols.traffic().of(running.name());
         return bound(
                 running,
+                counts,
                 url,
                 new ServerBootstrap()
                         .group(loops)
@@ -150,7 +168,9 @@ final class ProtocolListener implements MetricsSource {
                                     return;
                                 }
                                 accepted.add(channel);
-                                begin(channel, url, endpoint, userMeters.connect());
+                                ClientMeter meter = protocols.userMeters().connect();
+                                protocols.traffic().connect(channel, meter).uses(counts);
+                                begin(channel, url, endpoint, meter);
                             }
                         })
                         .bind(address));
@@ -169,7 +189,8 @@ final class ProtocolListener implements MetricsSource {
         channel.pipeline().addLast(starts.apply(url.isEncrypted()));
     }
 
-    private static Channel bound(RunningProtocol running, ListenUrl url, ChannelFuture binding) throws IOException {
+    private static Channel bound(RunningProtocol running, ProtocolCounts counts, ListenUrl url, ChannelFuture binding)
+            throws IOException {
         binding.awaitUninterruptibly();
         if (!binding.isSuccess()) {
             throw new IOException(
@@ -177,6 +198,7 @@ final class ProtocolListener implements MetricsSource {
                             + binding.cause().getMessage(),
                     binding.cause());
         }
+        counts.listensOn(url, binding.channel().localAddress());
         return binding.channel();
     }
 
@@ -192,12 +214,6 @@ final class ProtocolListener implements MetricsSource {
                 .map(Channel::localAddress)
                 .map(InetSocketAddress.class::cast)
                 .toList();
-    }
-
-    @Override
-    public void writeMetrics(PrometheusText out) {
-        out.gauge("althing_protocol_connections", "Open connections on the ports of protocols, by protocol.");
-        connections.forEach((protocol, open) -> out.sample(open.size(), "protocol", protocol));
     }
 
     /// Closes the ports first, then the connections, after what has been written to them.

@@ -16,14 +16,17 @@ import io.althing.platform.usage.UsageInterceptor;
 import io.althing.platform.usage.UserMeters;
 import io.althing.platform.usage.UserMetrics;
 import io.althing.server.config.EnabledProtocol;
+import io.althing.server.traffic.ProtocolTraffic;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,6 +45,7 @@ public final class RunningProtocols implements AutoCloseable {
     private final List<RunningProtocol> all;
     private final List<ServerServiceDefinition> services;
     private final JsonGateway gateway;
+    private final ProtocolTraffic traffic;
 
     private RunningProtocols(ProtocolContext context, List<RunningProtocol> all) {
         this.context = context;
@@ -52,6 +56,11 @@ public final class RunningProtocols implements AutoCloseable {
                 services,
                 protocols().flatMap(protocol -> protocol.jsonRoutes().stream()).toList(),
                 context.responseBudget());
+        this.traffic = new ProtocolTraffic(
+                context.member(),
+                all.stream().collect(Collectors.toMap(RunningProtocol::name, RunningProtocol::protocol)),
+                InstantSource.system());
+        context.timers().scheduleAtFixedRate(traffic::sample, 0, 1, TimeUnit.SECONDS);
     }
 
     /// Starts protocols, one after the other; the built-in ones first.
@@ -122,6 +131,10 @@ public final class RunningProtocols implements AutoCloseable {
                 .toList();
     }
 
+    ProtocolTraffic traffic() {
+        return traffic;
+    }
+
     UserMeters userMeters() {
         return context.userMeters();
     }
@@ -184,6 +197,7 @@ public final class RunningProtocols implements AutoCloseable {
     List<MetricsSource> metrics() {
         return Stream.<MetricsSource>concat(
                         Stream.<MetricsSource>of(
+                                traffic,
                                 context.waitingCalls(),
                                 context::writeAnonymousAccess,
                                 new UserMetrics(context.userMeters())),

@@ -4,6 +4,9 @@ import io.althing.node.metrics.Histogram;
 import io.althing.platform.grpc.CoalescingMarshaller;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.server.traffic.OpenConnection;
+import io.althing.server.traffic.ProtocolCounts;
+import io.althing.server.traffic.ProtocolTraffic;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
@@ -31,7 +34,18 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory implements Met
     private static final int VERSIONS_MAX = 16;
     private static final String UNKNOWN = "unknown";
 
+    /// The outcomes of a call that the cluster could not serve. A stream ends with one of them,
+    /// too, when its client leaves, so only unary calls count.
+    private static final List<Status.Code> ERRORS = List.of(
+            Status.Code.UNAVAILABLE,
+            Status.Code.RESOURCE_EXHAUSTED,
+            Status.Code.DEADLINE_EXCEEDED,
+            Status.Code.INTERNAL,
+            Status.Code.UNKNOWN,
+            Status.Code.DATA_LOSS);
+
     private static final class Method {
+        final @Nullable ProtocolCounts protocol;
         final String[] labels;
         final LongAdder started = new LongAdder();
         final LongAdder received = new LongAdder();
@@ -49,11 +63,28 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory implements Met
 
         final Histogram handling = Histogram.of(.005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10);
 
-        Method(String type, String service, String method, @Nullable CoalescingMarshaller<?> joined) {
+        Method(
+                String type,
+                String service,
+                String method,
+                @Nullable CoalescingMarshaller<?> joined,
+                @Nullable ProtocolCounts protocol) {
+            this.protocol = protocol;
             this.joined = joined;
             labels = new String[] {"grpc_method", method, "grpc_service", service, "grpc_type", type};
             isRequest = isUnary() && service.equals("etcdserverpb.KV");
             Arrays.setAll(handled, i -> new LongAdder());
+            if (protocol != null) {
+                protocol.include(received::sum, isUnary() ? this::errors : () -> 0);
+            }
+        }
+
+        private long errors() {
+            long sum = 0;
+            for (Status.Code code : ERRORS) {
+                sum += handled[code.ordinal()].sum();
+            }
+            return sum;
         }
 
         long sent() {
@@ -72,14 +103,14 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory implements Met
 
     private final boolean isExtensive;
     private final Map<String, Method> methods = new TreeMap<>();
-    private final Method other = new Method("unary", UNKNOWN, UNKNOWN, null);
+    private final Method other = new Method("unary", UNKNOWN, UNKNOWN, null, null);
     private final LongAdder sentBytes = new LongAdder();
     private final LongAdder receivedBytes = new LongAdder();
     private final Map<String, LongAdder> unaryByVersion = new ConcurrentSkipListMap<>();
     private final Map<String, LongAdder> streamsByVersion = new ConcurrentSkipListMap<>();
 
     /// @param isExtensive whether the time of all calls is measured
-    public GrpcMetrics(List<ServerServiceDefinition> services, boolean isExtensive) {
+    public GrpcMetrics(List<ServerServiceDefinition> services, ProtocolTraffic traffic, boolean isExtensive) {
         this.isExtensive = isExtensive;
         for (ServerServiceDefinition service : services) {
             for (ServerMethodDefinition<?, ?> each : service.getMethods()) {
@@ -93,7 +124,8 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory implements Met
                                 name.substring(name.indexOf('/') + 1),
                                 method.getResponseMarshaller() instanceof CoalescingMarshaller<?> joined
                                         ? joined
-                                        : null));
+                                        : null,
+                                traffic.ofPath("/" + name)));
             }
         }
     }
@@ -132,6 +164,14 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory implements Met
 
         Call(Method method) {
             this.method = method;
+        }
+
+        @Override
+        public void serverCallStarted(ServerCallInfo<?, ?> call) {
+            if (method.protocol != null
+                    && call.getAttributes().get(OpenConnection.OF_CALL) instanceof OpenConnection connection) {
+                connection.uses(method.protocol);
+            }
         }
 
         @Override

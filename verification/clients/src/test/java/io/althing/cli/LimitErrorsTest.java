@@ -29,6 +29,15 @@ class LimitErrorsTest {
             assertThat(ctl.run("put", "a", "x".repeat(100)).err())
                     .contains("ctl limit set")
                     .doesNotContain("--quota-backend-bytes");
+
+            ctl.with("ALTHING_PASSWORD", "r00t");
+            assertThat(ctl.run("protocols", "--user", "root").out())
+                    .containsPattern("etcd +\\d+ +[\\d.]+ +[1-9]\\d* +\\d+ +http://127.0.0.1:")
+                    .containsPattern("nacos .* off; start members with --protocols nacos");
+            assertThat(ctl.run("protocols", "--clients", "--user", "root").out())
+                    .contains("PROTOCOL", "SINCE");
+            assertThat(ctl.run("protocols", "--clients").err()).contains("the role root");
+            assertThat(ctl.run("doctor", "--user", "root").out()).containsPattern("warning +limits +anonymous@etcd");
         }
     }
 }

@@ -13,11 +13,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Judges the reports of all members. It depends on its input only.
+/// Judges the reports of all members. It depends on its input only. Members run it too, for
+/// the console.
 ///
 /// @param isAuthOn empty if unknown
 /// @param voters number of voting members
-record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isAuthOn, int voters, Instant now) {
+public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isAuthOn, int voters, Instant now) {
     private static final String CLUSTER = "cluster";
     private static final String SYNCS = "etcd_disk_wal_fsync_duration_seconds";
     private static final String PLAINTEXT_LISTENER = "althing_plaintext_listener";
@@ -41,11 +42,11 @@ record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isAuthOn, 
     private static final long LAG_WARNING_ENTRIES = 10_000;
     private static final Duration BACKUP_WARNING = Duration.ofMinutes(10);
 
-    ClusterDiagnosis {
+    public ClusterDiagnosis {
         members = List.copyOf(members);
     }
 
-    List<Finding> findings() {
+    public List<Finding> findings() {
         List<Finding> all = new ArrayList<>();
         members.forEach(memberReport -> all.add(answers(memberReport)));
         all.add(leader());
@@ -56,11 +57,20 @@ record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isAuthOn, 
         all.addAll(configuration());
         for (MemberReport memberReport : members) {
             memberReport.status().ifPresent(status -> {
+                if (memberReport.metrics().all().isEmpty()) {
+                    all.add(Finding.warning(
+                            "metrics",
+                            memberReport.name(),
+                            "its metrics could not be read in time, so most checks were not made",
+                            "check again; if it stays so, the member is overloaded"));
+                    return;
+                }
                 all.add(quota(memberReport, status));
                 all.add(sync(memberReport));
-                all.add(links(memberReport));
+                all.add(new PeerCheck(members).links(memberReport));
                 all.add(encryption(memberReport));
                 all.add(lag(memberReport));
+                all.addAll(new PeerCheck(members).behind(memberReport));
                 all.add(ApplyCheck.of(memberReport));
                 all.addAll(ClusterTimeCheck.of(memberReport));
                 all.addAll(certificates(memberReport));
@@ -68,6 +78,7 @@ record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isAuthOn, 
                 all.addAll(backup(memberReport, status));
             });
         }
+        all.addAll(WorkloadCheck.of(members, now));
         return all;
     }
 
@@ -119,7 +130,10 @@ record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isAuthOn, 
 
     private Finding versions() {
         Map<String, List<String>> byVersion = members.stream()
-                .filter(memberReport -> memberReport.status().isPresent())
+                .filter(memberReport -> memberReport
+                        .status()
+                        .filter(each -> !each.version().isEmpty())
+                        .isPresent())
                 .collect(Collectors.groupingBy(
                         memberReport ->
                                 memberReport.status().map(MemberStatus::version).orElse(""),
@@ -279,43 +293,6 @@ record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isAuthOn, 
         return seconds > SYNC_WARNING_SECONDS
                 ? Finding.warning("disk", memberReport.name(), text, advice)
                 : Finding.ok("disk", memberReport.name(), text);
-    }
-
-    private Finding links(MemberReport memberReport) {
-        Set<String> all = new TreeSet<>();
-        Set<String> broken = new TreeSet<>();
-        // There are several connections to each member.
-        memberReport.metrics().with("althing_peer_connected", "").forEach((labels, isUp) -> {
-            String to = name(labels.replaceFirst(".*To=\"([^\"]+)\".*", "$1"));
-            all.add(to);
-            if (isUp == 0) {
-                broken.add(to);
-            }
-        });
-        return broken.isEmpty()
-                ? Finding.ok(
-                        "peers",
-                        memberReport.name(),
-                        all.isEmpty() ? "it has no peers" : "it reaches all " + all.size())
-                : Finding.failed(
-                        "peers",
-                        memberReport.name(),
-                        "it does not reach " + String.join(", ", broken),
-                        "check that they run, then host names, firewalls and certificates between the two: both logs"
-                                + " show what"
-                                + " was refused");
-    }
-
-    /// Returns the name of the member with this id.
-    private String name(String id) {
-        return members.stream()
-                .filter(memberReport -> memberReport
-                        .status()
-                        .filter(each -> Long.toHexString(each.id()).equals(id))
-                        .isPresent())
-                .map(MemberReport::name)
-                .findFirst()
-                .orElse(id);
     }
 
     private static Finding lag(MemberReport memberReport) {

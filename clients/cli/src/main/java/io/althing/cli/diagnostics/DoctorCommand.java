@@ -3,6 +3,7 @@ package io.althing.cli.diagnostics;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommonOptions;
 import io.althing.cli.command.HasArguments;
+import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.Terminal;
 import io.althing.cli.terminal.TextTable;
@@ -91,7 +92,8 @@ public final class DoctorCommand implements Callable<Integer>, HasArguments {
                 .toList();
         if (!shown.isEmpty()) {
             try (TextTable textTable = commonOptions.table("", "CHECK", "OF", "FINDING")) {
-                shown.forEach(each -> textTable.row(name(each), each.check(), each.subject(), each.text()));
+                shown.forEach(
+                        each -> textTable.row(name(each), each.check(), EscapedText.cell(each.subject()), each.text()));
             }
             commonOptions.print("");
             shown.stream()

@@ -4,9 +4,9 @@ package io.althing.cli.diagnostics;
 ///
 /// @param subject a member's name, or the cluster
 /// @param advice what to do; empty if there is no problem
-record Finding(Grade grade, String check, String subject, String text, String advice) {
+public record Finding(Grade grade, String check, String subject, String text, String advice) {
     /// Severities, the worst last.
-    enum Grade {
+    public enum Grade {
         OK,
         /// The check could not be made.
         UNKNOWN,

@@ -44,14 +44,14 @@ final class MemberHttpClient implements AutoCloseable {
 
     /// @throws IOException if they cannot be read; the message says why
     MetricsSample metrics(String endpoint) throws IOException {
-        return MetricsSample.read(send(endpoint, "/metrics", "", ""));
+        return MetricsSample.read(send(endpoint, "/metrics", "", token(endpoint)));
     }
 
-    /// Returns the response of `/ui/cluster`, which docs/use/console.md describes.
+    /// Returns the response of a path such as `/ui/cluster`, which docs/use/console.md describes.
     ///
     /// @throws IOException if it cannot be read, for example from a member without the console
-    JsonObject cluster(String endpoint) throws IOException {
-        return post(endpoint, "/ui/cluster", new JsonObject(), token(endpoint));
+    JsonObject console(String endpoint, String path) throws IOException {
+        return post(endpoint, path, new JsonObject(), token(endpoint));
     }
 
     /// Without authentication or without a user, no token is needed.

@@ -19,7 +19,7 @@ import java.util.Optional;
 /// @param overview its view of the cluster, as for the console; empty if not available
 /// @param clockOffsetMillis by how much its clock is ahead of the local one, with an error of half
 ///     of `clockErrorMillis`
-record MemberReport(
+public record MemberReport(
         String name,
         String endpoint,
         Optional<MemberStatus> status,
@@ -63,7 +63,7 @@ record MemberReport(
         }
         long began = System.currentTimeMillis();
         try {
-            JsonObject overview = memberHttpClient.cluster(endpoint);
+            JsonObject overview = memberHttpClient.console(endpoint, "/ui/cluster");
             long ended = System.currentTimeMillis();
             double offset = overview.get("now").getAsLong() - (began + ended) / 2.0;
             return new MemberReport(
@@ -80,7 +80,7 @@ record MemberReport(
         }
     }
 
-    private static MemberReport unreachable(String name, String endpoint, String why) {
+    public static MemberReport unreachable(String name, String endpoint, String why) {
         return new MemberReport(name, endpoint, Optional.empty(), why, MetricsSample.NONE, Optional.empty(), 0, 0);
     }
 }

@@ -11,16 +11,18 @@ import java.util.regex.Pattern;
 
 /// The metrics of a member at one moment (Prometheus' text format): a number for each name with its
 /// labels. Missing metrics are 0, because some appear with their first event.
-record MetricsSample(Map<String, Double> all) {
+public record MetricsSample(Map<String, Double> all) {
     private static final Pattern LINE = Pattern.compile("(\\w+)(?:\\{(.*)})? (\\S+)");
+
+    private static final Pattern LABEL = Pattern.compile("(\\w+)=\"((?:[^\"\\\\]++|\\\\.)*+)\"");
 
     static final MetricsSample NONE = new MetricsSample(Map.of());
 
-    MetricsSample {
+    public MetricsSample {
         all = Map.copyOf(all);
     }
 
-    static MetricsSample read(String page) {
+    public static MetricsSample read(String page) {
         Map<String, Double> all = new TreeMap<>();
         page.lines().filter(line -> !line.startsWith("#")).forEach(line -> {
             Matcher parts = LINE.matcher(line);
@@ -41,7 +43,7 @@ record MetricsSample(Map<String, Double> all) {
     }
 
     /// Returns the sum of all metrics with this name, whatever their labels.
-    double sum(String name) {
+    public double sum(String name) {
         return with(name, "").values().stream().mapToDouble(Double::doubleValue).sum();
     }
 
@@ -55,6 +57,24 @@ record MetricsSample(Map<String, Double> all) {
             }
         });
         return found;
+    }
+
+    /// Returns a label of the first metric with this name; empty if there is none.
+    public String label(String name, String label) {
+        return with(name, "").keySet().stream()
+                .map(labels -> valueOf(labels, label))
+                .findFirst()
+                .orElse("");
+    }
+
+    /// Returns the value of one of the labels that [#with] returns; empty if it is not among them.
+    static String valueOf(String labels, String label) {
+        return LABEL.matcher(labels)
+                .results()
+                .filter(each -> each.group(1).equals(label))
+                .map(each -> each.group(2).replaceAll("\\\\([\"\\\\])", "$1"))
+                .findFirst()
+                .orElse("");
     }
 
     /// Returns the differences since `before`, or nothing if the member restarted in between.

@@ -100,6 +100,55 @@ class ClusterDiagnosisTest {
     }
 
     @Test
+    void problemsOfApplicationsAreNamedOnce() {
+        long oldSeconds = NOW.minus(Duration.ofMinutes(6)).getEpochSecond();
+        String metrics = HEALTHY + """
+                althing_service_failing_instances{service="a \\"b\\",c"} 2
+                althing_datacenter_age_seconds{datacenter="near"} 3
+                althing_datacenter_age_seconds{datacenter="far"} 300
+                althing_group_dead_letters{group="billing"} 1
+                althing_group_dead_letters{group="mail"} 0
+                althing_group_oldest_message_timestamp_seconds{topic="orders",group="slow"} %d
+                althing_group_oldest_message_timestamp_seconds{topic="orders",group="fast"} %d
+                althing_topic_quota_used{topic="orders"} 0.95
+                althing_transactions_stuck_branches 1
+                althing_user_slowed_recently{user="ann"} 4
+                althing_user_slowed_recently{user="bob"} 0
+                """.formatted(oldSeconds, NOW.getEpochSecond());
+
+        assertThat(findings(report(healthy(1), metrics, 0), report(healthy(2), metrics, 0), report(3)))
+                .filteredOn(each -> each.grade() != Finding.Grade.OK)
+                .extracting(each -> each.check() + " " + each.subject())
+                .containsExactly(
+                        "instances a \"b\",c",
+                        "datacenter far",
+                        "dead-letters billing",
+                        "consumer-lag slow",
+                        "topic-quota orders",
+                        "transactions cluster",
+                        "limits ann");
+    }
+
+    @Test
+    void aMemberThatLacksManyEntriesIsReported() {
+        String lags = "althing_peer_lag_entries{To=\"1\"} 5\nalthing_peer_lag_entries{To=\"2\"} 20000";
+        assertOnly(
+                Finding.Grade.WARNING,
+                "behind",
+                "lacks 20000 entries",
+                withMetrics("althing_apply_lag_entries 3", lags));
+    }
+
+    @Test
+    void aMemberWithoutMetricsIsNeitherHealthyNorOfAnotherVersion() {
+        assertOnly(
+                Finding.Grade.WARNING,
+                "metrics",
+                "were not made",
+                findings(report(1), report(2), report(status(3, "", GB), "", 0)));
+    }
+
+    @Test
     void aHealthyClusterHasNoFindings() {
         assertThat(findings(report(1), report(2), report(3))).allMatch(each -> each.grade() == Finding.Grade.OK);
     }
@@ -108,7 +157,11 @@ class ClusterDiagnosisTest {
     void anUnreachableMemberIsNamed() {
         MemberReport silent =
                 new MemberReport("m3", "x:1", Optional.empty(), "refused", MetricsSample.NONE, Optional.empty(), 0, 0);
-        assertOnly(Finding.Grade.FAILED, "answers", "refused", findings(report(1), report(2), silent));
+        assertOnly(
+                Finding.Grade.FAILED,
+                "answers",
+                "refused",
+                findings(report(healthy(1), HEALTHY.replace("{To=\"3\"} 1", "{To=\"3\"} 0"), 0), report(2), silent));
     }
 
     @Test

@@ -24,7 +24,11 @@ public record MemberInfoRequest(long clusterId, Topic topic) {
         METRICS(2),
         /// The member's recent activity, as a JSON object. The requesting member must show it to
         /// root only.
-        ACTIVITY(3);
+        ACTIVITY(3),
+        /// The counts of the protocols, as a JSON object.
+        TRAFFIC(4),
+        /// The connected clients, as a JSON array. The requesting member must show it to root only.
+        CLIENTS(5);
 
         private final long code;
 

@@ -42,7 +42,11 @@ public record RangeQuery(
 
     /// Returns a read of the current pairs of a range without their values.
     public static RangeQuery withoutValues(KeyRange range) {
-        return new RangeQuery(range, 0, 0, Order.NONE, Target.KEY, true, false, 0, 0, 0, 0);
+        return withoutValues(range, 0);
+    }
+
+    public static RangeQuery withoutValues(KeyRange range, int limit) {
+        return new RangeQuery(range, limit, 0, Order.NONE, Target.KEY, true, false, 0, 0, 0, 0);
     }
 
     /// Returns the same at another revision.

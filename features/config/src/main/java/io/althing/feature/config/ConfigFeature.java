@@ -10,6 +10,7 @@ import io.althing.feature.config.service.nativeapi.SpringCloudConfig;
 import io.althing.feature.config.service.secret.Secrets;
 import io.althing.feature.config.state.ConfigModule;
 import io.althing.feature.config.state.ConfigOperation;
+import io.althing.feature.config.state.ConfigPermission;
 import io.althing.feature.config.state.ConfigReader;
 import io.althing.feature.config.state.ConfigRequest;
 import io.althing.platform.ProtocolContext;
@@ -18,12 +19,14 @@ import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.search.NameSource;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.module.StateMachineModule;
 import io.grpc.BindableService;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Configuration with drafts, releases, canaries and secrets.
 public final class ConfigFeature implements Feature {
@@ -38,6 +41,15 @@ public final class ConfigFeature implements Feature {
     @Override
     public List<StateMachineModule> stateMachines() {
         return List.of(ConfigModule.MACHINE);
+    }
+
+    @Override
+    public List<NameSource> nameSources() {
+        return List.of(NameSource.of(
+                "config",
+                ConfigModule.NUMBER,
+                (keys, prefix) -> prefix.isEmpty() ? new ConfigReader(keys).paths() : Stream.empty(),
+                ConfigPermission.RELEASES::keyOfPath));
     }
 
     @Override

@@ -2,9 +2,11 @@ package io.althing.feature.consul;
 
 import io.althing.feature.consul.service.ConsulKeysService;
 import io.althing.feature.consul.state.ConsulModule;
+import io.althing.feature.consul.state.ConsulView;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
+import io.althing.platform.search.NameSource;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.module.StateMachineModule;
 import java.util.List;
@@ -19,6 +21,15 @@ public final class ConsulFeature implements Feature {
     @Override
     public List<StateMachineModule> stateMachines() {
         return List.of(ConsulModule.MACHINE);
+    }
+
+    @Override
+    public List<NameSource> nameSources() {
+        return List.of(NameSource.of(
+                "consul-key",
+                ConsulModule.NUMBER,
+                (keys, prefix) -> new ConsulView(keys).keyNames(prefix),
+                ConsulView::nameOfKey));
     }
 
     @Override

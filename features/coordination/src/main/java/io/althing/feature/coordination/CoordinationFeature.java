@@ -7,15 +7,25 @@ import io.althing.feature.coordination.service.SessionsService;
 import io.althing.feature.coordination.service.WorkerNumbersService;
 import io.althing.feature.coordination.state.CoordinationModule;
 import io.althing.feature.coordination.state.CoordinationQueries;
+import io.althing.feature.coordination.state.CoordinationTables;
+import io.althing.feature.coordination.state.ResourceType;
 import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.read.ReadPermission;
+import io.althing.platform.search.NameSource;
 import io.althing.platform.settings.ProtocolSettings;
+import io.althing.platform.state.Row;
+import io.althing.store.data.Bytes;
+import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModule;
 import io.grpc.BindableService;
 import java.util.List;
+import java.util.Locale;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /// Sessions, locks, elections, counters, worker numbers and rate limits.
 public final class CoordinationFeature implements Feature {
@@ -27,6 +37,32 @@ public final class CoordinationFeature implements Feature {
     @Override
     public List<StateMachineModule> stateMachines() {
         return List.of(CoordinationModule.MACHINE);
+    }
+
+    @Override
+    public List<NameSource> nameSources() {
+        return Stream.concat(
+                        Stream.of(ResourceType.values())
+                                .map(type -> source(
+                                        type.name().toLowerCase(Locale.ROOT),
+                                        (keys, prefix) -> CoordinationTables.RESOURCES
+                                                .startingWith(type, prefix)
+                                                .scan(keys)
+                                                .map(row -> row.key().name()))),
+                        Stream.of(source(
+                                "counter",
+                                (keys, prefix) -> CoordinationTables.COUNTERS
+                                        .startingWith(prefix)
+                                        .scan(keys)
+                                        .map(Row::key))))
+                .toList();
+    }
+
+    private static NameSource source(String kind, BiFunction<KeyspaceView, Bytes, Stream<Bytes>> names) {
+        return new NameSource(
+                kind,
+                (scope, prefix) -> names.apply(scope.keys(CoordinationModule.NUMBER), Bytes.utf8(prefix)),
+                (scope, name) -> scope.may(ReadPermission.of(name)));
     }
 
     @Override

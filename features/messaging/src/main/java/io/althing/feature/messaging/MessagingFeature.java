@@ -3,15 +3,18 @@ package io.althing.feature.messaging;
 import io.althing.feature.messaging.service.ConsumerUpkeep;
 import io.althing.feature.messaging.service.SenderChecks;
 import io.althing.feature.messaging.service.nativeapi.MessagingService;
+import io.althing.feature.messaging.state.MessagingDirectory;
 import io.althing.feature.messaging.state.MessagingModule;
 import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingReader;
 import io.althing.feature.messaging.state.MessagingRequest;
+import io.althing.feature.messaging.state.model.MessagingNames;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.search.NameSource;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.module.StateMachineModule;
 import io.grpc.BindableService;
@@ -27,6 +30,18 @@ public final class MessagingFeature implements Feature {
     @Override
     public List<StateMachineModule> stateMachines() {
         return List.of(MessagingModule.MACHINE);
+    }
+
+    @Override
+    public List<NameSource> nameSources() {
+        return List.of(
+                NameSource.of(
+                        "topic", MessagingModule.NUMBER, MessagingDirectory::topics, MessagingNames::permissionOfTopic),
+                NameSource.of(
+                        "group",
+                        MessagingModule.NUMBER,
+                        MessagingDirectory::groups,
+                        MessagingNames::permissionOfGroup));
     }
 
     @Override

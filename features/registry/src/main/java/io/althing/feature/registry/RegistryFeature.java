@@ -17,6 +17,7 @@ import io.althing.feature.registry.service.nativeapi.DatacentersService;
 import io.althing.feature.registry.service.nativeapi.DrainConfirmations;
 import io.althing.feature.registry.service.nativeapi.ServicesService;
 import io.althing.feature.registry.state.RegistryModule;
+import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.datacenter.DatacentersModule;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.TargetNetworks;
@@ -24,6 +25,7 @@ import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.search.NameSource;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.module.StateMachineModule;
@@ -49,6 +51,15 @@ public final class RegistryFeature implements Feature {
     @Override
     public List<StateMachineModule> stateMachines() {
         return List.of(RegistryModule.MACHINE, DatacentersModule.MACHINE);
+    }
+
+    @Override
+    public List<NameSource> nameSources() {
+        return List.of(NameSource.of(
+                "service",
+                RegistryModule.NUMBER,
+                (keys, prefix) -> new RegistryView(keys).serviceNames(prefix),
+                RegistryView::serviceName));
     }
 
     @Override

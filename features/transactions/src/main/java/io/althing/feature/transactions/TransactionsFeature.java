@@ -3,18 +3,23 @@ package io.althing.feature.transactions;
 import io.althing.feature.transactions.service.CoordinatorSettings;
 import io.althing.feature.transactions.service.ParticipantCaller;
 import io.althing.feature.transactions.service.ParticipantCallers;
+import io.althing.feature.transactions.service.TransactionAccess;
 import io.althing.feature.transactions.service.TransactionCoordinator;
 import io.althing.feature.transactions.service.UndoLogDeletion;
 import io.althing.feature.transactions.service.nativeapi.TransactionsService;
+import io.althing.feature.transactions.state.TransactionReader;
 import io.althing.feature.transactions.state.TransactionsModule;
+import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.TargetNetworks;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.search.NameSource;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
+import io.althing.store.data.Bytes;
 import io.althing.store.module.StateMachineModule;
 import io.grpc.BindableService;
 import java.time.Duration;
@@ -46,6 +51,19 @@ public final class TransactionsFeature implements Feature {
     @Override
     public List<StateMachineModule> stateMachines() {
         return List.of(TransactionsModule.MACHINE);
+    }
+
+    @Override
+    public List<NameSource> nameSources() {
+        return List.of(new NameSource(
+                "transaction",
+                (scope, prefix) -> reader(scope).ids(prefix).map(Bytes::utf8),
+                (scope, id) -> reader(scope).find(NameSource.text(id)) instanceof Transaction found
+                        && scope.may(TransactionAccess.toRead(found))));
+    }
+
+    private static TransactionReader reader(NameSource.Scope scope) {
+        return new TransactionReader(scope.keys(TransactionsModule.NUMBER));
     }
 
     @Override

@@ -1,12 +1,14 @@
 package io.althing.feature.zookeeper;
 
 import io.althing.feature.zookeeper.service.DueZnodes;
+import io.althing.feature.zookeeper.service.ZnodeSearch;
 import io.althing.feature.zookeeper.service.ZnodesService;
 import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
+import io.althing.platform.search.NameSource;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.module.StateMachineModule;
@@ -30,6 +32,11 @@ public final class ZooKeeperFeature implements Feature {
     @Override
     public List<StateMachineModule> stateMachines() {
         return List.of(ZooKeeperModule.MACHINE);
+    }
+
+    @Override
+    public List<NameSource> nameSources() {
+        return List.of(ZnodeSearch.SOURCE);
     }
 
     @Override

@@ -84,6 +84,11 @@ final class DnsProtocol implements Protocol {
     }
 
     @Override
+    public long errorsInResponses() {
+        return queries.errors();
+    }
+
+    @Override
     public void writeMetrics(PrometheusText out) {
         queries.writeMetrics(out);
     }

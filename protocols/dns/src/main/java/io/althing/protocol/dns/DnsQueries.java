@@ -31,6 +31,7 @@ final class DnsQueries implements MetricsSource {
             Stream.generate(LongAdder::new).limit(CODE_BITS + 1).toArray(LongAdder[]::new);
     private final LongAdder limited = new LongAdder();
     private final LongAdder dropped = new LongAdder();
+    private final LongAdder aboveLimit = new LongAdder();
 
     /// Null after it has run.
     private @Nullable Runnable beforeFirst;
@@ -84,6 +85,7 @@ final class DnsQueries implements MetricsSource {
             meter = admission.get();
         } catch (StatusRuntimeException _) {
             // A resolver asks again, or at another member.
+            aboveLimit.increment();
             return null;
         }
         byte[] response = responder.respond(query, udpSource != null);
@@ -92,6 +94,11 @@ final class DnsQueries implements MetricsSource {
             sourceLimits.countResponse(udpSource, response.length);
         }
         return response;
+    }
+
+    /// Returns how many queries could not be served.
+    long errors() {
+        return responses[Rcode.SERVFAIL].sum() + dropped.sum() + aboveLimit.sum();
     }
 
     @Override

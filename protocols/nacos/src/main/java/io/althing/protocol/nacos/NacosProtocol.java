@@ -61,6 +61,11 @@ final class NacosProtocol implements Protocol {
     }
 
     @Override
+    public long errorsInResponses() {
+        return services.errors();
+    }
+
+    @Override
     public void writeMetrics(PrometheusText out) {
         out.gauge("althing_nacos_connections", "Open gRPC connections of Nacos' clients.")
                 .sample(connections.count());

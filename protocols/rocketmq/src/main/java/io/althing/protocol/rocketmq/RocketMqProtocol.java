@@ -19,6 +19,7 @@ import io.althing.protocol.rocketmq.message.PullRequests;
 import io.althing.protocol.rocketmq.message.ReceiveRequests;
 import io.althing.protocol.rocketmq.message.SendRequests;
 import io.althing.protocol.rocketmq.message.TopicRoutes;
+import io.althing.protocol.rocketmq.wire.CountedFailures;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -34,6 +35,7 @@ import java.util.stream.Collectors;
 final class RocketMqProtocol implements Protocol {
     private static final long CHECKS_MILLIS = 1_000;
 
+    private final CountedFailures failures = new CountedFailures();
     private final ClientSessions sessions;
     private final RocketMqService service;
     private final ServerServiceDefinition definition;
@@ -53,10 +55,11 @@ final class RocketMqProtocol implements Protocol {
                 sessions,
                 new TopicRoutes(access, createsTopics),
                 new SendRequests(access, sessions, context.member()::clockStatus),
-                new ReceiveRequests(access, sessions, settings, context.responseBudget(), clock),
+                new ReceiveRequests(access, sessions, settings, context.responseBudget(), failures, clock),
                 new DeliveryRequests(access, sessions, clock),
-                new PullRequests(context, access),
-                new OffsetRequests(access, settings));
+                new PullRequests(context, access, failures),
+                new OffsetRequests(access, settings),
+                failures);
         this.definition = ServerInterceptors.intercept(
                 service,
                 RocketMqAuthenticator.interceptor(),
@@ -85,6 +88,11 @@ final class RocketMqProtocol implements Protocol {
     public Map<String, RouteAccess> requestAccess() {
         return definition.getServiceDescriptor().getMethods().stream()
                 .collect(Collectors.toMap(MethodDescriptor::getFullMethodName, _ -> RocketMqAuthenticator.ACCESS));
+    }
+
+    @Override
+    public long errorsInResponses() {
+        return failures.count();
     }
 
     @Override

@@ -47,6 +47,7 @@ import io.althing.protocol.rocketmq.message.PullRequests;
 import io.althing.protocol.rocketmq.message.ReceiveRequests;
 import io.althing.protocol.rocketmq.message.SendRequests;
 import io.althing.protocol.rocketmq.message.TopicRoutes;
+import io.althing.protocol.rocketmq.wire.CountedFailures;
 import io.althing.protocol.rocketmq.wire.StatusException;
 import io.althing.protocol.rocketmq.wire.Statuses;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -65,6 +66,7 @@ final class RocketMqService extends MessagingServiceGrpc.MessagingServiceImplBas
     private final DeliveryRequests deliveries;
     private final PullRequests pulling;
     private final OffsetRequests offsets;
+    private final CountedFailures failures;
     private final LongAdder requests = new LongAdder();
 
     RocketMqService(
@@ -75,7 +77,9 @@ final class RocketMqService extends MessagingServiceGrpc.MessagingServiceImplBas
             ReceiveRequests receiving,
             DeliveryRequests deliveries,
             PullRequests pulling,
-            OffsetRequests offsets) {
+            OffsetRequests offsets,
+            CountedFailures failures) {
+        this.failures = failures;
         this.authenticator = authenticator;
         this.sessions = sessions;
         this.routes = routes;
@@ -102,10 +106,11 @@ final class RocketMqService extends MessagingServiceGrpc.MessagingServiceImplBas
         } catch (RuntimeException e) {
             result = CompletableFuture.failedFuture(e);
         }
-        result.exceptionally(failure -> withStatus(empty, Statuses.of(failure))).thenAccept(each -> {
-            call.onNext(each);
-            call.onCompleted();
-        });
+        result.exceptionally(failure -> withStatus(empty, failures.statusOf(failure)))
+                .thenAccept(each -> {
+                    call.onNext(each);
+                    call.onCompleted();
+                });
     }
 
     /// All responses have this field.
@@ -225,7 +230,7 @@ final class RocketMqService extends MessagingServiceGrpc.MessagingServiceImplBas
                     authenticator.current(), request, (ServerCallStreamObserver<ReceiveMessageResponse>) call);
         } catch (RuntimeException e) {
             call.onNext(ReceiveMessageResponse.newBuilder()
-                    .setStatus(Statuses.of(e))
+                    .setStatus(failures.statusOf(e))
                     .build());
             call.onCompleted();
         }
@@ -237,8 +242,9 @@ final class RocketMqService extends MessagingServiceGrpc.MessagingServiceImplBas
         try {
             pulling.pull(authenticator.current(), request, (ServerCallStreamObserver<PullMessageResponse>) call);
         } catch (RuntimeException e) {
-            call.onNext(
-                    PullMessageResponse.newBuilder().setStatus(Statuses.of(e)).build());
+            call.onNext(PullMessageResponse.newBuilder()
+                    .setStatus(failures.statusOf(e))
+                    .build());
             call.onCompleted();
         }
     }

@@ -61,6 +61,11 @@ final class SeataProtocol implements Protocol {
     }
 
     @Override
+    public long errorsInResponses() {
+        return environment.transactions().errors();
+    }
+
+    @Override
     public void writeMetrics(PrometheusText out) {
         out.counter("althing_seata_requests_total", "Messages of Seata's clients, with heartbeats.")
                 .sample(environment.requests().sum());

@@ -93,6 +93,11 @@ final class ZooKeeperProtocol implements Protocol {
     }
 
     @Override
+    public long errorsInResponses() {
+        return environment.counts().unavailableCount();
+    }
+
+    @Override
     public void writeMetrics(PrometheusText out) {
         out.counter("althing_zookeeper_requests_total", "Requests of ZooKeeper's clients, with pings.")
                 .sample(environment.counts().receivedCount());

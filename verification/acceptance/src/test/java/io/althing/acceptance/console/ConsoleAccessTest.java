@@ -147,6 +147,10 @@ class ConsoleAccessTest {
                     .click();
             assertThat(page.getByRole(AriaRole.ALERT)).containsText("ann may not see users and roles");
             assertThat(page.locator("header")).containsText("leader m0");
+            page.getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName("Overview"))
+                    .click();
+            button(page, "etcd").click();
+            assertThat(page.locator(".details")).containsText("Only the role root sees who is connected.");
 
             assertThat(page.url()).doesNotContain("token").doesNotContain(token(page));
             assertThat(page.evaluate("() => JSON.stringify(localStorage)").toString())

@@ -24,6 +24,7 @@ class ConsoleCrashTest {
             String other = cluster.endpoint((leader + 1) % 3);
             try (GatewayClient gateway = new GatewayClient(other);
                     Page overview = browser.page(other + "/ui/#/cluster");
+                    Page first = browser.page(other + "/ui/");
                     Page keys = browser.page(cluster.endpoint(leader) + "/ui/#/keys?prefix=crash/");
                     Page lab = browser.page(cluster.endpoint(leader) + "/ui/#/lab")) {
                 button(lab, "Pause").click();
@@ -41,6 +42,10 @@ class ConsoleCrashTest {
                 assertThat(keys.locator(".trouble")).containsText("This member does not respond since");
                 assertThat(lab.locator(".failure")).containsText("connection to the member is broken");
                 gateway.put("crash/meanwhile", "2");
+                assertThat(first.locator(".failover")).containsText("took over from m" + leader);
+                assertThat(first.locator(".failover")).containsText("No request failed.");
+                assertThat(first.locator(".members .silent")).containsText("m" + leader);
+                assertThat(first.locator("[data-check=answers]")).containsText("check its log and start it again");
 
                 cluster.start(leader);
                 cluster.awaitServing(leader);
@@ -48,6 +53,7 @@ class ConsoleCrashTest {
                 assertThat(overview.locator(".happenings")).containsText("m" + leader + " responds again");
                 assertThat(keys.locator("[data-test=watch] li")).hasCount(3);
                 assertThat(keys.locator(".trouble")).isHidden();
+                assertThat(first.locator("[data-check=answers]")).hasCount(0);
                 assertThat(lab.locator(".failure")).hasCount(0);
             }
             // The browser itself reports refused connections.

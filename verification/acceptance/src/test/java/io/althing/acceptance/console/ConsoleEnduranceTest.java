@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 /// off.
 class ConsoleEnduranceTest {
     private static final List<String> PAGES =
-            List.of("cluster", "health", "coordination", "services", "keys?prefix=live/");
+            List.of("overview", "cluster", "health", "coordination", "services", "keys?prefix=live/");
     private static final int MINUTES = Integer.getInteger("console.minutes", 15);
     private static final boolean IS_REAL =
             System.getProperty("console.clock", "").equals("real");

@@ -4,6 +4,7 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static io.althing.acceptance.console.ConsoleBrowser.button;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.microsoft.playwright.CDPSession;
@@ -111,11 +112,102 @@ class ConsoleTest {
     void theFirstPageNeedsLittleTimeAndFewBytes() {
         CDPSession[] session = new CDPSession[1];
         try (Page page = browser.page(cluster.endpoint(0) + "/ui/", fresh -> session[0] = countCpuTime(fresh))) {
-            assertThat(page.locator("svg.ring .node")).hasCount(3);
+            assertThat(page.locator(".tiles .members a")).hasCount(3);
             Number bytes = (Number) page.evaluate("() => performance.getEntriesByType('resource')"
                     + ".reduce((sum, each) => sum + each.encodedBodySize, 0)");
             assertThat(bytes.longValue()).isPositive().isLessThan(400_000);
             assertThat(cpuSeconds(session[0])).isPositive().isLessThan(1);
+        }
+    }
+
+    @Test
+    void theFirstPageShowsTheProtocolsAndClientsOfOtherMembers() throws Exception {
+        try (Page page = open(1, "overview")) {
+            gateway.putMany("traffic/", 500);
+            Locator etcd = page.locator("[data-protocol=etcd]");
+            assertThat(etcd.locator("[data-test=rate]")).not().hasText("0");
+            assertThat(etcd).containsText(cluster.endpoint(1));
+            assertThat(page.locator("[data-protocol=nacos]")).containsText("--protocols nacos");
+
+            etcd.getByRole(AriaRole.BUTTON).click();
+            assertThat(page.locator(".details")).containsText(cluster.endpoint(2));
+            assertThat(page.locator("[data-test=clients]")).containsText(Pattern.compile("127.0.0.1.*m0"));
+        }
+    }
+
+    private static void call(String path, String request) throws Exception {
+        gateway.post("/althing/v1/" + path, new Gson().<Map<String, ?>>fromJson(request, Map.class));
+    }
+
+    @Test
+    void theSearchFindsNamesOfAllFeaturesAndOpensThem() throws Exception {
+        gateway.put("found/Needle", "in a haystack");
+        gateway.post("/v3/auth/role/add", Map.of("name", "needle-role"));
+        call("znodes/write", "{operations:[{create:{path:'/a-needle'}}]}");
+        call("services/register", "{instance:{id:{name:one},service:needle-service,host:'10.0.0.7',port:80}}");
+        call("configs/publish", "{configs:[{namespace:{application:needle,name:app},file:{text:'a=1'}}]}");
+        call("messaging/save-topic", "{topic:{name:needle-topic,queues:1}}");
+        call("messaging/save-group", "{group:{name:needle-group}}");
+        call("counters/change", "{name:needle-counter,request:'1',change:ADD,operand:'1'}");
+        call("transactions/begin", "{id:needle-17,kind:TCC,application:shop,timeout_millis:'600000'}");
+        try (Page page = open(0, "keys")) {
+            button(page, "Search").click();
+            page.getByRole(AriaRole.COMBOBOX).fill("needle");
+            assertThat(page.getByRole(AriaRole.OPTION)).hasText(new String[] {
+                "needle-service",
+                "default/needle/default/default/app",
+                "needle-topic",
+                "needle-group",
+                "found/Needle",
+                "/a-needle",
+                "needle-counter",
+                "needle-17",
+                "needle-role"
+            });
+            page.getByText("found/Needle").click();
+            assertThat(page.locator("[data-test=value]")).hasText("in a haystack");
+
+            page.keyboard().press("Control+k");
+            page.getByRole(AriaRole.COMBOBOX).fill("needle-");
+            assertThat(page.getByRole(AriaRole.OPTION).first()).hasText("needle-service");
+            page.keyboard().press("Enter");
+            assertThat(page.locator("main.services")).containsText("10.0.0.7");
+        }
+    }
+
+    @Test
+    void aSearchAmongTooManyKeysSaysSoAndStillFindsByTheBeginning() throws Exception {
+        gateway.putMany("many/", 20_001);
+        gateway.put("zebra/last", "1");
+        try {
+            assertThat(gateway.post("/althing/v1/search/find", Map.of("text", "zebra"))
+                            .toString())
+                    .contains(GatewayClient.base64("zebra/last"), "\"is_partial\":true");
+            assertThat(gateway.post("/althing/v1/search/find", Map.of("text", "many/"))
+                            .toString())
+                    .contains("\"has_more\":true");
+        } finally {
+            gateway.post(
+                    "/v3/kv/deleterange",
+                    Map.of("key", GatewayClient.base64("many/"), "range_end", GatewayClient.base64("many0")));
+        }
+    }
+
+    @Test
+    void onAPhoneTheNavigationIsAMenuThatTheKeyboardCanUse() {
+        try (Page page = browser.page(cluster.endpoint(0) + "/ui/", fresh -> fresh.setViewportSize(390, 800))) {
+            assertThat(page.locator("[data-protocol=etcd]")).isVisible();
+            assertThat(page.locator("#side")).isHidden();
+            assertThat(page.evaluate(
+                            "() => { const m = document.querySelector('main'); return m.scrollWidth - m.clientWidth }"))
+                    .isEqualTo(0);
+
+            button(page, "Menu").press("Enter");
+            assertThat(page.locator("#side [aria-current]")).isFocused();
+            page.keyboard().press("ArrowDown");
+            page.keyboard().press("Enter");
+            assertThat(page.locator("h1")).hasText("Keys");
+            assertThat(page.locator("#side")).isHidden();
         }
     }
 
@@ -404,8 +496,9 @@ class ConsoleTest {
         try (Page page = open(0, "health")) {
             page.getByRole(AriaRole.RADIO, new Page.GetByRoleOptions().setName("m2"))
                     .click();
-            assertThat(page.locator(".chart canvas")).hasCount(6);
-            Locator throughput = page.locator(".chart").first();
+            assertThat(page.locator(".chart canvas")).hasCount(9);
+            Locator throughput = page.locator(".chart").nth(3);
+            assertThat(page.locator(".chart .now").first()).containsText(Pattern.compile("etcd \\d.*Althing SDK \\d"));
             // A rate needs a sample from before the writes.
             assertThat(throughput.locator(".now")).containsText(Pattern.compile("puts \\d"));
             for (int i = 0; i < 3; i++) {

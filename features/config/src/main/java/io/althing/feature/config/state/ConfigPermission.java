@@ -27,7 +27,12 @@ public enum ConfigPermission {
 
     /// Returns the key that a caller must be allowed to read or write.
     public Bytes key(NamespaceId namespace) {
-        return Bytes.utf8(prefix + namespace.path());
+        return keyOfPath(namespace.path());
+    }
+
+    /// The same for a [NamespaceId#path].
+    public Bytes keyOfPath(String path) {
+        return Bytes.utf8(prefix + path);
     }
 
     /// Returns the keys of all namespaces whose paths begin with these names.

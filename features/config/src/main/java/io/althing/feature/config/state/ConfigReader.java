@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the configuration in one state of the store. Checks no permissions: see
@@ -277,6 +278,11 @@ public final class ConfigReader {
     /// @param names none for all; else the organisation, the application, the environment and so on
     public List<NamespaceId> namespaces(List<String> names) {
         return CURRENT.where(names.toArray()).keys(keys, ALL);
+    }
+
+    /// Returns the paths of all [#namespaces], and reads only as far as the stream is consumed.
+    public Stream<String> paths() {
+        return CURRENT.all().scan(keys).map(row -> row.key().path());
     }
 
     /// Returns a page of those [#namespaces] that a caller may read.

@@ -190,4 +190,9 @@ public final class ConsulView {
     public static KeyRange changesOfQueries() {
         return KeyRange.single(LAST_CHANGES.bytesOf(Change.QUERIES));
     }
+
+    /// Returns the keys with a prefix in order, without reading their values.
+    public Stream<String> keyNames(String prefix) {
+        return ConsulTables.ENTRIES.startingWith(prefix).scan(keys).map(Row::key);
+    }
 }

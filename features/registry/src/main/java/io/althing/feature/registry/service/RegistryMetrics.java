@@ -12,17 +12,24 @@ import java.util.List;
 
 /// The metrics of the registry and of the copies of other data centres.
 public record RegistryMetrics(Member member) implements MetricsSource {
+    /// More would cost the monitoring system more than they tell.
+    private static final int FAILING_CHECKS_MAX = 500;
+
     private static final double MILLIS_PER_SECOND = 1e3;
     private static final double MICROS_PER_SECOND = 1e6;
 
     @Override
     public void writeMetrics(PrometheusText out) {
-        var totals = new RegistryView(member.store().keys(RegistryModule.NUMBER)).totals();
+        var registry = new RegistryView(member.store().keys(RegistryModule.NUMBER));
+        var totals = registry.totals();
         out.gauge("althing_registry_entries", "Entries of the service registry, by kind.")
                 .sample(totals.services(), "kind", "service")
                 .sample(totals.instances(), "kind", "instance")
                 .sample(totals.nodes(), "kind", "node")
                 .sample(totals.checks(), "kind", "check");
+        out.gauge("althing_service_failing_instances", "Instances of a service that have a failing health check.");
+        registry.failingInstances(FAILING_CHECKS_MAX)
+                .forEach((service, count) -> out.sample(count, "service", service));
         writeMetrics(out, new DatacentersView(member.store()).nearestFirst());
     }
 

@@ -47,6 +47,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the registry in one state of the store: `store().keys(RegistryModule.NUMBER)`. Lists are
@@ -94,6 +95,25 @@ public final class RegistryView {
             Objects.requireNonNull(services.get(each.service())).add(each.tag());
         }
         return services;
+    }
+
+    /// Returns the services with a prefix, and reads only as far as the stream is consumed.
+    public Stream<String> serviceNames(String prefix) {
+        return SERVICES.startingWith(prefix).scan(keys).map(Row::key);
+    }
+
+    /// Returns for each service how many of its instances have a check of their own that fails.
+    ///
+    /// @param checksMax how many failing checks to examine
+    public SortedMap<String, Integer> failingInstances(int checksMax) {
+        var counts = new TreeMap<String, Integer>();
+        RegistryTables.FAILING_CHECKS.all().keys(keys, checksMax).stream()
+                .map(RegistryTables.FailingCheck::instance)
+                .distinct()
+                .map(id -> RegistryTables.findInstance(id, keys))
+                .filter(Objects::nonNull)
+                .forEach(row -> counts.merge(row.key().service(), 1, Integer::sum));
+        return counts;
     }
 
     /// Returns the instances of a service, whatever their state and health.

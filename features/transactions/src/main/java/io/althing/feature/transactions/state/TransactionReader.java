@@ -38,6 +38,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the transaction log at one state. Checks no permissions.
@@ -151,6 +152,11 @@ public final class TransactionReader {
     ///
     /// @param token continues the list; empty after the last part
     public record Listed(List<Transaction> transactions, String token) {}
+
+    /// Returns the ids with a prefix, and reads only as far as the stream is consumed.
+    public Stream<String> ids(String prefix) {
+        return TRANSACTIONS.startingWith(prefix).scan(keys).map(Row::key);
+    }
 
     /// Returns at most `limit` transactions that a caller may read, in the order of their ids.
     ///

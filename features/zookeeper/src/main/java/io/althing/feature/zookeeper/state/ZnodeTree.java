@@ -109,6 +109,20 @@ public final class ZnodeTree {
         return row == null ? null : session(row);
     }
 
+    /// Returns the paths of all nodes but the root and the reserved ones for an empty text. For the
+    /// beginning of a path, it returns those that begin so and have no further slash.
+    public Stream<String> paths(String prefix) {
+        int slash = prefix.lastIndexOf('/');
+        if (slash < 0 && !prefix.isEmpty()) {
+            return Stream.empty();
+        }
+        var nodes =
+                slash < 0 ? NODES.all() : NODES.startingWith(prefix.substring(0, slash), prefix.substring(slash + 1));
+        return nodes.scan(keys)
+                .map(row -> row.key().path())
+                .filter(path -> path.length() > 1 && !ZnodePaths.isReserved(path));
+    }
+
     /// Returns whether there is a session with this id and password.
     public boolean hasSession(long id, Bytes password) {
         return SESSIONS.get(keys, id) instanceof SessionRecord session

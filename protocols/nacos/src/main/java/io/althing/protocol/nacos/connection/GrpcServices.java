@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /// Nacos' two gRPC services: one for requests of clients, one for requests of the server.
@@ -58,6 +59,7 @@ public final class GrpcServices {
     private final NacosAuthenticator authenticator;
     private final Connections connections;
     private final Map<String, RequestHandler<?, ?>> handlers = new TreeMap<>();
+    private final LongAdder errors = new LongAdder();
 
     public GrpcServices(
             ProtocolContext context,
@@ -90,6 +92,11 @@ public final class GrpcServices {
                 .forEach(type -> all.put(type.getSimpleName(), RouteAccess.PUBLIC));
         handlers.forEach((type, handler) -> all.put(type, handler.access()));
         return all;
+    }
+
+    /// Returns how many requests could not be served.
+    public long errors() {
+        return errors.sum();
     }
 
     public List<ServerServiceDefinition> definitions() {
@@ -153,7 +160,7 @@ public final class GrpcServices {
     }
 
     /// The response, or an error if clients have not received too many large responses yet.
-    private static Payload reserved(Payload response, ResponseBudget.Reservation memory, RequestHandler<?, ?> handler) {
+    private Payload reserved(Payload response, ResponseBudget.Reservation memory, RequestHandler<?, ?> handler) {
         try {
             memory.reserve(response.body().size());
             return response;
@@ -164,8 +171,11 @@ public final class GrpcServices {
 
     /// Clients log in again if the response to a request has the error 403; one of another class
     /// will not do.
-    private static Payload failed(RequestHandler<?, ?> handler, Throwable failure) {
+    private Payload failed(RequestHandler<?, ?> handler, Throwable failure) {
         NacosError error = NacosError.of(failure);
+        if (error.code() == NacosException.SERVER_ERROR || error.code() == NacosException.OVER_THRESHOLD) {
+            errors.increment();
+        }
         Response response = handler.empty().get();
         response.setErrorInfo(error.code(), error.text());
         return Messages.payload(response);

@@ -12,6 +12,7 @@ import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.protocol.rocketmq.client.ClientCall;
+import io.althing.protocol.rocketmq.wire.CountedFailures;
 import io.althing.protocol.rocketmq.wire.MessageCodec;
 import io.althing.protocol.rocketmq.wire.ResourceNames;
 import io.althing.protocol.rocketmq.wire.StatusException;
@@ -29,9 +30,11 @@ public final class PullRequests {
 
     private final ProtocolContext context;
     private final MessagingAccess access;
+    private final CountedFailures failures;
     private final WaitingCallMetrics waits = new WaitingCallMetrics();
 
-    public PullRequests(ProtocolContext context, MessagingAccess access) {
+    public PullRequests(ProtocolContext context, MessagingAccess access, CountedFailures failures) {
+        this.failures = failures;
         this.context = context;
         this.access = access;
         context.waitingCalls().register("rocketmq_pull", waits);
@@ -123,7 +126,7 @@ public final class PullRequests {
         @Override
         public void onError(Throwable cause) {
             call.onNext(PullMessageResponse.newBuilder()
-                    .setStatus(Statuses.of(cause))
+                    .setStatus(failures.statusOf(cause))
                     .build());
             call.onCompleted();
         }

@@ -17,6 +17,7 @@ import io.althing.protocol.rocketmq.client.ClientCall;
 import io.althing.protocol.rocketmq.client.ClientSessions;
 import io.althing.protocol.rocketmq.client.ConnectedClient;
 import io.althing.protocol.rocketmq.client.ServerSettings;
+import io.althing.protocol.rocketmq.wire.CountedFailures;
 import io.althing.protocol.rocketmq.wire.MessageCodec;
 import io.althing.protocol.rocketmq.wire.ResourceNames;
 import io.althing.protocol.rocketmq.wire.StatusException;
@@ -55,6 +56,7 @@ public final class ReceiveRequests {
     private final ClientSessions sessions;
     private final ServerSettings settings;
     private final ResponseBudget budget;
+    private final CountedFailures failures;
     private final InstantSource clock;
 
     public ReceiveRequests(
@@ -62,7 +64,9 @@ public final class ReceiveRequests {
             ClientSessions sessions,
             ServerSettings settings,
             ResponseBudget budget,
+            CountedFailures failures,
             InstantSource clock) {
+        this.failures = failures;
         this.access = access;
         this.sessions = sessions;
         this.settings = settings;
@@ -102,7 +106,7 @@ public final class ReceiveRequests {
             });
         });
         taken.thenAccept(delivery -> respond(request, delivery, memory, call)).exceptionally(failure -> {
-            respond(Statuses.of(failure), call);
+            respond(failures.statusOf(failure), call);
             return null;
         });
     }

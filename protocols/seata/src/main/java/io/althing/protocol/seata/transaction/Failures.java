@@ -4,6 +4,8 @@ import io.althing.feature.transactions.state.TransactionRefusal;
 import io.althing.platform.grpc.GrpcErrors;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import org.apache.seata.core.exception.TransactionExceptionCode;
 import org.apache.seata.core.protocol.ResultCode;
@@ -11,6 +13,13 @@ import org.apache.seata.core.protocol.transaction.AbstractTransactionResponse;
 
 /// Translates failures of the transaction log into those of Seata's protocol.
 final class Failures {
+    private static final Set<TransactionExceptionCode> WITHOUT_REASON = EnumSet.of(
+            TransactionExceptionCode.BeginFailed,
+            TransactionExceptionCode.FailedStore,
+            TransactionExceptionCode.BranchRegisterFailed,
+            TransactionExceptionCode.BranchReportFailed,
+            TransactionExceptionCode.LockableCheckFailed);
+
     private Failures() {}
 
     static Throwable cause(Throwable failure) {
@@ -23,6 +32,14 @@ final class Failures {
         var code = Status.fromThrowable(failure).getCode();
         return code == Status.Code.UNAVAILABLE
                 || code == Status.Code.RESOURCE_EXHAUSTED && reason(failure).isEmpty();
+    }
+
+    /// Whether a response reports a failure for which the protocol has no reason of its own, unlike
+    /// a conflict of locks.
+    static boolean isOfCluster(Object response) {
+        return response instanceof AbstractTransactionResponse result
+                && result.getResultCode() == ResultCode.Failed
+                && WITHOUT_REASON.contains(result.getTransactionExceptionCode());
     }
 
     static boolean is(TransactionRefusal reason, Throwable failure) {

@@ -3,6 +3,7 @@ package io.althing.protocol.seata.transaction;
 import io.althing.feature.transactions.service.TransactionAccess;
 import io.althing.platform.ProtocolContext;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import org.apache.seata.core.protocol.AbstractMessage;
 import org.apache.seata.core.protocol.AbstractResultMessage;
 import org.apache.seata.core.protocol.transaction.AbstractGlobalEndRequest;
@@ -19,6 +20,7 @@ import org.apache.seata.core.protocol.transaction.GlobalStatusRequest;
 public final class Requests {
     private final GlobalRequests global;
     private final BranchRequests branches;
+    private final LongAdder errors = new LongAdder();
 
     public Requests(ProtocolContext context) {
         var log = new ClientTransactions(new TransactionAccess(context), new Retries(context.watchExecutor()));
@@ -29,6 +31,19 @@ public final class Requests {
     /// @return fails if there must be no response
     /// @throws IllegalArgumentException if the request is not valid
     public CompletableFuture<? extends AbstractResultMessage> respond(Client client, AbstractMessage request) {
+        return dispatch(client, request).whenComplete((response, failure) -> {
+            if (failure != null || Failures.isOfCluster(response)) {
+                errors.increment();
+            }
+        });
+    }
+
+    /// Returns how many requests could not be served.
+    public long errors() {
+        return errors.sum();
+    }
+
+    private CompletableFuture<? extends AbstractResultMessage> dispatch(Client client, AbstractMessage request) {
         // Seata's decoder turns an empty text into null.
         if (request instanceof AbstractGlobalEndRequest end && end.getXid() == null) {
             end.setXid("");

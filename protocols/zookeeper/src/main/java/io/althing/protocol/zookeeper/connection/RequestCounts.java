@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.LongAdder;
 public final class RequestCounts {
     private final LongAdder received = new LongAdder();
     private final LongAdder sent = new LongAdder();
+    private final LongAdder unavailable = new LongAdder();
     private long answered;
     private long totalNanos;
     private long minNanos;
@@ -18,6 +19,15 @@ public final class RequestCounts {
 
     void sent() {
         sent.increment();
+    }
+
+    /// Counts a connection that is closed because the cluster could not serve its request.
+    void unavailable() {
+        unavailable.increment();
+    }
+
+    public long unavailableCount() {
+        return unavailable.sum();
     }
 
     void answered(long nanos) {

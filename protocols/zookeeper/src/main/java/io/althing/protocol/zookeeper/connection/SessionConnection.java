@@ -180,7 +180,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
 
         @Override
         public void unavailable() {
-            close();
+            closeUnserved();
         }
     };
 
@@ -285,10 +285,17 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
             } else if (!isClosed && outcome.equals(new Outcome.Unavailable<T>(Outcome.Reason.OVERLOADED, true))) {
                 channel.eventLoop().schedule(() -> submit(attempt, next), RETRY_MILLIS, TimeUnit.MILLISECONDS);
             } else {
-                close();
+                closeUnserved();
             }
         });
         WriteSource.run(channel, () -> attempt.accept(reply));
+    }
+
+    private void closeUnserved() {
+        if (!isClosed) {
+            environment.counts().unavailable();
+        }
+        close();
     }
 
     /// Memory of requests that wait, and of responses that the client has not read.

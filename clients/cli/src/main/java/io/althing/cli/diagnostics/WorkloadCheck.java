@@ -1,0 +1,137 @@
+package io.althing.cli.diagnostics;
+
+import io.althing.cli.terminal.DurationText;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+
+/// Reports problems of the applications that use the cluster. Metrics that name a service, a topic,
+/// a group or a user need a permission; without it, there are no findings about these.
+final class WorkloadCheck {
+    /// Of each check, the worst ones are shown.
+    private static final int FINDINGS_MAX = 10;
+
+    private static final Duration WAIT_WARNING = Duration.ofMinutes(5);
+    private static final double QUOTA_WARNING = 0.9;
+    private static final double COPY_AGE_WARNING_SECONDS = 120;
+
+    private final List<MemberReport> members;
+    private final List<Finding> findings = new ArrayList<>();
+
+    private WorkloadCheck(List<MemberReport> members) {
+        this.members = members;
+    }
+
+    /// Returns only problems.
+    static List<Finding> of(List<MemberReport> members, Instant now) {
+        var check = new WorkloadCheck(members);
+        check.services();
+        check.messages(now);
+        check.others();
+        return check.findings;
+    }
+
+    private void services() {
+        report(
+                "althing_service_failing_instances",
+                "service",
+                0,
+                (service, count) -> Finding.warning(
+                        "instances",
+                        service,
+                        "instances with a failing health check: " + count.longValue(),
+                        "`ctl services show SERVICE` shows the checks and their output"));
+        report(
+                "althing_datacenter_age_seconds",
+                "datacenter",
+                COPY_AGE_WARNING_SECONDS,
+                (name, age) -> Finding.warning(
+                        "datacenter",
+                        name,
+                        "the copy of its services is " + time(age) + " old",
+                        "check that its members run, and that the leader here can reach them"));
+    }
+
+    private void messages(Instant now) {
+        report(
+                "althing_group_dead_letters",
+                "group",
+                0,
+                (group, count) -> Finding.warning(
+                        "dead-letters",
+                        group,
+                        "messages that no consumer could process: " + count.longValue(),
+                        "read them with `ctl topic read GROUP.dead-letters`, fix the consumer, then"
+                                + " `ctl group replay GROUP TOPIC`"));
+        Map<String, Double> waits = new TreeMap<>();
+        members.forEach(member -> member.metrics()
+                .with("althing_group_oldest_message_timestamp_seconds", "")
+                .forEach((labels, stored) ->
+                        waits.merge(MetricsSample.valueOf(labels, "group"), now.getEpochSecond() - stored, Math::max)));
+        report(
+                waits,
+                (double) WAIT_WARNING.toSeconds(),
+                (group, seconds) -> Finding.warning(
+                        "consumer-lag",
+                        group,
+                        "its oldest message has waited for " + time(seconds),
+                        "start its consumers, or more of them; `ctl group list` shows what waits"));
+        report(
+                "althing_topic_quota_used",
+                "topic",
+                QUOTA_WARNING,
+                (topic, share) -> Finding.warning(
+                        "topic-quota",
+                        topic,
+                        "it uses " + Math.round(100 * share) + " % of its quota",
+                        "raise the quota or shorten the retention: a full topic refuses messages"));
+    }
+
+    private void others() {
+        report(
+                "althing_transactions_stuck_branches",
+                "",
+                0,
+                (_, count) -> Finding.warning(
+                        "transactions",
+                        "cluster",
+                        "branches whose calls keep failing: " + count.longValue(),
+                        "`ctl tx list --stuck` shows them; repair the participant, or finish the branch with"
+                                + " `ctl tx resolve`"));
+        report(
+                "althing_user_slowed_recently",
+                "user",
+                0,
+                (user, count) -> Finding.warning(
+                        "limits",
+                        user,
+                        "requests that its limits have delayed or refused lately: " + count.longValue(),
+                        "`ctl limit usage` names the limit; slow the client down, or use `ctl limit set`"));
+    }
+
+    /// Judges the greatest value that a member reports for each value of a label.
+    private void report(String metric, String label, double threshold, BiFunction<String, Double, Finding> finding) {
+        Map<String, Double> values = new TreeMap<>();
+        members.forEach(member -> member.metrics()
+                .with(metric, "")
+                .forEach((labels, value) -> values.merge(MetricsSample.valueOf(labels, label), value, Math::max)));
+        report(values, threshold, finding);
+    }
+
+    private void report(Map<String, Double> values, double threshold, BiFunction<String, Double, Finding> finding) {
+        values.entrySet().stream()
+                .filter(each -> each.getValue() > threshold)
+                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+                .limit(FINDINGS_MAX)
+                .forEach(each -> findings.add(finding.apply(each.getKey(), each.getValue())));
+    }
+
+    private static String time(double seconds) {
+        return DurationText.of(Duration.ofSeconds(Math.round(seconds)));
+    }
+}

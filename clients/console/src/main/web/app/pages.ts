@@ -1,0 +1,45 @@
+import type { FunctionComponent } from 'preact';
+import { Access } from '../access/Access';
+import { Audit } from '../audit/Audit';
+import { Cluster } from '../cluster/Cluster';
+import { Configs } from '../configs/Configs';
+import { Coordination } from '../coordination/Coordination';
+import { Health } from '../health/Health';
+import { Keys } from '../keys/Keys';
+import { Leases } from '../keys/Leases';
+import { Lab } from '../lab/Lab';
+import { Overview } from '../overview/Overview';
+import { Services } from '../services/Services';
+import { Topics } from '../topics/Topics';
+import { Transactions } from '../transactions/Transactions';
+import type { Page } from './route';
+
+export const GROUPS = ['first', 'data', 'applications', 'operations', 'learn'] as const;
+
+interface PageEntry {
+  readonly view: FunctionComponent;
+  readonly group: (typeof GROUPS)[number];
+  /** An SVG path in a square of 16. */
+  readonly icon: string;
+}
+
+/** Returns the path of a circle. */
+function ring(x: number, y: number, radius: number): string {
+  return `M${x - radius} ${y}a${radius} ${radius} 0 1 0 ${2 * radius} 0a${radius} ${radius} 0 1 0 ${-2 * radius} 0`;
+}
+
+export const VIEWS: Record<Page, PageEntry> = {
+  overview: { view: Overview, group: 'first', icon: 'M2 2h5v7H2zM9.5 2H14v4H9.5zM2 11.5h5V14H2zM9.5 8.5H14V14H9.5z' },
+  keys: { view: Keys, group: 'data', icon: `${ring(5, 11, 3)}M7.2 8.8 14 2M11.5 4.5l2 2` },
+  leases: { view: Leases, group: 'data', icon: `${ring(8, 8, 6)}M8 4.5V8l2.5 1.5` },
+  coordination: { view: Coordination, group: 'data', icon: 'M3 7h10v7H3zM5 7V5a3 3 0 0 1 6 0v2' },
+  services: { view: Services, group: 'applications', icon: 'M2 2.5h12v4.5H2zM2 9h12v4.5H2zM4.5 4.7H5M4.5 11.2H5' },
+  configs: { view: Configs, group: 'applications', icon: 'M2 4h12M2 8h12M2 12h12M10 2.5v3M5 6.5v3M11 10.5v3' },
+  topics: { view: Topics, group: 'applications', icon: 'M2 3.5h12v9H2zM2 4l6 5 6-5' },
+  transactions: { view: Transactions, group: 'applications', icon: 'M2 5h12l-3-3M14 11H2l3 3' },
+  cluster: { view: Cluster, group: 'operations', icon: ring(8, 4, 2.2) + ring(3.7, 12, 2.2) + ring(12.3, 12, 2.2) },
+  health: { view: Health, group: 'operations', icon: 'M1.5 8h3l2-5 3 10 2-5h3' },
+  access: { view: Access, group: 'operations', icon: `${ring(8, 5, 3)}M2.5 14.5a5.5 4 0 0 1 11 0` },
+  audit: { view: Audit, group: 'operations', icon: 'M3 2h10v12H3zM5.5 5h5M5.5 8h5M5.5 11h3' },
+  lab: { view: Lab, group: 'learn', icon: 'M5.5 2h5M6.5 2v4.5L2.5 14h11l-4-7.5V2M4.5 10.5h7' },
+};

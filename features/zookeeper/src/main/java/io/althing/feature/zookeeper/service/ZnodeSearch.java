@@ -1,0 +1,33 @@
+package io.althing.feature.zookeeper.service;
+
+import io.althing.feature.zookeeper.state.ZnodeTree;
+import io.althing.feature.zookeeper.state.ZooKeeperModule;
+import io.althing.platform.search.NameSource;
+import io.althing.store.data.Bytes;
+
+/// The paths of znodes for the search.
+public final class ZnodeSearch {
+    public static final NameSource SOURCE = new NameSource(
+            "znode",
+            (scope, prefix) -> tree(scope).paths(prefix).map(Bytes::utf8),
+            (scope, path) -> isVisible(scope, NameSource.text(path)));
+
+    private ZnodeSearch() {}
+
+    private static ZnodeTree tree(NameSource.Scope scope) {
+        return new ZnodeTree(scope.keys(ZooKeeperModule.NUMBER));
+    }
+
+    /// As in a list of children: the caller needs a role, and the ACLs of the node and of its
+    /// parent.
+    private static boolean isVisible(NameSource.Scope scope, String path) {
+        var access = TreeAccess.of(scope.store(), scope.caller());
+        if (!access.hasRole(path)) {
+            return false;
+        }
+        ZnodeTree tree = tree(scope);
+        var node = tree.find(path);
+        var parent = tree.find(path.substring(0, Math.max(1, path.lastIndexOf('/'))));
+        return node != null && parent != null && access.isInAcl(node) && access.isInAcl(parent);
+    }
+}

@@ -1,0 +1,150 @@
+package io.althing.platform.search;
+
+import io.althing.api.v1.FindNamesRequest;
+import io.althing.api.v1.FindNamesResponse;
+import io.althing.api.v1.FoundNames;
+import io.althing.api.v1.SearchGrpc;
+import io.althing.node.Member;
+import io.althing.node.Outcome;
+import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.grpc.ByteStrings;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.grpc.UnaryResponses;
+import io.althing.platform.read.OwnState;
+import io.althing.platform.read.ReadPermission;
+import io.althing.store.auth.Caller;
+import io.althing.store.command.RangeQuery;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import io.althing.store.data.KeyValue;
+import io.althing.store.data.Limit;
+import io.grpc.stub.StreamObserver;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// althing.v1.Search. There is no index: a search examines a limited number of names of each kind,
+/// on one thread, so that searches cannot delay other requests.
+public final class SearchService extends SearchGrpc.SearchImplBase {
+    @Limit(of = "text of a search", unit = Limit.Unit.CHARACTERS)
+    private static final int TEXT_LENGTH_MAX = 256;
+
+    @Limit(of = "names of one kind that a search returns", beyond = "the response says that there are more")
+    private static final int FOUND_MAX = 8;
+
+    @Limit(of = "names of one kind that a search examines", beyond = "others are found by their beginning only")
+    private static final int EXAMINED_MAX = 20_000;
+
+    @Limit(of = "name that a search finds", unit = Limit.Unit.BYTES, beyond = "it is not found")
+    private static final int NAME_BYTES_MAX = 1_024;
+
+    @Limit(of = "searches that wait at one member", beyond = "try later")
+    private static final int WAITING_MAX = 32;
+
+    private static final List<NameSource> OF_CLUSTER = List.of(
+            new NameSource("key", SearchService::keys, (scope, key) -> scope.may(ReadPermission.of(key))),
+            ofRoot("user", scope -> scope.store().auth().users().keySet()),
+            ofRoot("role", scope -> scope.store().auth().roles().keySet()));
+
+    private final Member member;
+    private final List<NameSource> sources;
+    private final Executor thread;
+
+    public SearchService(Member member, List<NameSource> ofFeatures, ThreadFactory threads) {
+        this.member = member;
+        this.sources = Stream.concat(OF_CLUSTER.stream(), ofFeatures.stream()).toList();
+        // The thread ends when it is idle, so there is nothing to close.
+        this.thread = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), threads);
+    }
+
+    private static Stream<Bytes> keys(NameSource.Scope scope, String prefix) {
+        return scope
+                .store()
+                .rangeUnchecked(RangeQuery.withoutValues(KeyRange.prefix(Bytes.utf8(prefix)), EXAMINED_MAX + 1))
+                .pairs()
+                .stream()
+                .map(KeyValue::key);
+    }
+
+    private static NameSource ofRoot(String kind, Function<NameSource.Scope, Set<String>> names) {
+        return new NameSource(
+                kind,
+                (scope, prefix) -> names.apply(scope).stream()
+                        .filter(name -> name.startsWith(prefix))
+                        .map(Bytes::utf8),
+                (scope, _) -> scope.may(ReadPermission.ROOT));
+    }
+
+    @Override
+    public void find(FindNamesRequest request, StreamObserver<FindNamesResponse> call) {
+        Caller caller = AuthenticationInterceptor.currentCaller();
+        String text = request.getText();
+        UnaryResponses.respond(call, () -> {
+            if (text.isEmpty() || text.length() > TEXT_LENGTH_MAX) {
+                throw new IllegalArgumentException("the text must have 1 to " + TEXT_LENGTH_MAX + " characters");
+            }
+            try {
+                return CompletableFuture.supplyAsync(() -> find(caller, text), thread);
+            } catch (RejectedExecutionException _) {
+                throw GrpcErrors.of(Outcome.Reason.OVERLOADED);
+            }
+        });
+    }
+
+    private FindNamesResponse find(Caller caller, String text) {
+        var response = FindNamesResponse.newBuilder();
+        for (NameSource source : sources) {
+            FoundNames found = OwnState.read(() -> find(source, new NameSource.Scope(member.store(), caller), text));
+            if (found.getNamesCount() > 0 || found.getIsPartial()) {
+                response.addKinds(found);
+            }
+        }
+        return response.build();
+    }
+
+    private static FoundNames find(NameSource source, NameSource.Scope scope, String text) {
+        Set<Bytes> found = new LinkedHashSet<>();
+        String part = text.toLowerCase(Locale.ROOT);
+        collect(source, scope, text, part, found);
+        boolean isComplete = collect(source, scope, "", part, found);
+        return FoundNames.newBuilder()
+                .setKind(source.kind())
+                .addAllNames(found.stream()
+                        .limit(FOUND_MAX)
+                        .map(ByteStrings::toByteString)
+                        .toList())
+                .setHasMore(found.size() > FOUND_MAX)
+                .setIsPartial(!isComplete)
+                .build();
+    }
+
+    /// Adds names with a prefix that contain `part`, until there is one more than a response has.
+    /// Returns false if there were too many names to examine.
+    private static boolean collect(
+            NameSource source, NameSource.Scope scope, String prefix, String part, Set<Bytes> found) {
+        Iterator<Bytes> names = source.names().apply(scope, prefix).iterator();
+        for (int examined = 0; found.size() <= FOUND_MAX && names.hasNext(); examined++) {
+            if (examined == EXAMINED_MAX) {
+                return false;
+            }
+            Bytes name = names.next();
+            if (name.length() <= NAME_BYTES_MAX
+                    && NameSource.text(name).toLowerCase(Locale.ROOT).contains(part)
+                    && source.isVisible().test(scope, name)) {
+                found.add(name);
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,28 @@
+package io.althing.protocol.rocketmq.wire;
+
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.Status;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+
+/// Translates the failures of requests, and counts those that are not the client's mistake. Any
+/// thread.
+public final class CountedFailures {
+    private static final Set<Code> OF_CLUSTER =
+            EnumSet.of(Code.HA_NOT_AVAILABLE, Code.INTERNAL_ERROR, Code.TOO_MANY_REQUESTS);
+
+    private final LongAdder errors = new LongAdder();
+
+    public Status statusOf(Throwable failure) {
+        Status status = Statuses.of(failure);
+        if (OF_CLUSTER.contains(status.getCode())) {
+            errors.increment();
+        }
+        return status;
+    }
+
+    public long count() {
+        return errors.sum();
+    }
+}

@@ -1,0 +1,109 @@
+package io.althing.server.console;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import io.althing.cli.diagnostics.ClusterDiagnosis;
+import io.althing.cli.diagnostics.Finding;
+import io.althing.cli.diagnostics.MemberReport;
+import io.althing.cli.diagnostics.MetricsSample;
+import io.althing.client.admin.MemberStatus;
+import io.althing.node.transport.MemberInfoRequest.Topic;
+import io.althing.server.telemetry.MetricsAccess;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/// Runs the checks of `ctl doctor` on what the members report to this one, for `/ui/attention`.
+/// Methods block; call them on virtual threads.
+final class ClusterAttention {
+    private static final Duration FRESH = Duration.ofSeconds(2);
+
+    private final ClusterOverview overview;
+    private final InstantSource clock;
+    private final SharedResult<String> complete = new SharedResult<>(FRESH, () -> diagnose(page -> page));
+    private final SharedResult<String> withoutNames =
+            new SharedResult<>(FRESH, () -> diagnose(MetricsAccess::publicPart));
+
+    ClusterAttention(ClusterOverview overview, InstantSource clock) {
+        this.overview = overview;
+        this.clock = clock;
+    }
+
+    /// @param showsNames whether the caller may see all metrics: see [MetricsAccess]
+    String findings(boolean showsNames) {
+        return (showsNames ? complete : withoutNames).get();
+    }
+
+    private String diagnose(UnaryOperator<String> visiblePart) {
+        Map<Long, String> pages = overview.fromAll(Topic.METRICS);
+        List<JsonObject> members = overview.picture().getAsJsonArray("members").asList().stream()
+                .map(JsonElement::getAsJsonObject)
+                .toList();
+        List<MemberReport> reports = members.stream()
+                .map(each ->
+                        report(each, MetricsSample.read(visiblePart.apply(pages.getOrDefault(id(each, "id"), "")))))
+                .toList();
+        int voters = (int) members.stream()
+                .filter(each -> !each.get("isLearner").getAsBoolean())
+                .count();
+        List<Finding> findings =
+                new ClusterDiagnosis(reports, Optional.of(overview.isAuthOn()), voters, clock.instant()).findings();
+        return new Gson().toJson(Map.of("findings", findings));
+    }
+
+    private static MemberReport report(JsonObject member, MetricsSample metrics) {
+        String given = member.get("name").getAsString();
+        String name = given.isEmpty() ? member.get("id").getAsString() : given;
+        String endpoint = member.getAsJsonArray("clientUrls").asList().stream()
+                .map(JsonElement::getAsString)
+                .findFirst()
+                .orElse("-");
+        JsonObject status = member.getAsJsonObject("status");
+        if (status == null) {
+            return MemberReport.unreachable(
+                    name, endpoint, member.has("error") ? member.get("error").getAsString() : "no response");
+        }
+        // A member of an earlier version does not tell its time.
+        boolean hasTime = status.has("nowMillis");
+        double tookMillis = member.get("answerMicros").getAsLong() / 1e3;
+        double askedMillis = member.get("answeredMillis").getAsLong() - tookMillis / 2;
+        return new MemberReport(
+                name,
+                endpoint,
+                Optional.of(status(status, metrics)),
+                "",
+                metrics,
+                hasTime ? Optional.of(status) : Optional.empty(),
+                hasTime ? status.get("nowMillis").getAsLong() - askedMillis : 0,
+                tookMillis + 2);
+    }
+
+    private static MemberStatus status(JsonObject status, MetricsSample metrics) {
+        return new MemberStatus(
+                0,
+                id(status, "id"),
+                metrics.label("etcd_server_version", "server_version"),
+                status.get("isLearner").getAsBoolean(),
+                id(status, "leader"),
+                status.get("revision").getAsLong(),
+                status.get("term").getAsLong(),
+                status.get("commitIndex").getAsLong(),
+                status.get("appliedIndex").getAsLong(),
+                status.get("fileBytes").getAsLong(),
+                (long) metrics.sum("etcd_mvcc_db_total_size_in_use_in_bytes"),
+                (long) Math.max(0, metrics.sum("etcd_server_quota_backend_bytes")),
+                status.getAsJsonArray("alarms").asList().stream()
+                        .map(each ->
+                                "alarm:" + each.getAsJsonObject().get("kind").getAsString())
+                        .toList());
+    }
+
+    /// Returns 0 for an empty id.
+    private static long id(JsonObject object, String field) {
+        return Long.parseUnsignedLong("0" + object.get(field).getAsString(), 16);
+    }
+}

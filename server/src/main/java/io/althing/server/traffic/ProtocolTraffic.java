@@ -1,0 +1,188 @@
+package io.althing.server.traffic;
+
+import io.althing.node.Member;
+import io.althing.platform.Protocol;
+import io.althing.platform.metrics.MetricsSource;
+import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.settings.ListenUrl;
+import io.althing.platform.usage.ClientMeter;
+import io.althing.platform.usage.UsageInterceptor;
+import io.althing.server.traffic.TrafficReport.Client;
+import io.althing.server.traffic.TrafficReport.LeaderChange;
+import io.althing.store.data.Limit;
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.ServerTransportFilter;
+import io.netty.channel.Channel;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The traffic of all protocols at this member. The ports count it, so a protocol does nothing for
+/// it, except for [Protocol#errorsInResponses]. Any thread.
+public final class ProtocolTraffic implements MetricsSource {
+    @Limit(
+            of = "clients of a protocol that one member lists",
+            beyond = "those with the fewest connections are left out")
+    private static final int CLIENTS_MAX = 100;
+
+    private static final int LEADER_CHANGES_MAX = 8;
+
+    private final Member member;
+    private final InstantSource clock;
+    private final Map<String, ProtocolCounts> byName = new TreeMap<>();
+    private final Map<String, ProtocolCounts> byRoute = new HashMap<>();
+    private final Set<OpenConnection> connections = ConcurrentHashMap.newKeySet();
+    private final List<LeaderChange> leaderChanges = new CopyOnWriteArrayList<>();
+
+    /// The last leader that [#sample] has seen; 0 for none.
+    private long leaderId;
+
+    /// @param protocols by name
+    public ProtocolTraffic(Member member, Map<String, Protocol> protocols, InstantSource clock) {
+        this.member = member;
+        this.clock = clock;
+        protocols.forEach((name, protocol) -> {
+            var counts = new ProtocolCounts(name);
+            counts.include(() -> 0, protocol::errorsInResponses);
+            byName.put(name, counts);
+            protocol.requestAccess().keySet().forEach(method -> byRoute.put("/" + method, counts));
+            protocol.jsonRoutes().forEach(route -> byRoute.put(route.path(), counts));
+            protocol.httpRoutes().forEach(route -> byRoute.put(route.path(), counts));
+        });
+    }
+
+    /// Returns the counts of a protocol that is on.
+    public ProtocolCounts of(String protocol) {
+        return Objects.requireNonNull(byName.get(protocol));
+    }
+
+    /// Returns the counts for the path of a gRPC method, a JSON route or an HTTP route; null for
+    /// other paths.
+    public @Nullable ProtocolCounts ofPath(String path) {
+        return byRoute.get(path);
+    }
+
+    /// Returns a connection that ends with its channel.
+    public OpenConnection connect(Channel channel, ClientMeter meter) {
+        OpenConnection connection = connect(channel.remoteAddress(), meter);
+        channel.closeFuture().addListener(_ -> connection.close());
+        return connection;
+    }
+
+    private OpenConnection connect(@Nullable SocketAddress remote, ClientMeter meter) {
+        String address =
+                remote instanceof InetSocketAddress tcp ? tcp.getAddress().getHostAddress() : "";
+        return new OpenConnection(address, clock.millis(), meter, connections);
+    }
+
+    /// Returns what sets [OpenConnection#OF_CALL]. It belongs behind
+    /// [UsageInterceptor#connections].
+    public ServerTransportFilter grpcConnections() {
+        return new ServerTransportFilter() {
+            @Override
+            public Attributes transportReady(Attributes transport) {
+                var connection =
+                        connect(transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), UsageInterceptor.meterOf(transport));
+                return transport.toBuilder()
+                        .set(OpenConnection.OF_CALL, connection)
+                        .build();
+            }
+
+            @Override
+            public void transportTerminated(@Nullable Attributes transport) {
+                if (transport != null && transport.get(OpenConnection.OF_CALL) instanceof OpenConnection connection) {
+                    connection.close();
+                }
+            }
+        };
+    }
+
+    /// Ends a second of the recent counts. To be called once a second, by one thread at a time.
+    public void sample() {
+        for (ProtocolCounts each : byName.values()) {
+            each.recentRequests.record(each.requests());
+            each.recentErrors.record(each.errors());
+        }
+        Member.MemberStatus status = member.status();
+        if (status.leaderId() == 0 || status.leaderId() == leaderId) {
+            return;
+        }
+        if (leaderId != 0) {
+            leaderChanges.add(new LeaderChange(
+                    clock.millis(), status.term(), Long.toHexString(leaderId), Long.toHexString(status.leaderId())));
+            if (leaderChanges.size() > LEADER_CHANGES_MAX) {
+                leaderChanges.removeFirst();
+            }
+        }
+        leaderId = status.leaderId();
+    }
+
+    public TrafficReport report() {
+        return new TrafficReport(
+                byName.values().stream()
+                        .map(each -> new TrafficReport.Use(
+                                each.name,
+                                each.ports.stream().map(ListenUrl::toString).toList(),
+                                each.connections.get(),
+                                each.requests(),
+                                each.errors(),
+                                Arrays.stream(each.recentRequests.values())
+                                        .boxed()
+                                        .toList(),
+                                Arrays.stream(each.recentErrors.values())
+                                        .boxed()
+                                        .toList()))
+                        .toList(),
+                List.copyOf(leaderChanges));
+    }
+
+    /// Returns the clients of each protocol, first those with the most connections.
+    public List<Client> clients() {
+        Map<List<Object>, Client> groups = new HashMap<>();
+        for (OpenConnection each : connections) {
+            List<String> users = each.meter.userNames();
+            for (ProtocolCounts protocol : each.protocols()) {
+                groups.merge(
+                        List.of(protocol.name, each.address, users),
+                        new Client(protocol.name, each.address, users, 1, each.sinceMillis),
+                        (known, added) -> new Client(
+                                known.protocol(),
+                                known.address(),
+                                users,
+                                known.connections() + 1,
+                                Math.min(known.sinceMillis(), added.sinceMillis())));
+            }
+        }
+        return byName.keySet().stream().flatMap(name -> largest(name, groups)).toList();
+    }
+
+    private static Stream<Client> largest(String protocol, Map<?, Client> groups) {
+        return groups.values().stream()
+                .filter(each -> each.protocol().equals(protocol))
+                .sorted(Comparator.comparingInt(Client::connections).reversed().thenComparing(Client::sinceMillis))
+                .limit(CLIENTS_MAX);
+    }
+
+    @Override
+    public void writeMetrics(PrometheusText out) {
+        out.gauge("althing_protocol_connections", "Open connections of clients, by protocol.");
+        byName.forEach((name, each) -> out.sample(each.connections.get(), "protocol", name));
+        out.counter("althing_protocol_requests_total", "Requests of clients, with heartbeats, by protocol.");
+        byName.forEach((name, each) -> out.sample(each.requests(), "protocol", name));
+        out.counter("althing_protocol_errors_total", "Requests that the cluster could not serve, by protocol.");
+        byName.forEach((name, each) -> out.sample(each.errors(), "protocol", name));
+    }
+}
