@@ -34,16 +34,6 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory implements Met
     private static final int VERSIONS_MAX = 16;
     private static final String UNKNOWN = "unknown";
 
-    /// The outcomes of a call that the cluster could not serve. A stream ends with one of them,
-    /// too, when its client leaves, so only unary calls count.
-    private static final List<Status.Code> ERRORS = List.of(
-            Status.Code.UNAVAILABLE,
-            Status.Code.RESOURCE_EXHAUSTED,
-            Status.Code.DEADLINE_EXCEEDED,
-            Status.Code.INTERNAL,
-            Status.Code.UNKNOWN,
-            Status.Code.DATA_LOSS);
-
     private static final class Method {
         final @Nullable ProtocolCounts protocol;
         final String[] labels;
@@ -81,7 +71,7 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory implements Met
 
         private long errors() {
             long sum = 0;
-            for (Status.Code code : ERRORS) {
+            for (Status.Code code : ProtocolCounts.GRPC_ERRORS) {
                 sum += handled[code.ordinal()].sum();
             }
             return sum;

@@ -1,6 +1,7 @@
 package io.althing.server.traffic;
 
 import io.althing.platform.settings.ListenUrl;
+import io.grpc.Status;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -17,6 +18,16 @@ import java.util.function.LongSupplier;
 /// An error is a request that the cluster could not serve: it had no leader, too much to do, or a
 /// defect, or the user was above a limit. A missing key or a missing permission is a response.
 public final class ProtocolCounts {
+    /// The outcomes of a call that the cluster could not serve. A stream ends with one of them,
+    /// too, when its client leaves, so only unary calls count.
+    public static final List<Status.Code> GRPC_ERRORS = List.of(
+            Status.Code.UNAVAILABLE,
+            Status.Code.RESOURCE_EXHAUSTED,
+            Status.Code.DEADLINE_EXCEEDED,
+            Status.Code.INTERNAL,
+            Status.Code.UNKNOWN,
+            Status.Code.DATA_LOSS);
+
     final String name;
     final AtomicInteger connections = new AtomicInteger();
     final List<ListenUrl> ports = new CopyOnWriteArrayList<>();

@@ -32,7 +32,7 @@ class LimitErrorsTest {
 
             ctl.with("ALTHING_PASSWORD", "r00t");
             assertThat(ctl.run("protocols", "--user", "root").out())
-                    .containsPattern("etcd +\\d+ +[\\d.]+ +[1-9]\\d* +\\d+ +http://127.0.0.1:")
+                    .containsPattern("etcd +\\d+ +[\\d.]+ +[1-9]\\d* +1 +http://127.0.0.1:")
                     .containsPattern("nacos .* off; start members with --protocols nacos");
             assertThat(ctl.run("protocols", "--clients", "--user", "root").out())
                     .contains("PROTOCOL", "SINCE");
