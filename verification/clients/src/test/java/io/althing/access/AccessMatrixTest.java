@@ -221,6 +221,10 @@ class AccessMatrixTest {
     }
 
     private void prepare(Step step, Client client) throws IOException {
+        if (!step.wire.equals(zooKeeper)) {
+            // The member would close it while it is idle.
+            zooKeeper.disconnect(Client.ANONYMOUS);
+        }
         if (!step.wire.hasLogin()) {
             cluster.admit(step.protocol, client.role());
         } else if (step.wire.equals(zooKeeper)) {
