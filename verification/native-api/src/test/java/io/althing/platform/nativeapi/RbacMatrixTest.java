@@ -41,6 +41,7 @@ import io.althing.api.v1.EnterBarrierRequest;
 import io.althing.api.v1.ExportAuditRequest;
 import io.althing.api.v1.ExtendRequest;
 import io.althing.api.v1.FetchRequest;
+import io.althing.api.v1.FindNamesRequest;
 import io.althing.api.v1.ForceReleaseRequest;
 import io.althing.api.v1.GetConfigRequest;
 import io.althing.api.v1.GetConsulKeyRequest;
@@ -417,6 +418,9 @@ class RbacMatrixTest {
         messagingRules(rules);
         znodeRules(rules);
         consulRules(rules);
+        rules.put(
+                "althing.v1.Search/Find",
+                new Rule(Needs.LOGIN, FindNamesRequest.newBuilder().setText("k").build()));
         serviceRules(rules);
         configRules(rules);
         rules.put("althing.v1.Audit/List", new Rule(Needs.ROOT, ListAuditRequest.getDefaultInstance()));

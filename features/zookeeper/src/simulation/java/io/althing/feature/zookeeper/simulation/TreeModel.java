@@ -133,7 +133,8 @@ final class TreeModel {
     private final TreeMap<String, Node> nodes;
     private final List<TreeEvent> events = new ArrayList<>();
     private long zxid;
-    private long timeMillis;
+    private Map<String, Long> observedMillis = Map.of();
+    private @Nullable Long entryMillis;
     private boolean isChanged;
 
     private TreeModel(SortedMap<String, Node> nodes) {
@@ -172,8 +173,12 @@ final class TreeModel {
     }
 
     /// Executes all operations. After a failure this model is not valid.
-    ZooKeeperResponse execute(List<TreeOperation> operations, long atMillis, long session, List<Identity> identities) {
-        timeMillis = atMillis;
+    ///
+    /// @param times those that the written nodes show, by path
+    ZooKeeperResponse execute(
+            List<TreeOperation> operations, Map<String, Long> times, long session, List<Identity> identities) {
+        observedMillis = times;
+        entryMillis = null;
         List<ZooKeeperResponse.OperationResult> results = new ArrayList<>();
         for (TreeOperation operation : operations) {
             try {
@@ -201,7 +206,7 @@ final class TreeModel {
                 Node node = node(path);
                 allow(node, AclEntry.WRITE, identities);
                 expect(node.version, setData.version());
-                nodes.put(path, node.withData(setData.data(), zxid, timeMillis));
+                nodes.put(path, node.withData(setData.data(), zxid, timeOf(path, node.kind)));
                 change(new TreeEvent(TreeEvent.Type.DATA_CHANGED, path));
             }
             case TreeOperation.SetAcl setAcl -> {
@@ -223,6 +228,19 @@ final class TreeModel {
                 path, node(path).view(path.equals(ROOT)).stat());
     }
 
+    /// All nodes of an entry have the same time. Only TTL nodes may differ: while the cluster holds back a
+    /// jump of its clocks, they show a time from which their TTL keeps its length.
+    private long timeOf(String path, NodeKind kind) {
+        Long observed = observedMillis.get(path);
+        if (observed == null || kind == NodeKind.TTL) {
+            return observed == null ? 0 : observed;
+        }
+        if (entryMillis == null) {
+            entryMillis = observed;
+        }
+        return entryMillis;
+    }
+
     /// Returns the path with its number.
     private String create(TreeOperation.Create create, long session, List<Identity> identities) throws Refusal {
         List<AclEntry> acl = resolve(create.acl(), identities);
@@ -232,6 +250,7 @@ final class TreeModel {
         String path = create.isSequential() ? create.path() + "%010d".formatted(parent.created) : create.path();
         require(!nodes.containsKey(path), ZooKeeperError.NODE_EXISTS);
         require(parent.kind != NodeKind.EPHEMERAL, ZooKeeperError.NO_CHILDREN_FOR_EPHEMERALS);
+        long timeMillis = timeOf(path, create.kind());
         long owner = create.kind() == NodeKind.EPHEMERAL ? session : 0;
         nodes.put(
                 path,

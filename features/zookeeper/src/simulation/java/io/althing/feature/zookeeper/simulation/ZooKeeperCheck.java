@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Replays the history of ZooKeeper's tree on a [ZooKeeperModel]. Each change must be the effect of
@@ -121,7 +120,7 @@ public final class ZooKeeperCheck {
         SortedMap<Long, List<Request>> due = refusals.headMap(revision);
         for (List<Request> each : due.values()) {
             for (Request request : each) {
-                ZooKeeperModel.Result expected = model.execute(request.request, 0, tree.zxid(), sessions());
+                ZooKeeperModel.Result expected = model.execute(request.request, Map.of(), tree.zxid(), sessions());
                 Checks.require(
                         expected.response().equals(request.response),
                         () -> "should return " + expected.response() + " and returns " + request.response + ": "
@@ -146,7 +145,7 @@ public final class ZooKeeperCheck {
         Request answered = changes.remove(revision);
         if (answered != null) {
             ZooKeeperModel.Result expected =
-                    model.execute(answered.request, timeOf(zxid, nodes, answered.response), zxid, sessions);
+                    model.execute(answered.request, timesOf(zxid, nodes, answered.response), zxid, sessions);
             Checks.require(
                     expected.response().equals(answered.response),
                     () -> "should return " + expected.response() + " and returns " + answered.response + ": "
@@ -162,16 +161,21 @@ public final class ZooKeeperCheck {
         states.put(zxid, nodes);
     }
 
-    /// Returns the time of a log entry, which the changed nodes show.
-    private static long timeOf(long zxid, SortedMap<String, Znode> nodes, @Nullable ZooKeeperResponse response) {
-        var results = response instanceof ZooKeeperResponse.Done done
-                ? done.results().stream().map(ZooKeeperResponse.OperationResult::stat)
-                : Stream.<NodeStat>empty();
-        return Stream.concat(nodes.values().stream().map(Znode::stat), results)
-                .filter(stat -> stat != null && stat.mzxid() == zxid)
-                .findFirst()
-                .map(NodeStat::mtimeMillis)
-                .orElse(0L);
+    /// Returns the times that nodes show after an entry, by path.
+    private static Map<String, Long> timesOf(
+            long zxid, SortedMap<String, Znode> nodes, @Nullable ZooKeeperResponse response) {
+        Map<String, NodeStat> stats = new TreeMap<>();
+        nodes.forEach((path, node) -> stats.put(path, node.stat()));
+        if (response instanceof ZooKeeperResponse.Done done) {
+            for (var result : done.results()) {
+                if (result.stat() instanceof NodeStat stat && stat.mzxid() == zxid) {
+                    stats.put(result.path(), stat);
+                }
+            }
+        }
+        Map<String, Long> times = new TreeMap<>();
+        stats.forEach((path, stat) -> times.put(path, stat.mtimeMillis()));
+        return times;
     }
 
     private ZooKeeperModel unknownCause(
@@ -194,7 +198,7 @@ public final class ZooKeeperCheck {
         }
         for (Request request : unknown) {
             if (request.call.floorRevision < revision) {
-                ZooKeeperModel after = model.execute(request.request, timeOf(zxid, nodes, null), zxid, sessions)
+                ZooKeeperModel after = model.execute(request.request, timesOf(zxid, nodes, null), zxid, sessions)
                         .model();
                 if (after.difference(nodes, sessions, events) == null) {
                     if (isUnique(request.request)) {

@@ -52,7 +52,8 @@ record ZooKeeperModel(long zxid, TreeModel tree, Map<Long, Long> attachments, Ma
 
     /// @param newZxid of the change, if the tree changes
     /// @param actual the sessions afterwards: the state machine chooses the id of a new one
-    Result execute(ZooKeeperRequest request, long timeMillis, long newZxid, Map<Long, ZooKeeperSession> actual) {
+    Result execute(
+            ZooKeeperRequest request, Map<String, Long> times, long newZxid, Map<Long, ZooKeeperSession> actual) {
         return switch (request) {
             case ZooKeeperRequest.CreateSession(var timeout, var password, var _) -> {
                 long id = actual.keySet().stream()
@@ -74,7 +75,7 @@ record ZooKeeperModel(long zxid, TreeModel tree, Map<Long, Long> attachments, Ma
                         ? new Result(after, new ZooKeeperResponse.Done(after.zxid, List.of()))
                         : refuse(error);
             }
-            case ZooKeeperRequest.Write write -> write(write, timeMillis, newZxid);
+            case ZooKeeperRequest.Write write -> write(write, times, newZxid);
             case ZooKeeperRequest.DeleteDue _,
                     ZooKeeperRequest.BeginImport _,
                     ZooKeeperRequest.ImportNodes _,
@@ -83,14 +84,14 @@ record ZooKeeperModel(long zxid, TreeModel tree, Map<Long, Long> attachments, Ma
         };
     }
 
-    private Result write(ZooKeeperRequest.Write write, long timeMillis, long newZxid) {
+    private Result write(ZooKeeperRequest.Write write, Map<String, Long> times, long newZxid) {
         ZooKeeperError error = error(write.session());
         if (error != ZooKeeperError.OK) {
             return refuse(error);
         }
         TreeModel next = tree.next(newZxid);
         ZooKeeperResponse response =
-                next.execute(write.operations(), timeMillis, write.session().session(), write.identities());
+                next.execute(write.operations(), times, write.session().session(), write.identities());
         if (!(response instanceof ZooKeeperResponse.Done(var _, var results))) {
             return new Result(this, response);
         }
