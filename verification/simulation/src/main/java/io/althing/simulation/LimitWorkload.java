@@ -39,7 +39,11 @@ final class LimitWorkload implements Workload {
     private static final String PREFIX = "limited/";
     private static final int KEYS = 6;
     private static final int VALUE_BYTES_MAX = 100;
-    private static final long STORED_BYTES_MAX = 300;
+
+    /// What a user is charged for the memory of a key.
+    private static final int KEY_BYTES = 96;
+
+    private static final long STORED_BYTES_MAX = 300 + 4 * KEY_BYTES;
 
     /// A put that keeps this value is short, but is charged for all of it.
     private static final Bytes LARGE = Bytes.utf8("large");
@@ -85,7 +89,8 @@ final class LimitWorkload implements Workload {
             if (!context.recorder().isClosed()) {
                 Optional<SimMember> member = context.recorder()
                         .anyMember(random)
-                        .filter(each -> each.member().store().membership().featureLevel() >= FeatureLevel.BOUNDED_WORK);
+                        .filter(each ->
+                                each.member().store().membership().featureLevel() >= FeatureLevel.ISOLATED_USERS);
                 member.ifPresentOrElse(task, () -> later(client, random, task));
             }
         });
@@ -195,7 +200,8 @@ final class LimitWorkload implements Workload {
 
     private static long bytes(Map<String, String> state) {
         return state.entrySet().stream()
-                .mapToLong(pair -> pair.getKey().length() + pair.getValue().length())
+                .mapToLong(pair ->
+                        KEY_BYTES + pair.getKey().length() + pair.getValue().length())
                 .sum();
     }
 }
