@@ -17,6 +17,9 @@ import java.util.stream.Stream;
 ///
 /// @param path the physical path, so that a process is recognised by it from any working directory
 public record ClusterFolder(Path path) {
+    /// The beginning of the name of the demo's temporary folder.
+    public static final String DEMO_PREFIX = "althing-demo";
+
     private static final String MEMBERS = "members=";
 
     public static ClusterFolder at(String path) {
@@ -31,6 +34,10 @@ public record ClusterFolder(Path path) {
     /// Returns the folder of commands without `--data`.
     static ClusterFolder usual() {
         return at(".althing");
+    }
+
+    boolean isOfDemo() {
+        return String.valueOf(path.getFileName()).matches(DEMO_PREFIX + "\\d+");
     }
 
     /// Shows that the folder belongs to a cluster, and has the number of members.

@@ -51,8 +51,7 @@ public final class ClusterSupervisor {
             for (int port : List.of(member.clientPort(), member.peerPort())) {
                 if (MemberCommandLine.isTaken(port)) {
                     String owner = RunningCluster.find(System.getenv())
-                            .map(other ->
-                                    "the cluster in " + other + "; '" + launcher.downCommand(other) + "' stops it.")
+                            .map(launcher::describeOwner)
                             .orElse("another process; stop that first (lsof -i :" + port + " shows it).");
                     throw LauncherException.failed(
                             "port " + port + ", needed by " + member.name() + ", is taken by " + owner);

@@ -13,6 +13,14 @@ public record Launcher(Path script, String name) {
                 System.getProperty("althing.launcher.name", "althing"));
     }
 
+    /// Returns the end of a sentence about a taken port: which cluster has it, and how to stop that.
+    String describeOwner(ClusterFolder folder) {
+        if (folder.isOfDemo()) {
+            return "the demo; press q in its terminal. If that is gone, '" + downCommand(folder) + "' stops it.";
+        }
+        return "the cluster in " + folder + "; '" + downCommand(folder) + "' stops it.";
+    }
+
     /// Returns the command that stops the cluster in a folder.
     public String downCommand(ClusterFolder folder) {
         return name + " down" + (folder.equals(ClusterFolder.usual()) ? "" : " --data " + folder);

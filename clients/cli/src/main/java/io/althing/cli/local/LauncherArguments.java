@@ -57,7 +57,11 @@ public final class LauncherArguments {
     }
 
     ClusterFolder folder() throws LauncherException {
-        return option("--data", "a folder").map(ClusterFolder::at).orElseGet(ClusterFolder::usual);
+        return givenFolder().orElseGet(ClusterFolder::usual);
+    }
+
+    Optional<ClusterFolder> givenFolder() throws LauncherException {
+        return option("--data", "a folder").map(ClusterFolder::at);
     }
 
     /// Takes the name of a member as the last argument that is left, and returns its number.

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -13,11 +14,13 @@ public final class LauncherCommands {
     private final Launcher launcher;
     private final PrintStream out;
     private final PrintStream err;
+    private final Map<String, String> environment;
 
     public LauncherCommands(Launcher launcher, Terminal terminal) {
         this.launcher = launcher;
         this.out = terminal.out();
         this.err = terminal.err();
+        this.environment = terminal.environment();
     }
 
     /// Runs `up`, `down`, `stop` or `start`, and returns the exit code.
@@ -39,10 +42,14 @@ public final class LauncherCommands {
         }
     }
 
-    /// Translates the arguments of `status` for a folder into those for its endpoints.
+    /// Translates the arguments of `status` for a folder into those for its endpoints. Without a
+    /// folder, it shows the running cluster, as `ctl` does.
     public List<String> statusFlags(List<String> words) throws LauncherException {
         var arguments = new LauncherArguments("status", words);
-        ClusterFolder folder = arguments.folder();
+        ClusterFolder folder = arguments
+                .givenFolder()
+                .or(() -> RunningCluster.find(environment))
+                .orElseGet(ClusterFolder::usual);
         String user = arguments.option("--user", "a name").orElse("");
         arguments.end();
         if (members(folder).stream().noneMatch(LocalMember::isRunning)) {

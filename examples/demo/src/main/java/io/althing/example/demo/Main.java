@@ -51,7 +51,7 @@ public final class Main {
 
     private void run(ShopRun.Options options) throws LauncherException, IOException {
         ClusterSupervisor.checkPorts(MEMBERS, launcher);
-        Path folder = Files.createTempDirectory("althing-demo");
+        Path folder = Files.createTempDirectory(ClusterFolder.DEMO_PREFIX);
         var supervisor = ClusterSupervisor.create(ClusterFolder.at(folder.toString()), MEMBERS, launcher, err);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end(supervisor, INTERRUPTED), "stop"));
         boolean isPassed = false;

@@ -264,6 +264,7 @@ class LauncherTest {
                 .hasLineCount(1);
         assertThat(launcher("status", "--help").out()).contains("--data DIR", "--endpoints", "with TLS if needed");
         assertMisused("no such command", "unknown command 'eat'.", "eat", "--help");
+        assertMisused("ctl is missing", "'put' is a command of ctl: write './althing ctl put'.", "put", "a", "b");
     }
 
     private void assertMisused(String why, String line, String... arguments) throws Exception {

@@ -1,0 +1,64 @@
+package io.althing.cli.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.althing.cli.terminal.Terminal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LauncherCommandsTest {
+    private static final Launcher LAUNCHER = new Launcher(Path.of("althing"), "./althing");
+
+    private record NoInput(boolean isInteractive) implements Terminal.Input {
+        @Override
+        public String ask(String question) {
+            throw new AssertionError(question);
+        }
+
+        @Override
+        public String askPassword(String question) {
+            return ask(question);
+        }
+    }
+
+    @Test
+    void statusWithoutAFolderShowsTheRunningCluster(@TempDir Path root) throws Exception {
+        Map<String, String> environment = Map.of("XDG_STATE_HOME", root.toString());
+        var commands = new LauncherCommands(
+                LAUNCHER, new Terminal(System.in, System.out, System.err, environment, new NoInput(false)));
+        ClusterFolder folder =
+                ClusterFolder.at(root.resolve("elsewhere").toString()).create(2);
+        RunningCluster.record(folder, environment);
+        LocalMember member = folder.members().getFirst();
+        // A member is recognised by its flags. This process has them, and waits for input.
+        List<String> command = new ArrayList<>(List.of("sh", "-c", "echo; read line", "member"));
+        command.addAll(member.identifyingFlags());
+        command.add("--more");
+        Process process = new ProcessBuilder(command).start();
+        try {
+            assertThat(process.getInputStream().read()).isEqualTo('\n');
+            Files.writeString(member.pidFile(), Long.toString(process.pid()));
+
+            assertThat(commands.statusFlags(List.of())).contains("127.0.0.1:2379,127.0.0.1:22379");
+            assertThatThrownBy(() -> commands.statusFlags(List.of("--data", root.toString())))
+                    .hasMessageStartingWith("no cluster in ");
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    @Test
+    void theDemoIsStoppedInItsTerminal(@TempDir Path root) throws Exception {
+        assertThat(LAUNCHER.describeOwner(
+                        ClusterFolder.at(root.resolve("althing-demo42").toString())))
+                .startsWith("the demo; press q in its terminal");
+        assertThat(LAUNCHER.describeOwner(ClusterFolder.usual()))
+                .isEqualTo("the cluster in " + ClusterFolder.usual() + "; './althing down' stops it.");
+    }
+}
