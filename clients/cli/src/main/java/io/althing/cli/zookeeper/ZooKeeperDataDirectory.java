@@ -31,6 +31,9 @@ final class ZooKeeperDataDirectory implements ZnodeSource {
         System.setProperty("zookeeper.extendedTypesEnabled", "true");
         // Only detects differences between servers.
         System.setProperty("zookeeper.digest.enabled", "false");
+        // This zxid follows the digest in a snapshot. ZooKeeper would take the skipped digest for it,
+        // and the snapshot for damaged. The tree before them has a checksum of its own.
+        System.setProperty("zookeeper.serializeLastProcessedZxid.enabled", "false");
     }
 
     private final Path directory;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.althing.client.admin.Znode;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.persistence.SnapStream;
 import org.apache.zookeeper.server.persistence.SnapStream.StreamMode;
 import org.junit.jupiter.api.AfterEach;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Reads what a real ZooKeeper server wrote, and compares it with what that server tells its clients.
 @Timeout(60)
@@ -90,6 +93,45 @@ class ZooKeeperDataDirectoryTest {
         // Only the newest snapshot can be the source.
         Files.delete(RealZooKeeper.files(copy, "snapshot").getFirst());
         assertThat(differences(ZooKeeperDataDirectory.read(copy, copy))).isEmpty();
+    }
+
+    /// ZooKeeper's settings are static, so in this process the server has those of the reader.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anotherProcessReadsASnapshotWithOrWithoutADigest(boolean hasDigest) throws Exception {
+        boolean hadDigest = ZooKeeperServer.isDigestEnabled();
+        boolean hadZxid = ZooKeeperServer.isSerializeLastProcessedZxidEnabled();
+        ZooKeeperServer.setDigestEnabled(hasDigest);
+        ZooKeeperServer.setSerializeLastProcessedZxidEnabled(true);
+        try {
+            zooKeeper.takeSnapshot();
+        } finally {
+            ZooKeeperServer.setDigestEnabled(hadDigest);
+            ZooKeeperServer.setSerializeLastProcessedZxidEnabled(hadZxid);
+        }
+        Path copy = zooKeeper.copyFiles(directory.resolve("copy"));
+        Files.delete(RealZooKeeper.files(copy, "snapshot").getFirst());
+        Process reader = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        ChildCounter.class.getName(),
+                        copy.toString())
+                .redirectErrorStream(true)
+                .start();
+        assertThat(new String(reader.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                .contains("/app has 7 children");
+    }
+
+    static final class ChildCounter {
+        private ChildCounter() {}
+
+        public static void main(String[] arguments) throws IOException {
+            Path data = Path.of(arguments[0]);
+            int count = ZooKeeperDataDirectory.read(data, data).children("/app").size();
+            System.out.println("/app has " + count + " children");
+        }
     }
 
     @Test
