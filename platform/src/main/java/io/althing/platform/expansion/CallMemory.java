@@ -11,6 +11,8 @@ public final class CallMemory {
 
     private final LongConsumer connection;
     private long heldBytes;
+    private long requestBytes;
+    private boolean isClaimed;
     private boolean isOver;
 
     CallMemory(LongConsumer connection) {
@@ -31,6 +33,23 @@ public final class CallMemory {
             heldBytes += bytes;
         }
         connection.accept(bytes);
+    }
+
+    synchronized void received(long bytes) {
+        requestBytes = bytes;
+        isClaimed = false;
+    }
+
+    /// Returns the memory of the call's latest request, for work that keeps it after the call has ended.
+    public synchronized long requestBytes() {
+        return requestBytes;
+    }
+
+    /// Returns [#requestBytes] once and then 0, so that a request with many reads counts only once.
+    public synchronized long claimRequest() {
+        long bytes = isClaimed ? 0 : requestBytes;
+        isClaimed = true;
+        return bytes;
     }
 
     void release() {

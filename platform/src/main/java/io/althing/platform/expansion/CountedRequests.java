@@ -197,6 +197,7 @@ public final class CountedRequests implements ServerCallHandler<InputStream, Inp
         }
 
         private void hold(long bytes) {
+            memory.received(bytes);
             if (bytes > largestBytes) {
                 memory.hold(bytes - largestBytes);
                 largestBytes = bytes;

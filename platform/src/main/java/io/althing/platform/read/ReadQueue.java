@@ -1,58 +1,110 @@
 package io.althing.platform.read;
 
+import io.althing.node.Outcome;
+import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.usage.SharedLimit;
 import io.althing.store.auth.Caller;
+import io.althing.store.data.Limit;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Objects;
 import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
-/// Reads that wait for a thread. Users take turns, so the flood of one delays another by one read. Any thread;
+/// Requests that wait for a thread. Users take turns, so the flood of one delays another by one task. Any thread;
 /// the lock guards the queues.
-final class ReadQueue {
-    private record Read(Runnable task, boolean isLimited) {}
+///
+/// A request stays here when its client cancels it, and then its connection no longer counts its memory. So
+/// the queue has a limit of its own.
+public final class ReadQueue {
+    @Limit(
+            of = "percentage of a member's heap for the requests in one queue of reads or checks",
+            beyond = "try later; the last eighth is for users who have few")
+    private static final int HEAP_PERCENT = 6;
+
+    private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 100 * HEAP_PERCENT;
+
+    private record Task(Runnable work, long bytes, boolean isLimited) {}
+
+    private static final class UserTasks {
+        final ArrayDeque<Task> tasks = new ArrayDeque<>();
+        long bytes;
+    }
 
     private final ExecutorService threads;
-    private final SequencedMap<String, ArrayDeque<Read>> byUser = new LinkedHashMap<>();
+    private final int waitingMax;
+    private final SequencedMap<String, UserTasks> byUser = new LinkedHashMap<>();
 
     /// The waiting tasks that count for the limit.
     private int waiting;
 
+    private long waitingBytes;
+
     /// @param threads get one task for each one in the queue
-    ReadQueue(ExecutorService threads) {
+    ReadQueue(ExecutorService threads, int waitingMax) {
         this.threads = threads;
+        this.waitingMax = waitingMax;
     }
 
-    /// Adds a task, unless too many wait.
+    /// Returns a queue whose threads end when they are idle, so there is nothing to close.
+    public static ReadQueue withThreads(int count, ThreadFactory factory, int waitingMax) {
+        var threads = new ThreadPoolExecutor(count, count, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
+        threads.allowCoreThreadTimeOut(true);
+        return new ReadQueue(threads, waitingMax);
+    }
+
+    /// Runs work in the caller's turn. The future fails with `RESOURCE_EXHAUSTED` if too much waits.
+    ///
+    /// @param bytes the memory that the work holds while it waits
+    public <T> CompletableFuture<T> submit(Caller caller, long bytes, Supplier<T> work) {
+        var turn = new CompletableFuture<Boolean>();
+        CompletableFuture<T> result = turn.thenApply(_ -> work.get());
+        return offer(caller, () -> turn.complete(true), bytes, true)
+                ? result
+                : CompletableFuture.failedFuture(GrpcErrors.of(Outcome.Reason.OVERLOADED));
+    }
+
+    /// Adds a task, unless too much waits.
     ///
     /// @param isLimited false for a task that is always added, and does not count
     /// @return whether it was added
     /// @throws RejectedExecutionException after [#close]
-    synchronized boolean offer(Caller caller, Runnable task, boolean isLimited) {
+    synchronized boolean offer(Caller caller, Runnable work, long bytes, boolean isLimited) {
         String user = Objects.requireNonNullElse(caller.user(), "");
-        ArrayDeque<Read> own = byUser.get(user);
+        UserTasks known = user.isEmpty() ? null : byUser.get(user);
         if (isLimited
-                && SharedLimit.isReached(
-                        StateReaders.WAITING_MAX, waiting, own == null || user.isEmpty() ? 0 : own.size())) {
+                && (SharedLimit.isReached(waitingMax, waiting, known == null ? 0 : known.tasks.size())
+                        || SharedLimit.isReached(BYTES_MAX, waitingBytes, known == null ? 0 : known.bytes))) {
             return false;
         }
         // First, as it may refuse. The thread waits for this lock.
         threads.execute(() -> remove().run());
-        byUser.computeIfAbsent(user, _ -> new ArrayDeque<>()).add(new Read(task, isLimited));
+        UserTasks own = byUser.computeIfAbsent(user, _ -> new UserTasks());
+        own.tasks.add(new Task(work, bytes, isLimited));
+        own.bytes += bytes;
+        waitingBytes += bytes;
         waiting += isLimited ? 1 : 0;
         return true;
     }
 
     private synchronized Runnable remove() {
         var first = byUser.pollFirstEntry();
-        Read read = first.getValue().remove();
-        if (!first.getValue().isEmpty()) {
-            byUser.put(first.getKey(), first.getValue());
+        UserTasks own = first.getValue();
+        Task task = own.tasks.remove();
+        if (!own.tasks.isEmpty()) {
+            byUser.put(first.getKey(), own);
         }
-        waiting -= read.isLimited ? 1 : 0;
-        return read.task;
+        own.bytes -= task.bytes;
+        waitingBytes -= task.bytes;
+        waiting -= task.isLimited ? 1 : 0;
+        return task.work;
     }
 
     /// Refuses further tasks. Those that wait still run.

@@ -1,6 +1,7 @@
 package io.althing.platform.read;
 
 import io.althing.node.Outcome;
+import io.althing.platform.expansion.CallMemory;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.ModuleRequests;
 import io.althing.platform.state.TypedStateMachine;
@@ -83,29 +84,38 @@ public final class StateAccess<O> {
 
     public <T> CompletableFuture<T> read(
             Caller caller, ReadPermission permission, Consistency consistency, Function<KeyspaceView, T> read) {
+        return read(caller, permission, consistency, CallMemory.current().claimRequest(), read);
+    }
+
+    private <T> CompletableFuture<T> read(
+            Caller caller,
+            ReadPermission permission,
+            Consistency consistency,
+            long bytes,
+            Function<KeyspaceView, T> read) {
         var result = new CompletableFuture<T>();
         Function<KeyspaceView, T> allowed = keys -> {
             require(caller, permission);
             return read.apply(keys);
         };
-        await(consistency, () -> attempt(caller, isLong, allowed, result), result::completeExceptionally);
+        await(consistency, () -> attempt(caller, isLong, bytes, allowed, result), result::completeExceptionally);
         return result;
     }
 
     private <T> void attempt(
-            Caller caller, boolean asLong, Function<KeyspaceView, T> read, CompletableFuture<T> result) {
+            Caller caller, boolean asLong, long bytes, Function<KeyspaceView, T> read, CompletableFuture<T> result) {
         Runnable task = () -> {
             try {
                 result.complete(readNow(keys -> read.apply(keys.charging(StateReaders.budget(asLong)))));
             } catch (RuntimeException e) {
                 if (e instanceof WorkBudget.Exceeded && !asLong) {
-                    attempt(caller, true, read, result);
+                    attempt(caller, true, bytes, read, result);
                 } else {
                     result.completeExceptionally(GrpcErrors.of(e));
                 }
             }
         };
-        readers.read(caller, asLong, task, result::completeExceptionally);
+        readers.read(caller, asLong, bytes, task, result::completeExceptionally);
     }
 
     /// Reads linearizably if that is possible. Otherwise this reads the member's own state, unless that is
@@ -115,6 +125,7 @@ public final class StateAccess<O> {
     public <T> CompletableFuture<T> readEvenWithoutLeader(
             Caller caller, ReadPermission permission, long knownRevision, Function<KeyspaceView, T> read) {
         var mayBegin = new CompletableFuture<Void>();
+        long bytes = CallMemory.current().claimRequest();
         await(Consistency.LINEARIZABLE, () -> mayBegin.complete(null), error -> {
             // A member that has just started may not know yet what it has told clients before.
             if (readers.member.isCaughtUp() && readers.revision() >= knownRevision) {
@@ -123,7 +134,7 @@ public final class StateAccess<O> {
                 mayBegin.completeExceptionally(error);
             }
         });
-        return mayBegin.thenCompose(_ -> read(caller, permission, Consistency.SERIALIZABLE, read));
+        return mayBegin.thenCompose(_ -> read(caller, permission, Consistency.SERIALIZABLE, bytes, read));
     }
 
     private void await(Consistency consistency, Runnable next, Consumer<StatusRuntimeException> onFailure) {

@@ -56,9 +56,11 @@ public final class StateReaders implements AutoCloseable {
         this.member = member;
         this.userMeters = userMeters;
         this.watchExecutor = watchExecutor;
-        this.shortReads = new ReadQueue(Executors.newFixedThreadPool(
-                Math.max(THREADS_MIN, Runtime.getRuntime().availableProcessors()), threads));
-        this.longReads = new ReadQueue(Executors.newSingleThreadExecutor(threads));
+        this.shortReads = new ReadQueue(
+                Executors.newFixedThreadPool(
+                        Math.max(THREADS_MIN, Runtime.getRuntime().availableProcessors()), threads),
+                WAITING_MAX);
+        this.longReads = new ReadQueue(Executors.newSingleThreadExecutor(threads), WAITING_MAX);
         this.revocations = new Revocations(member, watchExecutor, timers);
         // Each delivery checks the permission. This also ends subscriptions that have nothing to deliver.
         revocations.onChange(
@@ -81,25 +83,28 @@ public final class StateReaders implements AutoCloseable {
     }
 
     /// Runs a single read of a client, unless too many wait.
-    void read(Caller caller, boolean isLong, Runnable task, Consumer<StatusRuntimeException> onRefused) {
-        offer(caller, isLong, task, true, onRefused);
+    ///
+    /// @param bytes the memory of its request
+    void read(Caller caller, boolean isLong, long bytes, Runnable task, Consumer<StatusRuntimeException> onRefused) {
+        offer(caller, isLong, bytes, task, true, onRefused);
     }
 
     /// Runs a task of a subscription, which never has more than one waiting.
     ///
     /// @param isLong whether the task reads many keys: see [StateAccess#sizedFor]
     void execute(Caller caller, boolean isLong, Runnable task, Consumer<StatusRuntimeException> onStopped) {
-        offer(caller, isLong, task, false, onStopped);
+        offer(caller, isLong, 0, task, false, onStopped);
     }
 
     private void offer(
             Caller caller,
             boolean isLong,
+            long bytes,
             Runnable task,
             boolean isLimited,
             Consumer<StatusRuntimeException> onRefused) {
         try {
-            if (!(isLong ? longReads : shortReads).offer(caller, task, isLimited)) {
+            if (!(isLong ? longReads : shortReads).offer(caller, task, bytes, isLimited)) {
                 onRefused.accept(GrpcErrors.of(Outcome.Reason.OVERLOADED));
             }
         } catch (RejectedExecutionException _) {

@@ -5,13 +5,12 @@ import io.althing.api.v1.FindNamesResponse;
 import io.althing.api.v1.FoundNames;
 import io.althing.api.v1.SearchGrpc;
 import io.althing.node.Member;
-import io.althing.node.Outcome;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.grpc.ByteStrings;
-import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.read.OwnState;
 import io.althing.platform.read.ReadPermission;
+import io.althing.platform.read.ReadQueue;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
@@ -19,18 +18,13 @@ import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.data.Limit;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -46,10 +40,17 @@ public final class SearchService extends SearchGrpc.SearchImplBase {
     @Limit(of = "names of one kind that a search examines", beyond = "others are found by their beginning only")
     private static final int EXAMINED_MAX = 20_000;
 
+    /// A permission can depend on a large row. This is a time, because a count of bytes would tell exactly
+    /// whether a hidden name matches.
+    @Limit(
+            of = "time in which a search skips names of one kind that its user may not read",
+            beyond = "the response says that it is partial")
+    private static final Duration SKIPPING_MAX = Duration.ofMillis(500);
+
     @Limit(of = "name that a search finds", unit = Limit.Unit.BYTES, beyond = "it is not found")
     private static final int NAME_BYTES_MAX = 1_024;
 
-    @Limit(of = "searches that wait at one member", beyond = "try later")
+    @Limit(of = "searches that wait at one member", beyond = "try later; the last eighth is for users who have few")
     private static final int WAITING_MAX = 32;
 
     private static final List<NameSource> OF_CLUSTER = List.of(
@@ -59,13 +60,12 @@ public final class SearchService extends SearchGrpc.SearchImplBase {
 
     private final Member member;
     private final List<NameSource> sources;
-    private final Executor thread;
+    private final ReadQueue searches;
 
     public SearchService(Member member, List<NameSource> ofFeatures, ThreadFactory threads) {
         this.member = member;
         this.sources = Stream.concat(OF_CLUSTER.stream(), ofFeatures.stream()).toList();
-        // The thread ends when it is idle, so there is nothing to close.
-        this.thread = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), threads);
+        this.searches = ReadQueue.withThreads(1, threads, WAITING_MAX);
     }
 
     private static Stream<Bytes> keys(NameSource.Scope scope, String prefix) {
@@ -94,11 +94,7 @@ public final class SearchService extends SearchGrpc.SearchImplBase {
             if (text.isEmpty() || text.length() > TEXT_LENGTH_MAX) {
                 throw new IllegalArgumentException("the text must have 1 to " + TEXT_LENGTH_MAX + " characters");
             }
-            try {
-                return CompletableFuture.supplyAsync(() -> find(caller, text), thread);
-            } catch (RejectedExecutionException _) {
-                throw GrpcErrors.of(Outcome.Reason.OVERLOADED);
-            }
+            return searches.submit(caller, text.length(), () -> find(caller, text));
         });
     }
 
@@ -113,7 +109,7 @@ public final class SearchService extends SearchGrpc.SearchImplBase {
         return response.build();
     }
 
-    private static FoundNames find(NameSource source, NameSource.Scope scope, String text) {
+    static FoundNames find(NameSource source, NameSource.Scope scope, String text) {
         Set<Bytes> found = new LinkedHashSet<>();
         String part = text.toLowerCase(Locale.ROOT);
         collect(source, scope, text, part, found);
@@ -133,6 +129,7 @@ public final class SearchService extends SearchGrpc.SearchImplBase {
     /// Returns false if there were too many names to examine.
     private static boolean collect(
             NameSource source, NameSource.Scope scope, String prefix, String part, Set<Bytes> found) {
+        long endNanos = System.nanoTime() + SKIPPING_MAX.toNanos();
         Iterator<Bytes> names = source.names().apply(scope, prefix).iterator();
         for (int examined = 0; found.size() <= FOUND_MAX && names.hasNext(); examined++) {
             if (examined == EXAMINED_MAX) {
@@ -140,9 +137,12 @@ public final class SearchService extends SearchGrpc.SearchImplBase {
             }
             Bytes name = names.next();
             if (name.length() <= NAME_BYTES_MAX
-                    && NameSource.text(name).toLowerCase(Locale.ROOT).contains(part)
-                    && source.isVisible().test(scope, name)) {
-                found.add(name);
+                    && NameSource.text(name).toLowerCase(Locale.ROOT).contains(part)) {
+                if (source.isVisible().test(scope, name)) {
+                    found.add(name);
+                } else if (System.nanoTime() - endNanos > 0) {
+                    return false;
+                }
             }
         }
         return true;

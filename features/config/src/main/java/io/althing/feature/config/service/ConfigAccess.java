@@ -47,7 +47,7 @@ public final class ConfigAccess {
     public ConfigAccess(ProtocolContext context) {
         this.state = context.access(ConfigModule.MACHINE);
         this.secrets = Secrets.of(context);
-        this.writes = new ConfigWrites(state, secrets, context.blockingExecutor());
+        this.writes = new ConfigWrites(state, secrets, context);
     }
 
     /// Reads what a client gets. While the cluster has no leader, this member responds with its own

@@ -10,37 +10,47 @@ import io.althing.feature.config.state.ConfigRefusal;
 import io.althing.feature.config.state.ConfigRequest;
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.platform.ProtocolContext;
 import io.althing.platform.controller.ControllerContext;
+import io.althing.platform.expansion.CallMemory;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.ReadPermission;
+import io.althing.platform.read.ReadQueue;
 import io.althing.platform.read.StateAccess;
 import io.althing.store.auth.Caller;
+import io.althing.store.data.Limit;
 import io.althing.store.module.KeyspaceView;
 import io.grpc.Status;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Sends changes of the configuration to the cluster. Files with secrets or a JSON Schema are
 /// prepared with this member's state; if that turns out to be old, it waits for the newest one.
 final class ConfigWrites {
     private static final int ATTEMPTS = 4;
-    private static final int PREPARATIONS_MAX = 2;
+    private static final int THREADS = 2;
+
+    @Limit(of = "changes and files that wait for their check at one member", beyond = "try later")
+    private static final int WAITING_MAX = 20_000;
+
+    /// Schemas and master keys can take long, so they stay off the threads that read for all features. All
+    /// protocols share the threads, as each check can take much memory.
+    private record Checks(ReadQueue queue) {
+        Checks(ProtocolContext context) {
+            this(ReadQueue.withThreads(THREADS, context.threads("config-checks"), WAITING_MAX));
+        }
+    }
 
     private final StateAccess<ConfigRequest> state;
     private final Secrets secrets;
     private final OperationPreparer preparer;
+    private final ReadQueue checks;
 
-    /// Schemas and master keys can take long, so they stay off the threads that read for all features.
-    private final Executor blocking;
-
-    private final Semaphore preparations = new Semaphore(PREPARATIONS_MAX, true);
-
-    ConfigWrites(StateAccess<ConfigRequest> state, Secrets secrets, Executor blocking) {
-        this.blocking = blocking;
+    ConfigWrites(StateAccess<ConfigRequest> state, Secrets secrets, ProtocolContext context) {
+        this.checks = context.shared(Checks.class, Checks::new).queue();
         this.state = state;
         this.secrets = secrets;
         this.preparer = new OperationPreparer(secrets);
@@ -54,38 +64,39 @@ final class ConfigWrites {
         }
         // A caller that may not write must not get a data key, or a check with the schema.
         ReadPermission mayWrite = (authorizer, _) -> authorizer.check(command);
-        return attempt(caller, mayWrite, request, 1);
+        var files = request.operations().stream().map(OperationPreparer::file).filter(Objects::nonNull);
+        return attempt(caller, mayWrite, request, bytesOf(files), 1);
     }
 
     /// Does what [ConfigAccess#check] describes.
     CompletableFuture<String> check(Caller caller, NamespaceId namespace, NamespaceFile file) {
         var mayRelease = ReadPermission.toWrite(ConfigPermission.RELEASES.key(namespace));
+        long bytes = bytesOf(Stream.of(file));
         return state.read(caller, mayRelease, KeyspaceView::revision)
-                .thenApplyAsync(_ -> inTurn(() -> SyntaxCheck.problem(file)), blocking);
+                .thenCompose(_ -> checks.submit(caller, bytes, () -> SyntaxCheck.problem(file)));
+    }
+
+    /// Estimates the memory of a waiting request, with its encoded copy. Only gRPC tells the size of all of it.
+    private static long bytesOf(Stream<NamespaceFile> files) {
+        long characters = files.mapToLong(file -> file.text().length()).sum();
+        return 2 * Math.max(characters, CallMemory.current().requestBytes());
     }
 
     private CompletableFuture<Long> attempt(
-            Caller caller, ReadPermission mayWrite, ConfigRequest request, int attempt) {
+            Caller caller, ReadPermission mayWrite, ConfigRequest request, long bytes, int attempt) {
         var consistency = attempt == 1 ? Consistency.SERIALIZABLE : Consistency.LINEARIZABLE;
         return state.read(caller, mayWrite, consistency, KeyspaceView::revision)
-                .thenComposeAsync(_ -> prepareInTurn(caller, request), blocking)
+                .thenCompose(_ -> prepareInTurn(caller, request, bytes))
                 .exceptionallyCompose(
                         error -> attempt < ATTEMPTS && GrpcErrors.hasReason(error, ConfigRefusal.NOT_CHECKED)
-                                ? attempt(caller, mayWrite, request, attempt + 1)
+                                ? attempt(caller, mayWrite, request, bytes, attempt + 1)
                                 : CompletableFuture.failedFuture(GrpcErrors.of(error)));
     }
 
-    private CompletableFuture<Long> prepareInTurn(Caller caller, ConfigRequest request) {
-        return inTurn(() -> state.readNow(keys -> prepare(new ConfigReader(keys), caller, request)));
-    }
-
-    private <T> T inTurn(Supplier<T> work) {
-        preparations.acquireUninterruptibly();
-        try {
-            return work.get();
-        } finally {
-            preparations.release();
-        }
+    private CompletableFuture<Long> prepareInTurn(Caller caller, ConfigRequest request, long bytes) {
+        return checks.submit(
+                        caller, bytes, () -> state.readNow(keys -> prepare(new ConfigReader(keys), caller, request)))
+                .thenCompose(next -> next);
     }
 
     /// Starts the next step: the write, or that of the data keys which it needs.

@@ -9,7 +9,6 @@ import io.althing.platform.program.Steps;
 import io.althing.store.data.Limit;
 import java.util.Optional;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
@@ -21,7 +20,7 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 /// whole path: an alias, or a long name above many values, lets a short text stand for any amount.
 public final class Documents {
     @Limit(of = "nesting of a YAML or JSON file that is checked or flattened")
-    private static final int DEPTH_MAX = 100;
+    static final int DEPTH_MAX = 100;
 
     @Limit(of = "size of such a file with aliases and paths written out, in multiples of its text and 16 KiB")
     private static final int GROWTH_MAX = 32;
@@ -51,7 +50,7 @@ public final class Documents {
     /// @throws org.snakeyaml.engine.v2.exceptions.YamlEngineException if it is malformed
     public static Optional<Node> yaml(String text, LoadSettings settings, Steps steps) {
         try {
-            Optional<Node> root = new Compose(settings).composeString(text);
+            Optional<Node> root = LimitedParser.composer(text, settings).getSingleNode();
             root.ifPresent(node -> new Documents(text, steps).measure(node, 0, 0));
             return root;
         } catch (StackOverflowError _) {
@@ -121,7 +120,7 @@ public final class Documents {
         steps.charge(STEPS_PER_CHARACTER * (VALUE_SIZE + size));
     }
 
-    private static ProgramException tooDeep() {
+    static ProgramException tooDeep() {
         return new ProgramException("the file is nested too deeply");
     }
 }

@@ -4,14 +4,13 @@ import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import io.althing.feature.config.state.PropertiesText;
 import io.althing.feature.config.state.model.NamespaceFile;
+import io.althing.platform.program.ProgramException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
-import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /// Finds out whether a file is well-formed. It follows no aliases and converts no numbers.
@@ -45,8 +44,10 @@ final class SyntaxCheck {
 
     private static String inYaml(String text) {
         try {
-            for (Node document : new Compose(LoadSettings.builder().build()).composeAllFromString(text)) {
-                if (document instanceof ScalarNode scalar && !scalar.getValue().isEmpty()) {
+            var documents = LimitedParser.composer(text, LoadSettings.builder().build());
+            while (documents.hasNext()) {
+                if (documents.next() instanceof ScalarNode scalar
+                        && !scalar.getValue().isEmpty()) {
                     return "as YAML it is one text without keys: write `key: value`, or choose another format";
                 }
             }
@@ -58,8 +59,8 @@ final class SyntaxCheck {
             return "it is not valid YAML" + position + ": " + e.getProblem();
         } catch (YamlEngineException e) {
             return "it is not valid YAML: " + e.getMessage();
-        } catch (StackOverflowError _) {
-            return "it is nested too deeply";
+        } catch (ProgramException e) {
+            return String.valueOf(e.getMessage());
         }
     }
 

@@ -129,4 +129,9 @@ class SchemaCheckTest {
         assertThatIllegalArgumentException().isThrownBy(() -> SchemaCheck.checkSchema("{\"type\": 7}"));
         assertThatIllegalArgumentException().isThrownBy(() -> SchemaCheck.checkSchema("{"));
     }
+
+    @Test
+    void yamlOfTinyValuesIsRefusedBeforeItFillsTheHeap() {
+        checkRefused(FileFormat.YAML, "{" + "a,".repeat(100_000) + "}", "more than 150000 keys and values");
+    }
 }

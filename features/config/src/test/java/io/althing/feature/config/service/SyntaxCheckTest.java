@@ -46,4 +46,10 @@ class SyntaxCheckTest {
         assertThat(problem(YAML, "[".repeat(1 << 20))).isNotEmpty();
         assertThat(problem(JSON, "[".repeat(1 << 20))).isNotEmpty();
     }
+
+    @Test
+    void aFileOfTinyValuesIsRefusedBeforeItFillsTheHeap() {
+        assertThat(problem(YAML, "{" + "a,".repeat(100_000) + "}")).contains("more than 150000 keys and values");
+        assertThat(problem(YAML, "[".repeat(200) + "]".repeat(200))).contains("nested too deeply");
+    }
 }

@@ -69,6 +69,7 @@ public final class ConsulView {
     ///
     /// @param separator empty for none
     public List<String> keys(String prefix, String separator) {
+        KeyPage.checkSeparator(separator);
         var rest = ENTRIES.startingWith(prefix);
         if (separator.isEmpty()) {
             return rest.keys(keys, Integer.MAX_VALUE);

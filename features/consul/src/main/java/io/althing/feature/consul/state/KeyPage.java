@@ -22,6 +22,10 @@ public record KeyPage(List<Item> items, String token) {
             beyond = "the page is shorter, and has a token for the next")
     private static final int BYTES_MAX = 1 << 20;
 
+    /// To search a key for it can take the product of both lengths.
+    @Limit(of = "separator in a list of keys", unit = Limit.Unit.CHARACTERS)
+    private static final int SEPARATOR_LENGTH_MAX = 64;
+
     /// @param entry null for a folder
     public record Item(String name, @Nullable KvEntry entry) {}
 
@@ -29,9 +33,10 @@ public record KeyPage(List<Item> items, String token) {
     ///
     /// @param separator ends the name of a folder; empty for a list without folders
     /// @param token of the page before; empty to begin
-    /// @throws IllegalArgumentException if the token is not from this list
+    /// @throws IllegalArgumentException if the token is not from this list, or the separator is too long
     public static KeyPage read(
             KeyspaceView keys, String prefix, String separator, String token, int limit, Predicate<String> mayRead) {
+        checkSeparator(separator);
         var rest = ENTRIES.startingWith(prefix);
         rest = token.isEmpty() ? rest : rest.from(firstKey(keys, token));
         var items = new ArrayList<Item>();
@@ -44,8 +49,8 @@ public record KeyPage(List<Item> items, String token) {
                 return new KeyPage(items, PageTokens.sealed(Bytes.utf8(key), keys.secret()));
             }
             rest = rest.after(key);
-            int end = separator.isEmpty() ? -1 : key.indexOf(separator, prefix.length());
-            if (isReadable && end >= 0) {
+            int end = separator.isEmpty() || !isReadable ? -1 : key.indexOf(separator, prefix.length());
+            if (end >= 0) {
                 String folder = key.substring(0, end + separator.length());
                 items.add(new Item(folder, null));
                 bytes += folder.length();
@@ -56,6 +61,14 @@ public record KeyPage(List<Item> items, String token) {
             }
         }
         return new KeyPage(items, "");
+    }
+
+    /// @throws IllegalArgumentException if the separator is too long
+    public static void checkSeparator(String separator) {
+        if (separator.length() > SEPARATOR_LENGTH_MAX) {
+            throw new IllegalArgumentException(
+                    "the separator has more than " + SEPARATOR_LENGTH_MAX + " characters: use a shorter one");
+        }
     }
 
     private static String firstKey(KeyspaceView keys, String token) {

@@ -79,4 +79,12 @@ class KeyPageTest {
                 .isThrownBy(() -> page("", "", "~x", 10, _ -> true))
                 .withMessageContaining("page token");
     }
+
+    @Test
+    void aLongSeparatorIsRefusedAsItsSearchWouldTakeLong() {
+        String separator = "a".repeat(64) + "b";
+        assertThatIllegalArgumentException().isThrownBy(() -> page("", separator, "", 1, _ -> true));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new ConsulView(fixture.store.keys(ConsulModule.NUMBER)).keys("", separator));
+    }
 }

@@ -110,9 +110,9 @@ public final class RegistryView {
         RegistryTables.FAILING_CHECKS.all().keys(keys, checksMax).stream()
                 .map(RegistryTables.FailingCheck::instance)
                 .distinct()
-                .map(id -> RegistryTables.findInstance(id, keys))
+                .map(id -> RegistryTables.ownerOf(RegistryTables.INSTANCE_NAMES, id.node(), id.name(), keys))
                 .filter(Objects::nonNull)
-                .forEach(row -> counts.merge(row.key().service(), 1, Integer::sum));
+                .forEach(service -> counts.merge(service, 1, Integer::sum));
         return counts;
     }
 

@@ -14,6 +14,7 @@ import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.MemberCheck;
+import io.althing.store.data.WorkBudget;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
@@ -198,5 +199,16 @@ class ChecksTest {
 
         registry.done(report(check.id(), Health.PASSING));
         assertThat(registry.instance(WEB).health()).isEqualTo(Health.PASSING);
+    }
+
+    /// A client without a login can ask for the metrics that have these counts.
+    @Test
+    void failingInstancesAreCountedWithoutLoadingThem() {
+        registry.done(put(CHECK, "web-1", Health.CRITICAL));
+        var keys = registry.store.keys(RegistryModule.NUMBER).charging(WorkBudget.forRead(1_000, 0));
+
+        assertThat(new RegistryView(keys).failingInstances(10))
+                .containsOnlyKeys("web")
+                .containsValue(1);
     }
 }

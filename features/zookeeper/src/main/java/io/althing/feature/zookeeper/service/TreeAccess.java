@@ -33,7 +33,11 @@ record TreeAccess(Authorizer authorizer, Caller caller, List<Identity> identitie
     }
 
     boolean isInAcl(Znode node) {
-        return AclCheck.isAllowed(node.acl(), AclEntry.READ, identities);
+        return isInAcl(node.acl());
+    }
+
+    boolean isInAcl(List<AclEntry> acl) {
+        return AclCheck.isAllowed(acl, AclEntry.READ, identities);
     }
 
     void requireAcl(String path, Znode node) {

@@ -26,8 +26,8 @@ public final class ZnodeSearch {
             return false;
         }
         ZnodeTree tree = tree(scope);
-        var node = tree.find(path);
-        var parent = tree.find(path.substring(0, Math.max(1, path.lastIndexOf('/'))));
+        var node = tree.acl(path);
+        var parent = tree.acl(path.substring(0, Math.max(1, path.lastIndexOf('/'))));
         return node != null && parent != null && access.isInAcl(node) && access.isInAcl(parent);
     }
 }

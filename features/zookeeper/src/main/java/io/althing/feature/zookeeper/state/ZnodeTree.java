@@ -48,6 +48,11 @@ public final class ZnodeTree {
                         node.stat(childCounts(path, node)));
     }
 
+    /// Returns the ACL of a node without loading its data; null if there is no such node.
+    public @Nullable List<AclEntry> acl(String path) {
+        return node(path) instanceof NodeRecord node ? node.acl() : null;
+    }
+
     @Nullable
     NodeRecord node(String path) {
         var node = NODES.get(keys, NodeKey.of(path));

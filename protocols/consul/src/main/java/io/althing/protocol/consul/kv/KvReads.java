@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonPrimitive;
 import io.althing.feature.consul.state.ConsulModule;
 import io.althing.feature.consul.state.ConsulView;
+import io.althing.feature.consul.state.KeyPage;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.ApiResponse;
@@ -20,6 +21,11 @@ final class KvReads {
         if (call.has("keys")) {
             // Consul has always accepted the second spelling.
             String separator = call.has("separator") ? call.parameter("separator") : call.parameter("seperator");
+            try {
+                KeyPage.checkSeparator(separator);
+            } catch (IllegalArgumentException e) {
+                throw ApiException.badRequest(String.valueOf(e.getMessage()));
+            }
             answerPrefix(
                     call,
                     (list, permissions, view) -> view.keys(key, separator).stream()

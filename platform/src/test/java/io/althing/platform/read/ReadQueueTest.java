@@ -1,0 +1,35 @@
+package io.althing.platform.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.store.auth.Caller;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+class ReadQueueTest {
+    private static final Caller EVE = Caller.of("eve");
+    private static final long LARGE = Runtime.getRuntime().maxMemory() / 1_000;
+
+    @Test
+    @Timeout(30)
+    void largeRequestsOfOneUserFillNeitherTheHeapNorTheQueue() {
+        var queue = ReadQueue.withThreads(1, Thread.ofPlatform().daemon().factory(), 1_000);
+        var mayEnd = new CompletableFuture<Boolean>();
+        List<String> order = new CopyOnWriteArrayList<>();
+        var flood = Stream.generate(() -> queue.submit(EVE, LARGE, () -> mayEnd.join() && order.add("eve")))
+                .limit(100)
+                .toList();
+        var other = queue.submit(Caller.of("ann"), LARGE, () -> order.add("ann"));
+        mayEnd.complete(true);
+
+        assertThat(flood.getLast()).isCompletedExceptionally();
+        assertThat(other.join()).isTrue();
+        assertThat(order.indexOf("ann")).isLessThanOrEqualTo(2);
+        flood.forEach(each -> each.exceptionally(_ -> false).join());
+        assertThat(queue.submit(EVE, LARGE, () -> true).join()).isTrue();
+    }
+}
