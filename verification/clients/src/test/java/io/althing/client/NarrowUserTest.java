@@ -80,6 +80,7 @@ class NarrowUserTest {
                                 "transaction/eve/",
                                 "consumer-group/eve"),
                 "ann", List.of("service/ann", "topic/shared", "key/ann/", "key/shared/", "session/"),
+                "sessionless", List.of("key/eve/"),
                 "agent", List.of("node/db-"));
         try (Althing althing = cluster.connect()) {
             var access = althing.access();
@@ -208,7 +209,7 @@ class NarrowUserTest {
         assertThat(call("root", "consul-keys/put", "{'key': 'closed/key'}")).startsWith("200");
 
         assertThat(call("root", "consul-keys/get", "{'key': 'eve/lock'}")).contains("closed-job", "closed-host");
-        assertThat(call("eve", "consul-keys/get", "{'key': 'eve/lock'}"))
+        assertThat(call("sessionless", "consul-keys/get", "{'key': 'eve/lock'}"))
                 .contains(session)
                 .doesNotContain("closed");
         assertThat(call("eve", "consul-keys/list", "{'separator': '/'}"))
