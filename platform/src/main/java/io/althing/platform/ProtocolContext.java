@@ -21,6 +21,7 @@ import io.althing.platform.grpc.LearnerInterceptor;
 import io.althing.platform.grpc.ResponseBudget;
 import io.althing.platform.grpc.WriteSourceInterceptor;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.read.ReadQueue;
 import io.althing.platform.read.Revocations;
 import io.althing.platform.read.StateAccess;
 import io.althing.platform.read.StateReaders;
@@ -111,6 +112,13 @@ public final class ProtocolContext implements AutoCloseable {
         this.stateReaders = new StateReaders(member, userMeters, threads("state-reads"), watchExecutor, timers);
         this.controllers = new MemberControllers(member, blockingExecutor, this::provided);
         this.modulesReady = ModuleReadiness.await(member, timers);
+    }
+
+    /// Returns a new queue for costly work of requests, in which users take turns. Its threads end when idle.
+    ///
+    /// @param waitingMax further requests fail with `RESOURCE_EXHAUSTED`
+    public ReadQueue newRequestQueue(String use, int threadCount, int waitingMax) {
+        return ReadQueue.withThreads(threadCount, threads(use), waitingMax);
     }
 
     /// Returns a factory of daemon threads that are named after their use and this member.

@@ -40,7 +40,7 @@ final class ConfigWrites {
     /// protocols share the threads, as each check can take much memory.
     private record Checks(ReadQueue queue) {
         Checks(ProtocolContext context) {
-            this(ReadQueue.withThreads(THREADS, context.threads("config-checks"), WAITING_MAX));
+            this(context.newRequestQueue("config-checks", THREADS, WAITING_MAX));
         }
     }
 
