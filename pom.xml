@@ -36,6 +36,8 @@
     <module>features/config</module>
     <module>features/messaging</module>
     <module>features/transactions</module>
+    <module>features/kubernetes</module>
+    <module>features/redis</module>
     <module>backup</module>
     <module>verification/simulation</module>
     <module>formats/etcd-snapshot</module>
@@ -49,6 +51,8 @@
     <module>protocols/seata</module>
     <module>protocols/rocketmq-api</module>
     <module>protocols/rocketmq</module>
+    <module>protocols/kubernetes</module>
+    <module>protocols/redis</module>
     <module>clients/agent</module>
     <module>clients/console</module>
     <module>server</module>
@@ -59,6 +63,8 @@
     <module>verification/nacos</module>
     <module>verification/seata</module>
     <module>verification/rocketmq</module>
+    <module>verification/kubernetes</module>
+    <module>verification/redis</module>
     <module>clients/kotlin</module>
     <module>examples</module>
     <module>examples/todo</module>
@@ -106,6 +112,9 @@
     <seata.version>2.5.0</seata.version>
     <curator.version>5.9.0</curator.version>
     <jspecify.version>1.0.1</jspecify.version>
+    <!-- The version that Nacos' messages bring. -->
+    <jackson.version>2.18.4</jackson.version>
+    <cel.version>0.6.1</cel.version>
     <kotlin.version>2.3.21</kotlin.version>
     <kafka.version>3.9.1</kafka.version>
     <rocketmq-client.version>5.2.0</rocketmq-client.version>
@@ -114,6 +123,8 @@
     <apollo-client.version>2.4.0</apollo-client.version>
     <seata-client.version>2.6.0</seata-client.version>
     <consul-api.version>1.4.5</consul-api.version>
+    <fabric8.version>7.8.0</fabric8.version>
+    <redisson.version>4.8.0</redisson.version>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.6</assertj.version>
     <archunit.version>1.5.0</archunit.version>
@@ -296,6 +307,26 @@
       <dependency>
         <groupId>io.althing</groupId>
         <artifactId>althing-protocol-rocketmq</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.althing</groupId>
+        <artifactId>althing-feature-kubernetes</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.althing</groupId>
+        <artifactId>althing-protocol-kubernetes</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.althing</groupId>
+        <artifactId>althing-feature-redis</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.althing</groupId>
+        <artifactId>althing-protocol-redis</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -45,6 +45,14 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
+      <artifactId>althing-feature-kubernetes</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-feature-redis</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
       <artifactId>althing-feature-messaging</artifactId>
     </dependency>
     <dependency>
@@ -78,6 +86,14 @@
     <dependency>
       <groupId>io.althing</groupId>
       <artifactId>althing-protocol-rocketmq</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-protocol-kubernetes</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-protocol-redis</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>

@@ -28,6 +28,10 @@
       <artifactId>althing-feature-registry</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-feature-kubernetes</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
     </dependency>

@@ -41,6 +41,14 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
+      <artifactId>althing-feature-kubernetes</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-feature-redis</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
       <artifactId>althing-gossip</artifactId>
     </dependency>
     <dependency>
@@ -61,7 +69,9 @@
       <resource><directory>../../features/config/src/simulation/resources</directory></resource>
       <resource><directory>../../features/consul/src/simulation/resources</directory></resource>
       <resource><directory>../../features/coordination/src/simulation/resources</directory></resource>
+      <resource><directory>../../features/kubernetes/src/simulation/resources</directory></resource>
       <resource><directory>../../features/messaging/src/simulation/resources</directory></resource>
+      <resource><directory>../../features/redis/src/simulation/resources</directory></resource>
       <resource><directory>../../features/registry/src/simulation/resources</directory></resource>
       <resource><directory>../../features/transactions/src/simulation/resources</directory></resource>
       <resource><directory>../../features/zookeeper/src/simulation/resources</directory></resource>
@@ -78,7 +88,9 @@
                 <root>${project.basedir}/../../features/config/src/simulation/java</root>
                 <root>${project.basedir}/../../features/consul/src/simulation/java</root>
                 <root>${project.basedir}/../../features/coordination/src/simulation/java</root>
+                <root>${project.basedir}/../../features/kubernetes/src/simulation/java</root>
                 <root>${project.basedir}/../../features/messaging/src/simulation/java</root>
+                <root>${project.basedir}/../../features/redis/src/simulation/java</root>
                 <root>${project.basedir}/../../features/registry/src/simulation/java</root>
                 <root>${project.basedir}/../../features/transactions/src/simulation/java</root>
                 <root>${project.basedir}/../../features/zookeeper/src/simulation/java</root>

@@ -14,8 +14,11 @@ public final class FeatureLevel {
     /// sessions and Seata's row locks.
     public static final int ISOLATED_USERS = 3;
 
+    /// Adds the objects of Kubernetes and the keys of Redis.
+    public static final int KUBERNETES_AND_REDIS = 4;
+
     /// The level that this version of the program supports.
-    public static final int NEWEST = ISOLATED_USERS;
+    public static final int NEWEST = KUBERNETES_AND_REDIS;
 
     private FeatureLevel() {}
 }

@@ -1,0 +1,57 @@
+package io.althing.feature.kubernetes.object;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+/// One version of a kind, with its names in paths and in discovery.
+///
+/// @param group empty for the core group
+public record ApiResource(String group, String version, String plural, String kind, boolean isNamespaced) {
+    public static final ApiResource NAMESPACES = new ApiResource("", "v1", "namespaces", "Namespace", false);
+    public static final ApiResource NODES = new ApiResource("", "v1", "nodes", "Node", false);
+    public static final ApiResource PODS = new ApiResource("", "v1", "pods", "Pod", true);
+    public static final ApiResource SERVICES = new ApiResource("", "v1", "services", "Service", true);
+    public static final ApiResource CONFIG_MAPS = new ApiResource("", "v1", "configmaps", "ConfigMap", true);
+    public static final ApiResource SECRETS = new ApiResource("", "v1", "secrets", "Secret", true);
+    public static final ApiResource SERVICE_ACCOUNTS =
+            new ApiResource("", "v1", "serviceaccounts", "ServiceAccount", true);
+    public static final ApiResource EVENTS = new ApiResource("", "v1", "events", "Event", true);
+    public static final ApiResource DEPLOYMENTS = new ApiResource("apps", "v1", "deployments", "Deployment", true);
+    public static final ApiResource REPLICA_SETS = new ApiResource("apps", "v1", "replicasets", "ReplicaSet", true);
+    public static final ApiResource JOBS = new ApiResource("batch", "v1", "jobs", "Job", true);
+    public static final ApiResource CRON_JOBS = new ApiResource("batch", "v1", "cronjobs", "CronJob", true);
+    public static final ApiResource LEASES = new ApiResource("coordination.k8s.io", "v1", "leases", "Lease", true);
+    public static final ApiResource ENDPOINT_SLICES =
+            new ApiResource("discovery.k8s.io", "v1", "endpointslices", "EndpointSlice", true);
+    public static final ApiResource DEFINITIONS = new ApiResource(
+            "apiextensions.k8s.io", "v1", "customresourcedefinitions", "CustomResourceDefinition", false);
+
+    /// Returns `apps/v1`, or `v1` in the core group.
+    public String apiVersion() {
+        return group.isEmpty() ? version : group + "/" + version;
+    }
+
+    /// Returns `deployments.apps`, as errors name a resource.
+    public String qualifiedPlural() {
+        return group.isEmpty() ? plural : plural + "." + group;
+    }
+
+    /// @param namespace is ignored for a kind without namespaces
+    public ObjectKey key(String namespace, String name) {
+        return new ObjectKey(group, plural, isNamespaced ? namespace : "", name);
+    }
+
+    public ObjectKey keyOf(JsonNode object) {
+        return key(Metadata.namespace(object), Metadata.name(object));
+    }
+
+    /// Returns an object of this kind that has nothing but its name.
+    public ObjectNode newObject(String namespace, String name) {
+        ObjectNode object = ObjectJson.object().put("apiVersion", apiVersion()).put("kind", kind);
+        ObjectNode metadata = Metadata.of(object).put("name", name);
+        if (isNamespaced) {
+            metadata.put("namespace", namespace);
+        }
+        return object;
+    }
+}

@@ -1,0 +1,104 @@
+package io.althing.feature.kubernetes.object;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.NumericNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.ValueNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Reads and writes objects as JSON. A tree that was passed to other code is never changed: copy it first.
+public final class ObjectJson {
+    private static final int DEPTH_MAX = 200;
+
+    public static final ObjectMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxNestingDepth(DEPTH_MAX)
+                            .build())
+                    .build())
+            // One class for all integers, so that equal numbers are equal nodes.
+            .enable(DeserializationFeature.USE_LONG_FOR_INTS)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .nodeFactory(new LongNumbers())
+            .build();
+
+    private ObjectJson() {}
+
+    public static ObjectNode object() {
+        return MAPPER.createObjectNode();
+    }
+
+    public static ArrayNode array() {
+        return MAPPER.createArrayNode();
+    }
+
+    /// @throws ApiStatusException with the code 400 unless the bytes are JSON
+    public static JsonNode parse(byte[] json) {
+        try {
+            return MAPPER.readTree(json);
+        } catch (JsonProcessingException e) {
+            throw ApiStatusException.badRequest("the body is not valid JSON: " + e.getOriginalMessage());
+        } catch (IOException e) {
+            throw ApiStatusException.badRequest("the body is not valid JSON: " + e.getMessage());
+        }
+    }
+
+    /// @throws ApiStatusException with the code 400 unless the bytes are a JSON object
+    public static ObjectNode parseObject(byte[] json) {
+        if (parse(json) instanceof ObjectNode object) {
+            return object;
+        }
+        throw ApiStatusException.badRequest("the body must be a JSON object");
+    }
+
+    public static byte[] bytes(JsonNode node) {
+        try {
+            return MAPPER.writeValueAsBytes(node);
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /// Returns the texts of an array; none if the node is missing.
+    public static List<String> texts(JsonNode array) {
+        List<String> texts = new ArrayList<>(array.size());
+        array.forEach(each -> texts.add(each.asText()));
+        return texts;
+    }
+
+    /// Returns the fields of an object as texts, ordered by name; none if the node is missing.
+    public static Map<String, String> textMap(JsonNode object) {
+        Map<String, String> texts = new TreeMap<>();
+        object.properties()
+                .forEach(each -> texts.put(each.getKey(), each.getValue().asText()));
+        return texts;
+    }
+
+    /// Makes `put("replicas", 1)` equal to a parsed `1`.
+    private static final class LongNumbers extends JsonNodeFactory {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public NumericNode numberNode(int value) {
+            return numberNode((long) value);
+        }
+
+        @Override
+        public ValueNode numberNode(@Nullable Integer value) {
+            return value == null ? nullNode() : numberNode(value.longValue());
+        }
+    }
+}

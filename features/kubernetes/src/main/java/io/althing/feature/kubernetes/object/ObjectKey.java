@@ -1,0 +1,18 @@
+package io.althing.feature.kubernetes.object;
+
+import java.util.Comparator;
+
+/// Names one object, in all its versions.
+///
+/// @param namespace empty for a kind without namespaces
+public record ObjectKey(String group, String plural, String namespace, String name) implements Comparable<ObjectKey> {
+    private static final Comparator<ObjectKey> ORDER = Comparator.comparing(ObjectKey::group)
+            .thenComparing(ObjectKey::plural)
+            .thenComparing(ObjectKey::namespace)
+            .thenComparing(ObjectKey::name);
+
+    @Override
+    public int compareTo(ObjectKey other) {
+        return ORDER.compare(this, other);
+    }
+}

@@ -1,0 +1,10 @@
+package io.althing.feature.kubernetes.object;
+
+import io.althing.store.auth.Caller;
+import java.util.List;
+
+/// The sender of a request.
+///
+/// @param caller the user of the cluster whose permissions and limits apply
+/// @param name the name that bindings and webhooks see, such as `system:serviceaccount:default:app`
+public record UserInfo(Caller caller, String name, List<String> groups) {}

@@ -1,0 +1,5 @@
+/// The keys of Redis' protocol, for locks and counters.
+@NullMarked
+package io.althing.feature.redis;
+
+import org.jspecify.annotations.NullMarked;
