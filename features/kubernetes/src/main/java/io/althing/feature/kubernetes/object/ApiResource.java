@@ -41,6 +41,10 @@ public record ApiResource(String group, String version, String plural, String ki
         return new ObjectKey(group, plural, isNamespaced ? namespace : "", name);
     }
 
+    public boolean isKindOf(ObjectKey key) {
+        return plural.equals(key.plural()) && group.equals(key.group());
+    }
+
     public ObjectKey keyOf(JsonNode object) {
         return key(Metadata.namespace(object), Metadata.name(object));
     }

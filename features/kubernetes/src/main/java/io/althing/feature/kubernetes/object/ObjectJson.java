@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and writes objects as JSON. A tree that was passed to other code is never changed: copy it first.
@@ -77,6 +78,16 @@ public final class ObjectJson {
         List<String> texts = new ArrayList<>(array.size());
         array.forEach(each -> texts.add(each.asText()));
         return texts;
+    }
+
+    /// Removes elements from an array, and returns it.
+    public static ArrayNode removeIf(ArrayNode array, Predicate<JsonNode> isRemoved) {
+        for (int i = array.size() - 1; i >= 0; i--) {
+            if (isRemoved.test(array.get(i))) {
+                array.remove(i);
+            }
+        }
+        return array;
     }
 
     /// Returns the fields of an object as texts, ordered by name; none if the node is missing.

@@ -1,0 +1,108 @@
+package io.althing.feature.kubernetes.controller;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.api.ObjectApi;
+import io.althing.feature.kubernetes.api.WriteOptions;
+import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.resource.Resource;
+import io.althing.platform.controller.ControllerContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/// An API whose writes complete on the thread of the controllers, when the cache has them. So a
+/// reconciler never decides by a state that lacks its own last write.
+final class CachedWrites implements ObjectApi {
+    private record Waiter(BooleanSupplier isCached, Runnable complete) {}
+
+    private final ObjectApi api;
+    private final ControllerContext platform;
+    private final ObjectCache cache;
+    private List<Waiter> waiters = new ArrayList<>();
+    private long revision;
+
+    CachedWrites(ObjectApi api, ControllerContext platform, ObjectCache cache) {
+        this.api = api;
+        this.platform = platform;
+        this.cache = cache;
+    }
+
+    /// The cache has all changes up to a revision.
+    void reached(long newRevision) {
+        revision = newRevision;
+        List<Waiter> earlier = waiters;
+        waiters = new ArrayList<>();
+        earlier.forEach(this::completeOrKeep);
+    }
+
+    private void completeOrKeep(Waiter waiter) {
+        if (waiter.isCached.getAsBoolean()) {
+            waiter.complete.run();
+        } else {
+            waiters.add(waiter);
+        }
+    }
+
+    private <T> CompletableFuture<T> once(CompletableFuture<T> write, Predicate<T> isCached) {
+        return platform.await(write).thenCompose(result -> {
+            var cached = new CompletableFuture<T>();
+            completeOrKeep(new Waiter(() -> isCached.test(result), () -> cached.complete(result)));
+            return cached;
+        });
+    }
+
+    private CompletableFuture<Written> once(CompletableFuture<Written> write) {
+        return once(write, written -> revision >= Metadata.revision(written.object()));
+    }
+
+    @Override
+    public List<Resource> resources() {
+        return api.resources();
+    }
+
+    @Override
+    public CompletableFuture<ObjectNode> get(ApiResource type, String namespace, String name, String subresource) {
+        return platform.await(api.get(type, namespace, name, subresource));
+    }
+
+    @Override
+    public CompletableFuture<Written> create(ApiResource type, ObjectNode object, WriteOptions options) {
+        // The response to a binding or an eviction need not have a revision.
+        return options.subresource().isEmpty()
+                ? once(api.create(type, object, options))
+                : platform.await(api.create(type, object, options))
+                        .thenCompose(written -> once(
+                                        api.get(type, Metadata.namespace(object), Metadata.name(object), ""),
+                                        pod -> revision >= Metadata.revision(pod))
+                                .handle((_, _) -> written));
+    }
+
+    @Override
+    public CompletableFuture<Written> update(ApiResource type, ObjectNode object, WriteOptions options) {
+        return once(api.update(type, object, options));
+    }
+
+    @Override
+    public CompletableFuture<Written> patch(
+            ApiResource type,
+            String namespace,
+            String name,
+            PatchType patchType,
+            JsonNode patch,
+            WriteOptions options) {
+        return once(api.patch(type, namespace, name, patchType, patch, options));
+    }
+
+    @Override
+    public CompletableFuture<Deleted> delete(
+            ApiResource type, String namespace, String name, JsonNode deleteOptions, WriteOptions options) {
+        return once(
+                api.delete(type, namespace, name, deleteOptions, options),
+                deleted -> revision >= Metadata.revision(deleted.object())
+                        && !(deleted.isGone() && cache.keyOf(Metadata.uid(deleted.object())) != null));
+    }
+}

@@ -1,0 +1,74 @@
+package io.althing.feature.kubernetes.controller;
+
+import io.althing.platform.settings.ProtocolSetting;
+import io.althing.platform.settings.ProtocolSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Which controllers run, and how long they wait for nodes.
+///
+/// @param enabled names from [#NAMES]
+/// @param nodeGrace how long a node may be silent before it counts as unreachable
+/// @param evictionDelay how long a pod without a toleration stays on a node that is not ready
+public record ControllerSettings(Set<String> enabled, Duration nodeGrace, Duration evictionDelay) {
+    /// The controllers that stand for those of kube-controller-manager and kube-scheduler. Others belong to
+    /// the API server, and always run.
+    public static final List<String> NAMES = List.of(
+            "cronjob",
+            "deployment",
+            "endpoints",
+            "garbage-collector",
+            "job",
+            "namespace",
+            "namespace-defaults",
+            "node-lifecycle",
+            "pod-eviction",
+            "replicaset",
+            "scheduler");
+
+    private static final ProtocolSetting<Set<String>> ENABLED = new ProtocolSetting<>(
+            "kubernetes-controllers",
+            "all",
+            "the Kubernetes controllers that run: all, none, or names with commas; all,-scheduler leaves one out",
+            ControllerSettings::parse);
+    private static final ProtocolSetting<Duration> NODE_GRACE = ProtocolSetting.duration(
+            "kubernetes-node-grace",
+            "40s",
+            Duration.ofSeconds(1),
+            "how long a Kubernetes node may be silent before its pods count as not ready");
+    private static final ProtocolSetting<Duration> EVICTION_DELAY = ProtocolSetting.duration(
+            "kubernetes-eviction-delay",
+            "30s",
+            Duration.ZERO,
+            "how long a pod without a toleration stays on a Kubernetes node that is unreachable or not ready");
+
+    public static final List<ProtocolSetting<?>> SETTINGS = List.of(ENABLED, NODE_GRACE, EVICTION_DELAY);
+
+    public static ControllerSettings of(ProtocolSettings settings) {
+        return new ControllerSettings(settings.get(ENABLED), settings.get(NODE_GRACE), settings.get(EVICTION_DELAY));
+    }
+
+    static Set<String> parse(String text) {
+        Set<String> names = new TreeSet<>();
+        for (String each : text.split(",", -1)) {
+            String name = each.strip();
+            if (name.equals("all")) {
+                names.addAll(NAMES);
+            } else if (NAMES.contains(name)) {
+                names.add(name);
+            } else if (name.startsWith("-") && NAMES.contains(name.substring(1))) {
+                names.remove(name.substring(1));
+            } else if (!name.equals("none")) {
+                throw new IllegalArgumentException(
+                        "must be all, none, or some of " + String.join(", ", NAMES) + ", not \"" + name + "\"");
+            }
+        }
+        return names;
+    }
+
+    boolean runs(String name) {
+        return enabled.contains(name) || !NAMES.contains(name);
+    }
+}

@@ -1,0 +1,130 @@
+package io.althing.feature.kubernetes.controller;
+
+import static io.althing.feature.kubernetes.object.ApiResource.EVENTS;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.api.ObjectApi;
+import io.althing.feature.kubernetes.api.WriteOptions;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.Timestamps;
+import io.althing.platform.controller.ControllerContext;
+import java.util.LinkedHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// Writes the events of controllers, one at a time. A repeated event raises the count of the first one.
+final class EventRecorder {
+    private static final int WAITING_MAX = 1_000;
+    private static final int REMEMBERED_MAX = 4_096;
+    private static final int MESSAGE_LENGTH_MAX = 1_024;
+    private static final int NAME_PREFIX_MAX = 230;
+
+    /// One object gets so many events with one reason at once, and then one in each period.
+    private static final int BURST = 30;
+
+    private static final long PERIOD_MILLIS = 10_000;
+
+    private final ObjectApi api;
+    private final ControllerContext platform;
+    private final ReconcilerMetrics metrics;
+
+    /// The latest event for each object, reason and message.
+    private final LinkedHashMap<String, ObjectNode> known = new LinkedHashMap<>();
+
+    /// The time at which each object and reason has its whole burst again.
+    private final LinkedHashMap<String, Long> restedMillis = new LinkedHashMap<>();
+
+    private final LinkedHashMap<String, ObjectNode> waiting = new LinkedHashMap<>();
+    private long sequence;
+    private boolean isWriting;
+
+    EventRecorder(ObjectApi api, ControllerContext platform, ReconcilerMetrics metrics) {
+        this.api = api;
+        this.platform = platform;
+        this.metrics = metrics;
+    }
+
+    void record(String reconciler, JsonNode object, String type, String reason, String text) {
+        long nowMillis = platform.nowMillis();
+        String message = text.substring(0, Math.min(text.length(), MESSAGE_LENGTH_MAX));
+        String source = Metadata.uid(object) + " " + reason;
+        String identity = source + " " + message;
+        ObjectNode event = known.get(identity);
+        if (event == null) {
+            event = newEvent(reconciler, object, nowMillis)
+                    .put("type", type)
+                    .put("reason", reason)
+                    .put("message", message);
+        }
+        event.put("count", event.path("count").asLong() + 1).put("lastTimestamp", Timestamps.seconds(nowMillis));
+        remember(known, identity, event);
+        long rested = Math.max(nowMillis, restedMillis.getOrDefault(source, 0L)) + PERIOD_MILLIS;
+        if (rested - nowMillis > BURST * PERIOD_MILLIS || waiting.size() >= WAITING_MAX) {
+            metrics.droppedEvents.increment();
+            return;
+        }
+        remember(restedMillis, source, rested);
+        waiting.put(identity, event);
+        writeNext();
+    }
+
+    private static <V> void remember(LinkedHashMap<String, V> recent, String key, V value) {
+        recent.putLast(key, value);
+        if (recent.size() > REMEMBERED_MAX) {
+            recent.pollFirstEntry();
+        }
+    }
+
+    /// The names of an object's events are in the order of time, of which `kubectl` sees only seconds.
+    private ObjectNode newEvent(String reconciler, JsonNode object, long nowMillis) {
+        sequence = Math.max(sequence + 1, TimeUnit.MILLISECONDS.toNanos(nowMillis));
+        String name = Metadata.name(object);
+        String namespace = Metadata.namespace(object);
+        String prefix = name.length() > NAME_PREFIX_MAX ? Metadata.uid(object) : name;
+        ObjectNode event = EVENTS.newObject(
+                namespace.isEmpty() ? "default" : namespace, prefix + "." + Long.toHexString(sequence));
+        ObjectNode subject = event.putObject("involvedObject")
+                .put("apiVersion", object.path("apiVersion").asText())
+                .put("kind", object.path("kind").asText())
+                .put("name", name)
+                .put("uid", Metadata.uid(object));
+        if (!namespace.isEmpty()) {
+            subject.put("namespace", namespace);
+        }
+        String component = reconciler.equals("scheduler") ? "default-scheduler" : reconciler + "-controller";
+        event.putObject("source").put("component", component);
+        return event.put("reportingComponent", component).put("firstTimestamp", Timestamps.seconds(nowMillis));
+    }
+
+    private void writeNext() {
+        if (isWriting || waiting.isEmpty()) {
+            return;
+        }
+        isWriting = true;
+        ObjectNode event = waiting.pollFirstEntry().getValue().deepCopy();
+        WriteOptions options = WriteOptions.by("althing-events");
+        ObjectNode repetition = event.deepCopy().retain("count", "lastTimestamp");
+        var written = event.path("count").asLong() == 1
+                ? api.create(EVENTS, event, options)
+                : api.patch(
+                                EVENTS,
+                                Metadata.namespace(event),
+                                Metadata.name(event),
+                                ObjectApi.PatchType.MERGE,
+                                repetition,
+                                options)
+                        .exceptionallyCompose(failure -> WriteFailures.code(failure) == 404
+                                ? api.create(EVENTS, event, options)
+                                : CompletableFuture.failedFuture(failure));
+        var _ = written.whenCompleteAsync(
+                (_, failure) -> {
+                    if (failure != null) {
+                        metrics.droppedEvents.increment();
+                    }
+                    isWriting = false;
+                    writeNext();
+                },
+                platform);
+    }
+}

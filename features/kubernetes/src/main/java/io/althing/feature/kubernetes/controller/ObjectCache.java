@@ -1,0 +1,172 @@
+package io.althing.feature.kubernetes.controller;
+
+import static io.althing.feature.kubernetes.object.ApiResource.PODS;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.object.ObjectKey;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// All objects as of one revision, in their stored versions and ordered by key. Callers must not change them.
+///
+/// The kinds that a reconciler reads are kept whole, except for `managedFields`. Of the others the cache
+/// keeps `apiVersion`, `kind` and the metadata that deletion depends on: name, namespace, `uid`,
+/// `resourceVersion`, `ownerReferences`, `finalizers` and `deletionTimestamp`.
+public final class ObjectCache {
+    private static final List<String> KEPT_METADATA = List.of(
+            "name", "namespace", "uid", "resourceVersion", "ownerReferences", "finalizers", "deletionTimestamp");
+
+    private final Set<ObjectKey> wholeKinds = new HashSet<>();
+
+    /// Has an `ObjectNode` for a kind that is kept whole, and otherwise JSON, which takes a fifth of the memory.
+    private final NavigableMap<ObjectKey, Object> objects = new TreeMap<>();
+
+    private final Map<String, SortedSet<ObjectKey>> byOwner = new HashMap<>();
+    private final Map<String, SortedSet<ObjectKey>> byNode = new HashMap<>();
+    private final Map<String, ObjectKey> byUid = new HashMap<>();
+
+    /// @param whole the kinds that are kept whole
+    public ObjectCache(Collection<ApiResource> whole) {
+        whole.forEach(type -> wholeKinds.add(type.key("", "")));
+    }
+
+    public @Nullable ObjectNode get(ObjectKey key) {
+        Object kept = objects.get(key);
+        return kept instanceof byte[] json ? ObjectJson.parseObject(json) : (ObjectNode) kept;
+    }
+
+    /// Returns the key of the object with a `uid`, or null if there is none.
+    public @Nullable ObjectKey keyOf(String uid) {
+        return byUid.get(uid);
+    }
+
+    /// Returns the objects of a kind in all namespaces.
+    public List<ObjectNode> list(ApiResource type) {
+        return objectsOf(keys(type).toList());
+    }
+
+    public List<ObjectNode> list(ApiResource type, String namespace) {
+        return objectsOf(keysFrom(type.key(namespace, "")).toList());
+    }
+
+    /// Returns the keys of a kind in all namespaces, for use before the next change.
+    public Stream<ObjectKey> keys(ApiResource type) {
+        return tail(type.key("", "")).takeWhile(type::isKindOf);
+    }
+
+    /// Returns the keys of all kinds in a namespace.
+    public List<ObjectKey> keysIn(String namespace) {
+        List<ObjectKey> keys = new ArrayList<>();
+        ObjectKey kind = objects.isEmpty() ? null : objects.firstKey();
+        while (kind != null) {
+            keysFrom(new ObjectKey(kind.group(), kind.plural(), namespace, "")).forEach(keys::add);
+            kind = objects.ceilingKey(new ObjectKey(kind.group(), kind.plural() + '\0', "", ""));
+        }
+        return keys;
+    }
+
+    /// Returns the keys of the objects with a reference to this owner.
+    public List<ObjectKey> dependents(String ownerUid) {
+        return List.copyOf(byOwner.getOrDefault(ownerUid, Collections.emptySortedSet()));
+    }
+
+    /// Returns the objects of a kind in the owner's namespace that name it as their controller.
+    public List<ObjectNode> controlledBy(JsonNode owner, ApiResource type) {
+        String uid = Metadata.uid(owner);
+        List<ObjectNode> owned = objectsOf(dependents(uid).stream()
+                .filter(key -> type.isKindOf(key) && key.namespace().equals(Metadata.namespace(owner)))
+                .toList());
+        owned.removeIf(each -> !Owners.controllerOf(each).path("uid").asText().equals(uid));
+        return owned;
+    }
+
+    /// Returns the pods that are bound to a node, or for the empty name those without a node.
+    public List<ObjectNode> podsOn(String node) {
+        return objectsOf(byNode.getOrDefault(node, Collections.emptySortedSet()));
+    }
+
+    private Stream<ObjectKey> keysFrom(ObjectKey first) {
+        return tail(first)
+                .takeWhile(key -> key.namespace().equals(first.namespace())
+                        && key.plural().equals(first.plural())
+                        && key.group().equals(first.group()));
+    }
+
+    /// The stream of a view of a tree would count all of its keys first.
+    private Stream<ObjectKey> tail(ObjectKey first) {
+        return Stream.iterate(objects.ceilingKey(first), Objects::nonNull, objects::higherKey);
+    }
+
+    private List<ObjectNode> objectsOf(Collection<ObjectKey> keys) {
+        List<ObjectNode> found = new ArrayList<>(keys.size());
+        keys.forEach(key -> found.add(Objects.requireNonNull(get(key))));
+        return found;
+    }
+
+    Set<ObjectKey> allKeys() {
+        return objects.keySet();
+    }
+
+    boolean keepsWhole(ObjectKey key) {
+        return wholeKinds.contains(new ObjectKey(key.group(), key.plural(), "", ""));
+    }
+
+    /// Takes an object over, removes from it what is not kept, and returns the one that it replaces. Only
+    /// the frame and tests call this.
+    ///
+    /// @param object null for one that is gone
+    public @Nullable ObjectNode put(ObjectKey key, @Nullable ObjectNode object) {
+        ObjectNode old = get(key);
+        if (old != null) {
+            byUid.remove(Metadata.uid(old));
+            index(key, old, false);
+        }
+        if (object == null) {
+            objects.remove(key);
+            return old;
+        }
+        if (keepsWhole(key)) {
+            Metadata.of(object).remove("managedFields");
+            objects.put(key, object);
+        } else {
+            Metadata.of(object.retain("apiVersion", "kind", "metadata")).retain(KEPT_METADATA);
+            objects.put(key, ObjectJson.bytes(object));
+        }
+        byUid.put(Metadata.uid(object), key);
+        index(key, object, true);
+        return old;
+    }
+
+    private void index(ObjectKey key, ObjectNode object, boolean isAdded) {
+        Metadata.ownerReferences(object)
+                .forEach(owner -> index(byOwner, owner.path("uid").asText(), key, isAdded));
+        if (PODS.isKindOf(key)) {
+            index(byNode, object.path("spec").path("nodeName").asText(), key, isAdded);
+        }
+    }
+
+    private static void index(Map<String, SortedSet<ObjectKey>> index, String value, ObjectKey key, boolean isAdded) {
+        if (isAdded) {
+            index.computeIfAbsent(value, _ -> new TreeSet<>()).add(key);
+        } else {
+            index.computeIfPresent(value, (_, keys) -> keys.remove(key) && keys.isEmpty() ? null : keys);
+        }
+    }
+}

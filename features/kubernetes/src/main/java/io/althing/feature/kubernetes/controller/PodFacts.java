@@ -1,0 +1,40 @@
+package io.althing.feature.kubernetes.controller;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.Timestamps;
+
+/// What controllers ask about a pod.
+public final class PodFacts {
+    private PodFacts() {}
+
+    public static String phase(JsonNode pod) {
+        return pod.path("status").path("phase").asText("Pending");
+    }
+
+    /// Returns the name of its node; empty if it has none.
+    public static String node(JsonNode pod) {
+        return pod.path("spec").path("nodeName").asText();
+    }
+
+    public static boolean hasEnded(JsonNode pod) {
+        return phase(pod).equals("Succeeded") || phase(pod).equals("Failed");
+    }
+
+    /// Returns whether it runs or will run, and is not being deleted.
+    public static boolean isActive(JsonNode pod) {
+        return !hasEnded(pod) && !Metadata.isDeleting(pod);
+    }
+
+    public static boolean isReady(JsonNode pod) {
+        return StatusConditions.isTrue(pod.path("status"), "Ready");
+    }
+
+    /// Returns since when it is ready; [Long#MAX_VALUE] if it is not.
+    public static long readyMillis(JsonNode pod) {
+        return isReady(pod)
+                ? Timestamps.millis(
+                        StatusConditions.find(pod.path("status"), "Ready").path("lastTransitionTime"))
+                : Long.MAX_VALUE;
+    }
+}

@@ -1,0 +1,146 @@
+package io.althing.feature.kubernetes.controller;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.api.ObjectApi;
+import io.althing.feature.kubernetes.api.WriteOptions;
+import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.object.ObjectKey;
+import io.althing.feature.kubernetes.resource.Resource;
+import io.althing.platform.controller.ControllerContext;
+import java.util.Comparator;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// What one [ObjectReconciler] uses. Only for the thread of the controllers, on which all futures complete.
+public final class ReconcilerContext {
+    final KeyedWork work = new KeyedWork();
+    private final String name;
+    private final ControllerContext platform;
+    private final ObjectCache cache;
+    private final ObjectApi api;
+    private final EventRecorder events;
+
+    ReconcilerContext(String name, ControllerContext platform, ObjectCache cache, ObjectApi api, EventRecorder events) {
+        this.name = name;
+        this.platform = platform;
+        this.cache = cache;
+        this.api = api;
+        this.events = events;
+    }
+
+    public ControllerContext platform() {
+        return platform;
+    }
+
+    public ObjectCache cache() {
+        return cache;
+    }
+
+    /// Returns the API with all permissions. A write is refused once another member leads, and its future
+    /// completes when the cache has it.
+    public ObjectApi api() {
+        return api;
+    }
+
+    /// Returns options with this reconciler as the field manager.
+    public WriteOptions options() {
+        return new WriteOptions("", "althing-" + name, WriteOptions.FieldValidation.IGNORE, false, false, _ -> {});
+    }
+
+    /// Returns the cluster's time since 1970.
+    public long nowMillis() {
+        return platform.nowMillis();
+    }
+
+    public void enqueue(ObjectKey key) {
+        work.add(key);
+        platform.wake();
+    }
+
+    /// Enqueues a key later. An earlier reconcile of the key cancels this, so each one must ask again.
+    public void enqueueAfter(ObjectKey key, long delayMillis) {
+        work.addAt(key, nowMillis() + delayMillis);
+        platform.wake();
+    }
+
+    /// Enqueues the controller of an object if it is of this kind.
+    public void enqueueController(@Nullable JsonNode object, ApiResource type) {
+        ObjectKey owner = object == null
+                ? null
+                : cache.keyOf(Owners.controllerOf(object).path("uid").asText());
+        if (owner != null && type.isKindOf(owner)) {
+            enqueue(owner);
+        }
+    }
+
+    /// Records an event about an object, unless there are too many.
+    public void normal(JsonNode object, String reason, String message) {
+        events.record(name, object, "Normal", reason, message);
+    }
+
+    public void warning(JsonNode object, String reason, String message) {
+        events.record(name, object, "Warning", reason, message);
+    }
+
+    /// Deletes an object, unless it has changed since it was read.
+    ///
+    /// @param options a `DeleteOptions`, which is changed
+    public CompletableFuture<?> delete(ApiResource type, JsonNode object, ObjectNode options) {
+        options.putObject("preconditions")
+                .put("uid", Metadata.uid(object))
+                .put("resourceVersion", Long.toString(Metadata.revision(object)));
+        return api.delete(type, Metadata.namespace(object), Metadata.name(object), options, options());
+    }
+
+    /// Returns the served kind of a key, in the stored version if that is served; null if there is none.
+    public @Nullable ApiResource typeOf(ObjectKey key) {
+        return api.resources().stream()
+                .filter(each -> each.type().isKindOf(key))
+                .min(Comparator.comparing(each -> !each.type().equals(each.storedType())))
+                .map(Resource::type)
+                .orElse(null);
+    }
+
+    /// Takes the steps of a plan for an object. A write that is refused becomes a warning about the object.
+    public CompletableFuture<?> run(ObjectKey key, JsonNode object, WritePlan plan) {
+        if (plan.dueMillis() != Long.MAX_VALUE) {
+            work.addAt(key, plan.dueMillis());
+        }
+        CompletableFuture<?> last = completedFuture(null);
+        for (WritePlan.Step step : plan.steps()) {
+            last = last.thenCompose(_ -> take(step, object));
+        }
+        return last;
+    }
+
+    private CompletableFuture<?> take(WritePlan.Step step, JsonNode subject) {
+        return switch (step) {
+            case WritePlan.Create(var type, var object) ->
+                reported(api.create(type, object, options()), subject, "FailedCreate");
+            case WritePlan.Update(var type, var object, var subresource) ->
+                reported(api.update(type, object, options().of(subresource)), subject, "FailedUpdate");
+            case WritePlan.Delete(var type, var object) ->
+                reported(
+                        delete(type, object, ObjectJson.object().put("propagationPolicy", "Background")),
+                        subject,
+                        "FailedDelete");
+            case WritePlan.Report(boolean isWarning, var reason, var message) -> {
+                events.record(name, subject, isWarning ? "Warning" : "Normal", reason, message);
+                yield completedFuture(null);
+            }
+        };
+    }
+
+    private CompletableFuture<?> reported(CompletableFuture<?> write, JsonNode subject, String reason) {
+        return write.whenComplete((_, failure) -> {
+            if (failure != null && WriteFailures.isRefusal(failure)) {
+                warning(subject, reason, WriteFailures.message(failure));
+            }
+        });
+    }
+}
