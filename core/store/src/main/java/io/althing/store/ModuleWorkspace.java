@@ -89,6 +89,11 @@ final class ModuleWorkspace implements Workspace {
     }
 
     @Override
+    public long term() {
+        return pendingState.term();
+    }
+
+    @Override
     public EntryTime time() {
         return pendingState.time();
     }

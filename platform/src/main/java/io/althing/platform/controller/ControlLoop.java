@@ -46,12 +46,16 @@ final class ControlLoop {
 
     /// @param isInTerm returns whether this member still leads in the term of this loop, as far as it knows
     ControlLoop(
-            ControllerSpec spec, ControllerEnvironment environment, ControllerCounts counts, BooleanSupplier isInTerm) {
+            ControllerSpec spec,
+            ControllerEnvironment environment,
+            ControllerCounts counts,
+            long term,
+            BooleanSupplier isInTerm) {
         this.spec = spec;
         this.environment = environment;
         this.counts = counts;
         this.isInTerm = isInTerm;
-        this.context = new ControllerContext(environment, this::wake, this::report);
+        this.context = new ControllerContext(environment, term, this::wake, this::report);
         counts.isRunning = true;
     }
 

@@ -38,12 +38,14 @@ public final class ControllerContext implements Executor {
     public static final Caller MEMBER = Caller.of(User.ROOT);
 
     private final ControllerEnvironment environment;
+    private final long term;
     private final Runnable wake;
     private final Consumer<Throwable> onFailure;
     private final List<ChangeFeed> feeds = new ArrayList<>();
     private boolean isClosed;
 
-    ControllerContext(ControllerEnvironment environment, Runnable wake, Consumer<Throwable> onFailure) {
+    ControllerContext(ControllerEnvironment environment, long term, Runnable wake, Consumer<Throwable> onFailure) {
+        this.term = term;
         this.environment = environment;
         this.wake = wake;
         this.onFailure = onFailure;
@@ -53,6 +55,13 @@ public final class ControllerContext implements Executor {
     /// see [#ask].
     public Member member() {
         return environment.member();
+    }
+
+    /// Returns the term in which this controller's member leads; 0 for a controller of every member. A write
+    /// of a replaced leader is forwarded to the new one, so an operation that must not outlive its sender's
+    /// term carries this, and is compared with [io.althing.store.module.Workspace#term].
+    public long term() {
+        return term;
     }
 
     /// Returns the settings, or the interface to the outside world, that the feature has provided at its

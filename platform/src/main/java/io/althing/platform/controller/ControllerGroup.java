@@ -46,7 +46,11 @@ public final class ControllerGroup {
         for (ControllerSpec spec : specs) {
             if ((spec.placement() == Placement.EVERY_MEMBER) == isOfMember) {
                 loops.add(new ControlLoop(
-                        spec, environment, counts.getOrDefault(spec.name(), new ControllerCounts()), isInTerm));
+                        spec,
+                        environment,
+                        counts.getOrDefault(spec.name(), new ControllerCounts()),
+                        isOfMember ? 0 : term,
+                        isInTerm));
                 loops.getLast().wake();
             }
         }

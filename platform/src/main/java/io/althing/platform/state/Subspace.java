@@ -145,6 +145,11 @@ public final class Subspace {
         }
 
         @Override
+        public long term() {
+            return workspace.term();
+        }
+
+        @Override
         public EntryTime time() {
             return workspace.time();
         }

@@ -99,6 +99,12 @@ public final class Table<K, V> {
         return pair == null ? null : new Row<>(this, pair, keys.budget(), null);
     }
 
+    /// Returns a row as a put at an earlier revision has left it: see [KeyspaceView#version].
+    public @Nullable Row<K, V> version(KeyspaceView keys, K key, long modRevision) {
+        KeyValue pair = keys.version(bytesOf(key), modRevision);
+        return pair == null ? null : new Row<>(this, pair, keys.budget(), null);
+    }
+
     /// Reads nothing from the disk.
     public boolean contains(KeyspaceView keys, K key) {
         return keys.count(KeyRange.single(bytesOf(key))) > 0;

@@ -42,6 +42,13 @@ public record PublishedKeyspaceView(
     }
 
     @Override
+    public @Nullable KeyValue version(Bytes key, long modRevision) {
+        KeyValue pair = versionReader.pair(key, modRevision);
+        budget.load(pair == null ? 0 : pair.value().length(), true);
+        return pair;
+    }
+
+    @Override
     public List<KeyValue> range(KeyRange range, int limit) {
         var pairs = IndexRanges.pairs(state.keys(), range, limit, budget, entry -> {
             budget.load(entry.valueBytes, !state.isResident());

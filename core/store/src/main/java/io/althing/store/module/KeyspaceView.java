@@ -22,6 +22,12 @@ public interface KeyspaceView {
     @Nullable
     KeyValue get(Bytes key);
 
+    /// Returns what a put at an earlier revision has stored; null if compaction has deleted it. Only a
+    /// published view has earlier versions: members compact at different times, so apply must not see them.
+    default @Nullable KeyValue version(Bytes key, long modRevision) {
+        throw new IllegalStateException("only a published view has earlier versions");
+    }
+
     /// Returns at most `limit` pairs of a range, in key order.
     List<KeyValue> range(KeyRange range, int limit);
 

@@ -35,6 +35,9 @@ public interface Workspace extends KeyspaceView {
     /// The time of this log entry, from which the three methods above are derived.
     EntryTime time();
 
+    /// The term of this log entry, by which an operation of a replaced leader can be refused.
+    long term();
+
     default void put(Bytes key, Bytes value) {
         put(key, value, 0);
     }

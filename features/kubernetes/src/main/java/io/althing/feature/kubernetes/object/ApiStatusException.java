@@ -9,6 +9,7 @@ public final class ApiStatusException extends RuntimeException {
 
     private final int code;
     private final String reason;
+    private final ObjectNode metadata = ObjectJson.object();
     private final ObjectNode details = ObjectJson.object();
 
     /// @param code of HTTP
@@ -94,6 +95,12 @@ public final class ApiStatusException extends RuntimeException {
         return this;
     }
 
+    /// Offers a token that continues an expired list at the latest revision.
+    public ApiStatusException continuedBy(String token) {
+        metadata.put("continue", token);
+        return this;
+    }
+
     public int code() {
         return code;
     }
@@ -105,7 +112,7 @@ public final class ApiStatusException extends RuntimeException {
     /// Returns the body of the response.
     public ObjectNode status() {
         ObjectNode status = ObjectJson.object().put("kind", "Status").put("apiVersion", "v1");
-        status.putObject("metadata");
+        status.set("metadata", metadata);
         status.put("status", "Failure").put("message", getMessage()).put("reason", reason);
         if (!details.isEmpty()) {
             status.set("details", details);

@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// One served version of a kind, with its own rules. The rules for metadata, `status` and `generation` are the same
@@ -28,6 +30,12 @@ public interface Resource {
     ///
     /// @param selector points to a text, to a map or to a label selector; empty for none
     record ScalePaths(String specReplicas, String statusReplicas, String selector) {}
+
+    /// Something that only one object of the cluster may have, such as a node port.
+    ///
+    /// @param name such as `port/30001`
+    /// @param ifTaken the cause that is reported if another object has it
+    record Claim(String name, FieldError ifTaken) {}
 
     ApiResource type();
 
@@ -92,6 +100,17 @@ public interface Resource {
 
     /// Sets the fields that the server decides, such as the first phase of a pod. Changes the object.
     default void prepare(ObjectWrite write, ObjectNode object) {}
+
+    /// Chooses what the object needs and does not name, such as a node port. It runs after [#prepare], and changes the
+    /// object.
+    ///
+    /// @param isTaken returns whether another object has the [Claim] of this name
+    default void allocate(ObjectWrite write, ObjectNode object, Predicate<String> isTaken, RandomGenerator random) {}
+
+    /// Returns what the object holds. It is taken and released in the command that stores the object.
+    default List<Claim> claims(ObjectNode object) {
+        return List.of();
+    }
 
     /// Returns all that is wrong outside of `metadata`, and passes warnings to the write.
     default List<FieldError> validate(ObjectWrite write, ObjectNode object) {

@@ -1,0 +1,21 @@
+package io.althing.feature.kubernetes.state;
+
+import io.althing.store.command.ModuleResponse;
+
+/// The response to an [ObjectOperation].
+public sealed interface ObjectOutcome extends ModuleResponse {
+    record Applied(long revision) implements ObjectOutcome {}
+
+    /// Why nothing has changed.
+    enum Refused implements ObjectOutcome {
+        /// The object, its namespace, the rules or a claim are not as the sender has read them.
+        OUTDATED,
+        /// The sender is a controller of an earlier term.
+        FENCED;
+
+        @Override
+        public boolean isRefusal() {
+            return true;
+        }
+    }
+}

@@ -1,0 +1,181 @@
+package io.althing.feature.kubernetes.state;
+
+import static io.althing.feature.kubernetes.state.ObjectTables.CLAIMS;
+import static io.althing.feature.kubernetes.state.ObjectTables.DELETIONS;
+import static io.althing.feature.kubernetes.state.ObjectTables.DELETION_ORDER;
+import static io.althing.feature.kubernetes.state.ObjectTables.EXPIRIES;
+import static io.althing.feature.kubernetes.state.ObjectTables.MARKS;
+import static io.althing.feature.kubernetes.state.ObjectTables.OBJECTS;
+
+import io.althing.feature.kubernetes.state.ObjectOperation.Condition;
+import io.althing.feature.kubernetes.state.ObjectOperation.Expire;
+import io.althing.feature.kubernetes.state.ObjectOperation.Put;
+import io.althing.feature.kubernetes.state.ObjectOperation.Remove;
+import io.althing.feature.kubernetes.state.ObjectOutcome.Refused;
+import io.althing.platform.state.Row;
+import io.althing.platform.state.Timer;
+import io.althing.platform.state.TypedStateMachine;
+import io.althing.store.auth.RangePermission;
+import io.althing.store.cluster.AuditAction;
+import io.althing.store.data.Limit;
+import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.WorkClass;
+import io.althing.store.module.Workspace;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Stores the objects of the Kubernetes API. A write is applied only if the state is still the one for which a
+/// member has computed it.
+public final class ObjectState extends TypedStateMachine<ObjectOperation> {
+    public static final int NUMBER = 9;
+    public static final ObjectState MACHINE = new ObjectState();
+
+    @Limit(
+            of = "deleted Kubernetes objects whose history is kept",
+            beyond = "the oldest is forgotten, and lists that began before its deletion expire")
+    static final int DELETIONS_MAX = 20_000;
+
+    private static final int EXPIRIES_PER_OPERATION = 200;
+
+    private ObjectState() {
+        super(NUMBER, "kubernetes", ObjectOperation.class, List.of(OBJECTS, DELETIONS, MARKS));
+    }
+
+    @Override
+    protected ObjectOutcome execute(ObjectOperation operation, Workspace keys) {
+        return switch (operation) {
+            case Put put -> put(put, keys);
+            case Remove(var key, var condition, var user) -> {
+                var old = OBJECTS.row(keys, key);
+                Refused refused = judge(condition, old, keys);
+                if (refused != null || old == null) {
+                    yield Objects.requireNonNullElse(refused, Refused.OUTDATED);
+                }
+                remove(old, user, keys);
+                yield new ObjectOutcome.Applied(keys.nextRevision());
+            }
+            case Expire _ -> {
+                Timer.runDue(
+                        EXPIRIES,
+                        keys,
+                        EXPIRIES_PER_OPERATION,
+                        due -> remove(Objects.requireNonNull(OBJECTS.row(keys, due.key())), "", keys));
+                yield new ObjectOutcome.Applied(keys.revision());
+            }
+        };
+    }
+
+    private static @Nullable Refused judge(
+            Condition condition, @Nullable Row<StoredKey, StoredObject> old, Workspace keys) {
+        if (condition.term() != 0 && condition.term() != keys.term()) {
+            return Refused.FENCED;
+        }
+        boolean isUnchanged = condition.revision() == (old == null ? 0 : old.modRevision());
+        return isUnchanged && condition.rulesRevision() == ObjectMark.RULES.revision(keys) ? null : Refused.OUTDATED;
+    }
+
+    private static ObjectOutcome put(Put put, Workspace keys) {
+        StoredKey key = put.key();
+        var old = OBJECTS.row(keys, key);
+        if (judge(put.condition(), old, keys) instanceof Refused refused) {
+            return refused;
+        }
+        List<String> held = old == null ? List.of() : old.value().content().claims();
+        List<String> claims = put.content().claims();
+        keys.budget().step((long) held.size() * claims.size());
+        if (claims.stream().anyMatch(each -> !held.contains(each) && CLAIMS.contains(keys, each))) {
+            return Refused.OUTDATED;
+        }
+        if (old == null && !mayCreate(key, keys)) {
+            return Refused.OUTDATED;
+        }
+        ObjectDeletion deletion = old == null ? DELETIONS.get(keys, key) : null;
+        if (deletion != null) {
+            DELETIONS.delete(keys, key);
+        }
+        long previous = old != null ? old.modRevision() : deletion != null ? deletion.lastRevision() : 0;
+        long expiryMillis = put.lifeMillis() == 0 ? 0 : keys.timeAfter(put.lifeMillis());
+        var object =
+                new StoredObject(put.content(), put.user(), keys.calendarMillis(), previous, deletion, expiryMillis);
+        if (put.condition().term() == 0) {
+            OBJECTS.put(keys, key, object);
+        } else {
+            StoredKey payer = old == null && put.owner() != null ? put.owner() : key;
+            keys.runOnAccount(keys.accountOf(OBJECTS.bytesOf(payer)), () -> OBJECTS.put(keys, key, object));
+        }
+        mark(key, !held.equals(claims), keys);
+        return new ObjectOutcome.Applied(keys.nextRevision());
+    }
+
+    private static boolean mayCreate(StoredKey key, KeyspaceView keys) {
+        return key.namespace().isEmpty()
+                || OBJECTS.get(keys, key.ofNamespace()) instanceof StoredObject namespace
+                        && !namespace.content().isDeleting();
+    }
+
+    private static void remove(Row<StoredKey, StoredObject> old, String user, Workspace keys) {
+        OBJECTS.delete(keys, old.key());
+        mark(old.key(), !old.value().content().claims().isEmpty(), keys);
+        // No user pays for these rows: a deletion must free all that the object has cost.
+        keys.runOnAccount(0, () -> {
+            DELETIONS.put(
+                    keys,
+                    old.key(),
+                    new ObjectDeletion(keys.nextRevision(), old.modRevision(), user, keys.calendarMillis()));
+            if (DELETIONS.all().count(keys) > DELETIONS_MAX) {
+                var oldest = DELETION_ORDER.all().keys(keys, 1).getFirst();
+                DELETIONS.delete(keys, oldest.key());
+                MARKS.put(keys, ObjectMark.FORGOTTEN, oldest.revision());
+            }
+        });
+    }
+
+    private static void mark(StoredKey key, boolean hasOtherClaims, Workspace keys) {
+        ObjectMark mark = hasOtherClaims ? ObjectMark.CLAIMS : ObjectMark.ofGroup(key.group());
+        if (mark != null) {
+            keys.runOnAccount(0, () -> MARKS.put(keys, mark, keys.nextRevision()));
+        }
+    }
+
+    /// Roles and bindings are objects, so a request is authorised before its operation is computed.
+    @Override
+    protected List<RangePermission> permissionsOf(ObjectOperation operation, KeyspaceView keys) {
+        return operation instanceof Expire ? ONLY_CONTROLLERS : List.of();
+    }
+
+    @Override
+    protected boolean takesSpace(ObjectOperation operation) {
+        return operation instanceof Put put && !put.content().isDeleting();
+    }
+
+    /// Leases carry the heartbeats of nodes and the elections of operators.
+    @Override
+    protected WorkClass workClassOf(ObjectOperation operation) {
+        return operation instanceof Put put && put.key().group().equals("coordination.k8s.io")
+                ? WorkClass.LIVENESS
+                : WorkClass.ORDINARY;
+    }
+
+    @Override
+    protected @Nullable AuditAction auditOf(ObjectOperation operation) {
+        return switch (operation) {
+            case Put put -> audit("kubernetes.put", put.key(), put.user());
+            case Remove remove -> audit("kubernetes.delete", remove.key(), remove.user());
+            case Expire _ -> null;
+        };
+    }
+
+    private static @Nullable AuditAction audit(String type, StoredKey key, String user) {
+        return ObjectMark.ofGroup(key.group()) == null ? null : new AuditAction(type, key.path(), "as " + user);
+    }
+
+    @Override
+    protected void check(KeyspaceView keys) {
+        for (StoredKey key : DELETIONS.all().keys(keys, Integer.MAX_VALUE)) {
+            if (OBJECTS.contains(keys, key)) {
+                throw new IllegalStateException(key.path() + " both exists and is deleted");
+            }
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.althing.platform.controller;
+
+import io.althing.platform.read.ChangeFeed;
+import io.althing.store.command.Command;
+import io.althing.store.command.CommandResult;
+import io.althing.store.data.KeyRange;
+import io.althing.store.module.StateMachineModule;
+import io.althing.store.watch.KeyEvent;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.ToLongFunction;
+
+/// Compacts the store when a feature has written a number of bytes, so that its old versions do not fill the
+/// disk of a cluster that compacts nothing else. The later half of these bytes stays.
+///
+/// A compaction concerns all keyspaces. A new leader counts from zero; its first compaction makes up for that.
+public final class HistoryLimit implements Controller, ChangeFeed.Listener {
+    private static final System.Logger LOG = System.getLogger(HistoryLimit.class.getName());
+
+    /// What the store keeps for a change besides its key and value.
+    private static final int CHANGE_BYTES = 64;
+
+    private final String name;
+    private final ControllerContext context;
+    private final ToLongFunction<ControllerContext> bytesMax;
+    private long bytes;
+
+    /// The revisions at which the last two halves were full.
+    private long earlierMark;
+
+    private long laterMark;
+
+    private HistoryLimit(String name, ControllerContext context, ToLongFunction<ControllerContext> bytesMax) {
+        this.name = name;
+        this.context = context;
+        this.bytesMax = bytesMax;
+    }
+
+    /// @param bytesMax is asked only after a change of the range; 0 for no limit
+    public static ControllerSpec of(
+            String name, StateMachineModule stateMachine, KeyRange range, ToLongFunction<ControllerContext> bytesMax) {
+        return new ControllerSpec(name, ControllerSpec.Placement.LEADER_PROPOSING, context -> {
+            var limit = new HistoryLimit(name, context, bytesMax);
+            context.follow(stateMachine, range, context.member().store().revision() + 1, limit);
+            return limit;
+        });
+    }
+
+    @Override
+    public void changed(List<KeyEvent> events) {
+        long half = bytesMax.applyAsLong(context) / 2;
+        for (KeyEvent each : events) {
+            bytes += CHANGE_BYTES
+                    + each.pair().key().length()
+                    + each.pair().value().length();
+        }
+        if (half > 0 && bytes >= half) {
+            bytes = 0;
+            earlierMark = laterMark;
+            laterMark = events.getLast().pair().modRevision();
+            context.wake();
+        }
+    }
+
+    @Override
+    public long restart() {
+        return context.member().store().revision();
+    }
+
+    @Override
+    public long waitMillis(long nowMillis) {
+        return earlierMark > Math.max(0, context.member().store().compactedRevision()) ? 0 : IDLE;
+    }
+
+    @Override
+    public CompletionStage<Long> reconcile(long nowMillis) {
+        var compact = new Command.Compact(earlierMark);
+        return context.<CommandResult>ask(reply -> context.member().write(compact, reply))
+                .thenApply(result -> {
+                    if (result instanceof CommandResult.Compacted) {
+                        LOG.log(
+                                System.Logger.Level.INFO,
+                                "event=auto-compaction revision={0} outcome=done controller={1}",
+                                Long.toString(compact.revision()),
+                                name);
+                    }
+                    return IDLE;
+                });
+    }
+}
