@@ -2,7 +2,11 @@ package io.althing.feature.kubernetes.controller;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.api.ListOptions;
+import io.althing.feature.kubernetes.api.ListPart;
 import io.althing.feature.kubernetes.api.ObjectApi;
+import io.althing.feature.kubernetes.api.ObjectChange;
+import io.althing.feature.kubernetes.api.ObjectWatch;
 import io.althing.feature.kubernetes.api.WriteOptions;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.Metadata;
@@ -104,5 +108,43 @@ final class CachedWrites implements ObjectApi {
                 api.delete(type, namespace, name, deleteOptions, options),
                 deleted -> revision >= Metadata.revision(deleted.object())
                         && !(deleted.isGone() && cache.keyOf(Metadata.uid(deleted.object())) != null));
+    }
+
+    @Override
+    public CompletableFuture<Integer> deleteCollection(
+            ApiResource type, String namespace, ListOptions selection, JsonNode deleteOptions, WriteOptions options) {
+        return api.deleteCollection(type, namespace, selection, deleteOptions, options);
+    }
+
+    @Override
+    public CompletableFuture<List<Resource>> latestResources() {
+        return api.latestResources();
+    }
+
+    @Override
+    public CompletableFuture<Resource> resolve(String group, String version, String plural) {
+        return api.resolve(group, version, plural);
+    }
+
+    @Override
+    public CompletableFuture<ListPart> list(ApiResource type, String namespace, ListOptions options) {
+        return api.list(type, namespace, options);
+    }
+
+    @Override
+    public CompletableFuture<ObjectWatch> watch(ApiResource type, String namespace, ListOptions options) {
+        return api.watch(type, namespace, options);
+    }
+
+    @Override
+    public CompletableFuture<List<ObjectChange>> history(
+            ApiResource type, String namespace, String name, long before, int limit) {
+        return api.history(type, namespace, name, before, limit);
+    }
+
+    @Override
+    public CompletableFuture<Written> restore(
+            ApiResource type, String namespace, String name, long earlier, WriteOptions options) {
+        return once(api.restore(type, namespace, name, earlier, options));
     }
 }
