@@ -1,6 +1,148 @@
 package io.althing.feature.kubernetes.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/// The schema of a value.
-public record TypeSchema(JsonNode definition) {}
+/// The schema of a value, in the structural form of OpenAPI with the extensions of Kubernetes. It
+/// is read when it is first used. Any thread.
+public final class TypeSchema {
+    /// What a value is in JSON, with the texts that have a form of their own.
+    public enum ValueType {
+        OBJECT,
+        ARRAY,
+        STRING,
+        INTEGER,
+        NUMBER,
+        BOOLEAN,
+        INT_OR_STRING,
+        QUANTITY,
+        TIME,
+        MICRO_TIME,
+        BYTES,
+        ANY
+    }
+
+    /// The schema of a value about which nothing is known.
+    public static final TypeSchema ANY = of(ObjectJson.object().put(TypeStructure.PRESERVES, true));
+
+    private final JsonNode use;
+    private final FieldTag tag;
+    private final Supplier<TypeStructure> source;
+    private volatile @Nullable TypeStructure structure;
+
+    /// @param use the schema where the type is used, which may add to the type's own
+    TypeSchema(JsonNode use, FieldTag tag, Supplier<TypeStructure> source) {
+        this.use = use;
+        this.tag = tag;
+        this.source = source;
+    }
+
+    /// Returns the schema of a built-in kind. Its first use fails if Kubernetes has no such kind.
+    public static TypeSchema published(String apiVersion, String kind) {
+        return named(PublishedDefinitions.nameOf(apiVersion, kind));
+    }
+
+    /// @param name of a published definition, such as `io.k8s.api.core.v1.Container`
+    public static TypeSchema named(String name) {
+        return new TypeSchema(MissingNode.getInstance(), FieldTag.NONE, () -> PublishedDefinitions.structure(name));
+    }
+
+    /// Returns the schema of a whole custom object, which has `apiVersion`, `kind` and `metadata`.
+    public static TypeSchema ofCustomResource(JsonNode openApiV3Schema) {
+        return new TypeSchema(openApiV3Schema, FieldTag.NONE, () -> TypeStructure.custom(openApiV3Schema, true));
+    }
+
+    /// Returns the schema of a part of a custom object.
+    public static TypeSchema of(JsonNode schema) {
+        return new TypeSchema(
+                schema,
+                FieldTag.NONE,
+                () -> TypeStructure.custom(
+                        schema, schema.path("x-kubernetes-embedded-resource").asBoolean()));
+    }
+
+    TypeStructure structure() {
+        TypeStructure known = structure;
+        if (known == null) {
+            known = source.get();
+            structure = known;
+        }
+        return known;
+    }
+
+    /// Returns a new object as a server stores it: without unknown fields, and with its keys in a
+    /// fixed order. Built-in types are checked, get their zero values, lose their empty optional
+    /// values, and have canonical quantities and times. Values of custom types are not checked.
+    ///
+    /// @param problems takes texts such as `unknown field "spec.x"`
+    /// @throws ApiStatusException 400 for a value of a wrong type, 413 for too many values
+    public ObjectNode decode(ObjectNode object, Consumer<String> problems) {
+        return new SchemaDecoder(object, problems).decode(this);
+    }
+
+    /// Gives absent fields the defaults of the schema. Changes the value.
+    ///
+    /// @throws ApiStatusException 413 if the defaults are too large
+    public void setDefaults(JsonNode value) {
+        SchemaDefaults.set(value, this, new ValueBudget("the object with its defaults"), 0);
+    }
+
+    /// Returns the type in OpenAPI, after following a reference.
+    public JsonNode definition() {
+        return structure().definition();
+    }
+
+    /// Returns the name of the published definition; empty for other types.
+    public String name() {
+        return structure().name();
+    }
+
+    public ValueType type() {
+        return structure().type();
+    }
+
+    /// Returns how a field of a built-in type is encoded.
+    public FieldTag tag() {
+        return tag;
+    }
+
+    /// Returns a keyword such as `default` or `enum`, or a missing node.
+    public JsonNode keyword(String name) {
+        JsonNode value = use.get(name);
+        return value != null ? value : definition().path(name);
+    }
+
+    /// Returns the default, if there is one, without loading the type of a field that is absent.
+    @Nullable
+    JsonNode defaultValue() {
+        return use.hasNonNull("default") ? use.get("default") : null;
+    }
+
+    /// Returns the declared fields of an object.
+    public Map<String, TypeSchema> fields() {
+        return structure().fields();
+    }
+
+    /// Returns the schema of a field or of a value of a map; null if an object cannot have it.
+    public @Nullable TypeSchema field(String name) {
+        TypeSchema declared = fields().get(name);
+        return declared != null ? declared : structure().otherFields();
+    }
+
+    /// Like [#field], with [#ANY] for an unknown field.
+    public TypeSchema fieldOrAny(String name) {
+        return Objects.requireNonNullElse(field(name), ANY);
+    }
+
+    /// Returns the schema of the items of an array; [#ANY] for other types.
+    public TypeSchema items() {
+        return Objects.requireNonNullElse(structure().items(), ANY);
+    }
+}

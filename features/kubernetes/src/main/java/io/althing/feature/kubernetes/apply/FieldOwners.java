@@ -1,0 +1,133 @@
+package io.althing.feature.kubernetes.apply;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.object.ApiStatusException;
+import io.althing.feature.kubernetes.object.FieldError;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.store.data.Limit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/// The managers of one object with their fields, while one write changes them.
+final class FieldOwners {
+    @Limit(of = "managers that update one Kubernetes object", beyond = "the oldest become `ancient-changes`")
+    private static final int UPDATERS_MAX = 10;
+
+    private static final int CONFLICTS_SHOWN_MAX = 1_000;
+
+    private final Map<String, ManagedEntry> entries = new TreeMap<>();
+
+    FieldOwners(JsonNode managedFields) {
+        managedFields.forEach(entry -> put(ManagedEntry.fromJson(entry)));
+    }
+
+    boolean isEmpty() {
+        return entries.isEmpty();
+    }
+
+    List<ManagedEntry> all() {
+        return List.copyOf(entries.values());
+    }
+
+    /// Returns the entry with the identity of this one, or this one.
+    ManagedEntry find(ManagedEntry like) {
+        return entries.getOrDefault(like.identity(), like);
+    }
+
+    /// Removes an entry that has no fields.
+    void put(ManagedEntry entry) {
+        if (entry.fields().isEmpty()) {
+            entries.remove(entry.identity());
+        } else {
+            entries.put(entry.identity(), entry);
+        }
+    }
+
+    /// Returns the fields of the chosen managers. Halving keeps the work low for many managers.
+    FieldSet owned(Predicate<ManagedEntry> chosen) {
+        return union(entries.values().stream().filter(chosen).toList());
+    }
+
+    private static FieldSet union(List<ManagedEntry> some) {
+        if (some.size() < 2) {
+            return some.isEmpty() ? FieldSet.EMPTY : some.getFirst().fields();
+        }
+        return union(some.subList(0, some.size() / 2)).union(union(some.subList(some.size() / 2, some.size())));
+    }
+
+    /// Takes what a write has written or removed from all managers.
+    ///
+    /// @param changes for each version that a manager uses
+    void release(Function<String, FieldChanges> changes) {
+        for (ManagedEntry entry : all()) {
+            FieldChanges change = changes.apply(entry.apiVersion());
+            put(entry.with(entry.fields().minus(change.written()).minus(change.removed())));
+        }
+    }
+
+    /// @param allowed the fields that may be taken from their managers
+    /// @throws ApiStatusException 409 if other written fields have a manager
+    void refuseConflicts(Function<String, FieldChanges> changes, FieldSet allowed) {
+        List<FieldError> causes = new ArrayList<>();
+        List<String> lines = new ArrayList<>();
+        for (ManagedEntry entry : all()) {
+            List<String> paths = new ArrayList<>();
+            entry.fields()
+                    .intersection(changes.apply(entry.apiVersion()).written())
+                    .minus(allowed)
+                    .describe("", paths, CONFLICTS_SHOWN_MAX - causes.size());
+            if (!paths.isEmpty()) {
+                lines.add("conflicts with " + entry.describe() + ":\n- " + String.join("\n- ", paths));
+                paths.forEach(path ->
+                        causes.add(new FieldError("FieldManagerConflict", path, "conflict with " + entry.describe())));
+            }
+        }
+        if (!causes.isEmpty()) {
+            String text = causes.size() == 1
+                    ? "1 conflict: " + causes.getFirst().message() + ": "
+                            + causes.getFirst().field()
+                    : causes.size() + " conflicts: " + String.join("\n", lines);
+            throw new ApiStatusException(409, "Conflict", "Apply failed with " + text).causedBy(causes);
+        }
+    }
+
+    /// Joins the oldest updates of each version until few enough are left.
+    void joinOldUpdates() {
+        List<ManagedEntry> updates = entries.values().stream()
+                .filter(entry -> !entry.isApply())
+                .sorted(ManagedEntry.ORDER)
+                .toList();
+        Map<String, List<ManagedEntry>> oldest = new HashMap<>();
+        for (int i = 0, left = updates.size(); i < updates.size() && left > UPDATERS_MAX; i++) {
+            List<ManagedEntry> ofVersion = oldest.computeIfAbsent(updates.get(i).apiVersion(), _ -> new ArrayList<>());
+            left -= ofVersion.isEmpty() ? 0 : 1;
+            ofVersion.add(updates.get(i));
+        }
+        oldest.forEach((version, joined) -> {
+            if (joined.size() > 1) {
+                joined.forEach(entry -> entries.remove(entry.identity()));
+                var ancient = new ManagedEntry(
+                        "ancient-changes", false, version, "", joined.getLast().time(), FieldSet.EMPTY);
+                put(ancient.with(find(ancient).fields().union(union(joined))));
+            }
+        });
+    }
+
+    /// Sets or removes `metadata.managedFields`.
+    ObjectNode writeTo(ObjectNode object) {
+        if (entries.isEmpty()) {
+            Metadata.of(object).remove("managedFields");
+        } else {
+            ArrayNode list = Metadata.of(object).putArray("managedFields");
+            entries.values().stream().sorted(ManagedEntry.ORDER).forEach(entry -> list.add(entry.toJson()));
+        }
+        return object;
+    }
+}

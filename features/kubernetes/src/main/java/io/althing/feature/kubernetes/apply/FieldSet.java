@@ -1,0 +1,167 @@
+package io.althing.feature.kubernetes.apply;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// A set of paths into an object, which never changes. It is kept in the form `FieldsV1`, so a write
+/// neither parses nor rebuilds the sets that it does not touch: each key is a step (see [FieldStep]),
+/// and a path is in the set if it ends at an empty node or at one with the key `.`.
+final class FieldSet {
+    static final FieldSet EMPTY = new FieldSet(null);
+    private static final String SELF = ".";
+
+    /// The set of only the empty path.
+    static final FieldSet LEAF = new FieldSet(ObjectJson.object());
+
+    private final @Nullable JsonNode node;
+
+    private FieldSet(@Nullable JsonNode node) {
+        this.node = node;
+    }
+
+    /// Collects the sets below one place.
+    static final class Builder {
+        private final Map<String, JsonNode> children = new TreeMap<>();
+
+        Builder put(String step, FieldSet child) {
+            if (child.node == null) {
+                children.remove(step);
+            } else {
+                children.put(step, child.node);
+            }
+            return this;
+        }
+
+        /// @param hasSelf whether the place itself is in the set
+        FieldSet build(boolean hasSelf) {
+            if (children.isEmpty()) {
+                return hasSelf ? LEAF : EMPTY;
+            }
+            if (hasSelf) {
+                children.put(SELF, LEAF.toJson());
+            }
+            return new FieldSet(new ObjectNode(ObjectJson.MAPPER.getNodeFactory(), children));
+        }
+    }
+
+    static FieldSet fromJson(JsonNode fieldsV1) {
+        return fieldsV1.isEmpty() ? EMPTY : new FieldSet(fieldsV1);
+    }
+
+    /// Returns whether a client's `fieldsV1` has the form of a set.
+    static boolean isWellFormed(JsonNode fieldsV1) {
+        for (var child : fieldsV1.properties()) {
+            if (!(child.getKey().equals(SELF) || FieldStep.isWellFormed(child.getKey()))
+                    || !isWellFormed(child.getValue())) {
+                return false;
+            }
+        }
+        return fieldsV1.isObject();
+    }
+
+    JsonNode toJson() {
+        return node == null ? ObjectJson.object() : node;
+    }
+
+    boolean isEmpty() {
+        return node == null;
+    }
+
+    boolean hasSelf() {
+        return node != null && (node.isEmpty() || node.has(SELF));
+    }
+
+    FieldSet child(String step) {
+        JsonNode child = node == null ? null : node.get(step);
+        return child == null ? EMPTY : new FieldSet(child);
+    }
+
+    List<String> steps() {
+        List<String> steps = new ArrayList<>();
+        if (node != null) {
+            node.fieldNames().forEachRemaining(steps::add);
+            steps.remove(SELF);
+        }
+        return steps;
+    }
+
+    private int size() {
+        return node == null ? 0 : node.size();
+    }
+
+    Builder toBuilder() {
+        var builder = new Builder();
+        steps().forEach(step -> builder.put(step, child(step)));
+        return builder;
+    }
+
+    FieldSet withSelf() {
+        return hasSelf() ? this : toBuilder().build(true);
+    }
+
+    FieldSet union(FieldSet other) {
+        if (isEmpty() || other.isEmpty()) {
+            return isEmpty() ? other : this;
+        }
+        Builder union = toBuilder();
+        other.steps().forEach(step -> union.put(step, child(step).union(other.child(step))));
+        return union.build(hasSelf() || other.hasSelf());
+    }
+
+    FieldSet intersection(FieldSet other) {
+        if (isEmpty() || other.isEmpty()) {
+            return EMPTY;
+        }
+        var common = new Builder();
+        (size() < other.size() ? this : other)
+                .steps()
+                .forEach(step -> common.put(step, child(step).intersection(other.child(step))));
+        return common.build(hasSelf() && other.hasSelf());
+    }
+
+    FieldSet minus(FieldSet other) {
+        return without(intersection(other));
+    }
+
+    private FieldSet without(FieldSet subset) {
+        if (subset.isEmpty()) {
+            return this;
+        }
+        Builder rest = toBuilder();
+        subset.steps().forEach(step -> rest.put(step, child(step).without(subset.child(step))));
+        return rest.build(hasSelf() && !subset.hasSelf());
+    }
+
+    /// Returns the set without these fields and all that is below them.
+    FieldSet withoutFields(List<String> names) {
+        Builder rest = toBuilder();
+        names.forEach(name -> rest.put(FieldStep.field(name), EMPTY));
+        return rest.build(false);
+    }
+
+    /// Adds paths such as `.spec.ports[port=80].name` until the list has `max`, shorter ones first.
+    void describe(String prefix, List<String> paths, int max) {
+        List<String> steps = steps();
+        for (String step : steps) {
+            if (child(step).hasSelf() && paths.size() < max) {
+                paths.add(prefix + FieldStep.describe(step));
+            }
+        }
+        for (String step : steps) {
+            if (paths.size() < max) {
+                child(step).describe(prefix + FieldStep.describe(step), paths, max);
+            }
+        }
+    }
+
+    boolean isSameAs(FieldSet other) {
+        return Objects.equals(node, other.node);
+    }
+}
