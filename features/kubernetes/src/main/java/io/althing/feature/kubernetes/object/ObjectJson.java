@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and writes objects as JSON. A tree that was passed to other code is never changed: copy it first.
@@ -88,6 +90,11 @@ public final class ObjectJson {
             }
         }
         return array;
+    }
+
+    /// Returns the items of an array; none if the node is missing.
+    public static Stream<JsonNode> stream(JsonNode array) {
+        return StreamSupport.stream(array.spliterator(), false);
     }
 
     /// Returns the fields of an object as texts, ordered by name; none if the node is missing.

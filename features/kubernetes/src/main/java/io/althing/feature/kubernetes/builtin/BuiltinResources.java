@@ -1,0 +1,49 @@
+package io.althing.feature.kubernetes.builtin;
+
+import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.resource.Resource;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+
+/// The built-in resources, as `resources.txt` lists them. Their schemas and rules are loaded at the first use.
+public final class BuiltinResources {
+    private static final List<Resource> ALL = read();
+
+    private BuiltinResources() {}
+
+    /// Returns all but the definitions of custom resources and the reviews. A group's preferred version comes first.
+    public static List<Resource> all() {
+        return ALL;
+    }
+
+    private static List<Resource> read() {
+        try (InputStream file = Objects.requireNonNull(BuiltinResources.class.getResourceAsStream("resources.txt"))) {
+            return new String(file.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> !line.startsWith("#"))
+                    .map(line -> resource(line.split(" ", -1)))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Resource resource(String[] words) {
+        int slash = words[0].indexOf('/');
+        var type = new ApiResource(
+                words[0].substring(0, Math.max(slash, 0)),
+                words[0].substring(slash + 1),
+                words[1],
+                words[2],
+                words[3].equals("Namespaced"));
+        return new BuiltinResource(type, list(words[4]), list(words[5]), list(words[6]));
+    }
+
+    private static List<String> list(String word) {
+        return word.equals("-") ? List.of() : List.of(word.split(",", -1));
+    }
+}

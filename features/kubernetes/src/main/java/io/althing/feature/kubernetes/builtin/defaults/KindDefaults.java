@@ -1,0 +1,142 @@
+package io.althing.feature.kubernetes.builtin.defaults;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.builtin.field.ObjectField;
+import io.althing.feature.kubernetes.builtin.field.SchemaWalk;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.schema.TypeSchema;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+
+/// Sets the defaults of a built-in object: those that its schema declares, the constant ones of `defaults.json`, and
+/// those that depend on other fields.
+public final class KindDefaults {
+    private static final JsonNode CONSTANTS = readConstants();
+
+    private KindDefaults() {}
+
+    public static void set(TypeSchema schema, ObjectNode object) {
+        SchemaWalk.walk(schema, ObjectField.root(object, null), (definition, _, part) -> {
+            var node = (ObjectNode) part.node();
+            CONSTANTS.path(definition).properties().forEach(each -> fill(node, each.getKey(), each.getValue()));
+            setDependent(definition, node);
+            WorkloadDefaults.set(definition, node);
+            return field -> !field.equals("metadata");
+        });
+        schema.setDefaults(object);
+    }
+
+    /// Returns whether a value is the constant default of a definition's field.
+    public static boolean isDefault(String definition, String field, JsonNode value) {
+        return CONSTANTS.path(definition).path(field).equals(value);
+    }
+
+    private static void setDependent(String definition, ObjectNode node) {
+        switch (definition) {
+            case "Namespace" -> {
+                if (!Metadata.name(node).isEmpty()) {
+                    Metadata.of(node)
+                            .withObjectProperty("labels")
+                            .put("kubernetes.io/metadata.name", Metadata.name(node));
+                }
+            }
+            case "Secret" -> {
+                ObjectJson.textMap(node.path("stringData"))
+                        .forEach((key, text) -> node.withObjectProperty("data")
+                                .put(key, Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8))));
+                node.remove("stringData");
+            }
+            case "NodeStatus" -> fill(node, "allocatable", node.path("capacity"));
+            case "ServiceSpec" -> service(node);
+            case "ServicePort" -> {
+                if (List.of("", "0").contains(node.path("targetPort").asText(""))) {
+                    node.put("targetPort", node.path("port").asLong());
+                }
+            }
+            case "LimitRangeItem" -> {
+                if (is(node, "type", "Container")) {
+                    fillMap(node, "default", node.path("max"));
+                    fillMap(node, "defaultRequest", node.path("default"));
+                    fillMap(node, "defaultRequest", node.path("min"));
+                }
+            }
+            case "rbac.Subject" -> {
+                if (is(node, "kind", "User") || is(node, "kind", "Group")) {
+                    fill(node, "apiGroup", "rbac.authorization.k8s.io");
+                }
+            }
+            case "networking.NetworkPolicySpec" ->
+                fill(
+                        node,
+                        "policyTypes",
+                        node.path("egress").isEmpty() ? List.of("Ingress") : List.of("Ingress", "Egress"));
+            case "resource.ExactDeviceRequest", "resource.DeviceSubRequest" -> {
+                if (is(node, "allocationMode", "ExactCount")) {
+                    fill(node, "count", 1L);
+                }
+            }
+            default -> {}
+        }
+    }
+
+    private static void service(ObjectNode spec) {
+        if (is(spec, "sessionAffinity", "ClientIP")) {
+            fill(
+                    spec.withObjectProperty("sessionAffinityConfig").withObjectProperty("clientIP"),
+                    "timeoutSeconds",
+                    10_800L);
+        } else if (is(spec, "sessionAffinity", "None")) {
+            spec.remove("sessionAffinityConfig");
+        }
+        if (is(spec, "type", "LoadBalancer")) {
+            fill(spec, "allocateLoadBalancerNodePorts", true);
+        }
+        if (!is(spec, "type", "ExternalName")) {
+            fill(spec, "internalTrafficPolicy", "Cluster");
+            if (!is(spec, "type", "ClusterIP") || !spec.path("externalIPs").isEmpty()) {
+                fill(spec, "externalTrafficPolicy", "Cluster");
+            }
+        }
+    }
+
+    /// Sets a field that is not set.
+    ///
+    /// @param value a node, which is copied, or a plain value
+    public static void fill(ObjectNode node, String field, Object value) {
+        if (!ObjectField.isSet(node.path(field)) && !(value instanceof MissingNode)) {
+            node.set(
+                    field,
+                    switch (value) {
+                        case JsonNode tree -> tree.deepCopy();
+                        case String text -> node.textNode(text);
+                        default -> ObjectJson.MAPPER.valueToTree(value);
+                    });
+        }
+    }
+
+    /// Adds the entries whose keys a map does not have.
+    static void fillMap(ObjectNode node, String field, JsonNode entries) {
+        entries.properties()
+                .forEach(each -> node.withObjectProperty(field).putIfAbsent(each.getKey(), each.getValue()));
+    }
+
+    static boolean is(JsonNode node, String field, String text) {
+        return node.path(field).asText("").equals(text);
+    }
+
+    private static JsonNode readConstants() {
+        try (InputStream file = Objects.requireNonNull(KindDefaults.class.getResourceAsStream("defaults.json"))) {
+            return ObjectJson.parse(file.readAllBytes());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

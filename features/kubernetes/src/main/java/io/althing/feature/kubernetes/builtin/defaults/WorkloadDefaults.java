@@ -1,0 +1,101 @@
+package io.althing.feature.kubernetes.builtin.defaults;
+
+import static io.althing.feature.kubernetes.builtin.defaults.KindDefaults.fill;
+import static io.althing.feature.kubernetes.builtin.defaults.KindDefaults.fillMap;
+import static io.althing.feature.kubernetes.builtin.defaults.KindDefaults.is;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import java.util.List;
+
+/// The defaults of pods and of their owners that depend on other fields.
+final class WorkloadDefaults {
+    private WorkloadDefaults() {}
+
+    static void set(String definition, ObjectNode node) {
+        switch (definition) {
+            case "Pod" -> pod(node.withObjectProperty("spec"));
+            case "PodSpec" -> {
+                fill(node, "serviceAccountName", node.path("serviceAccount"));
+                if (node.has("serviceAccountName")) {
+                    node.set("serviceAccount", node.get("serviceAccountName"));
+                }
+            }
+            case "Container", "EphemeralContainer" ->
+                fill(node, "imagePullPolicy", isLatest(node.path("image").asText("")) ? "Always" : "IfNotPresent");
+            case "Volume" -> {
+                if (node.size() == 1 && node.has("name")) {
+                    node.putObject("emptyDir");
+                }
+            }
+            case "ReplicationController" -> {
+                fill(node.withObjectProperty("spec"), "selector", node.at("/spec/template/metadata/labels"));
+                takeLabelsOfTemplate(node);
+            }
+            case "apps.DeploymentStrategy", "apps.DaemonSetUpdateStrategy" -> {
+                if (is(node, "type", "RollingUpdate")) {
+                    node.withObjectProperty("rollingUpdate");
+                }
+            }
+            case "apps.StatefulSetUpdateStrategy" -> {
+                if (is(node, "type", "")) {
+                    node.put("type", "RollingUpdate").withObjectProperty("rollingUpdate");
+                }
+            }
+            // Not at the JobSpec: the template in a CronJob stays as it was written.
+            case "batch.Job" -> {
+                job(node.withObjectProperty("spec"));
+                takeLabelsOfTemplate(node);
+            }
+            case "autoscaling.HorizontalPodAutoscaler" -> {
+                if (is(node, "apiVersion", "autoscaling/v2")) {
+                    fill(
+                            node.withObjectProperty("spec"),
+                            "metrics",
+                            ObjectJson.array().add(AutoscalerViews.cpuTarget(80)));
+                }
+            }
+            default -> {}
+        }
+    }
+
+    private static void pod(ObjectNode spec) {
+        fill(spec, "enableServiceLinks", true);
+        for (String list : List.of("initContainers", "containers")) {
+            for (JsonNode container : spec.path(list)) {
+                if (container.path("resources") instanceof ObjectNode resources) {
+                    fillMap(resources, "requests", resources.path("limits"));
+                }
+                for (JsonNode each : container.path("ports")) {
+                    if (spec.path("hostNetwork").asBoolean() && each instanceof ObjectNode port) {
+                        fill(port, "hostPort", port.path("containerPort"));
+                    }
+                }
+            }
+        }
+    }
+
+    private static boolean isLatest(String image) {
+        String name = image.substring(image.lastIndexOf('/') + 1);
+        return name.endsWith(":latest") || name.contains(":latest@") || (!name.isEmpty() && !name.contains(":"));
+    }
+
+    private static void job(ObjectNode spec) {
+        if (!spec.hasNonNull("parallelism")) {
+            fill(spec.put("parallelism", 1), "completions", 1L);
+        }
+        fill(spec, "backoffLimit", spec.hasNonNull("backoffLimitPerIndex") ? (long) Integer.MAX_VALUE : 6L);
+        fill(spec, "completionMode", "NonIndexed");
+        fill(spec, "suspend", false);
+        fill(spec, "manualSelector", false);
+        fill(spec, "podReplacementPolicy", spec.hasNonNull("podFailurePolicy") ? "Failed" : "TerminatingOrFailed");
+    }
+
+    private static void takeLabelsOfTemplate(ObjectNode owner) {
+        if (owner.path("metadata").path("labels").isEmpty()) {
+            fillMap(Metadata.of(owner), "labels", owner.at("/spec/template/metadata/labels"));
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.althing.feature.kubernetes.builtin.field;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.althing.feature.kubernetes.schema.TypeSchema;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/// Visits each part of an object whose schema is a published definition, parents first.
+public final class SchemaWalk {
+    private SchemaWalk() {}
+
+    /// What to do with one part. It may add fields, which are then visited.
+    public interface Visitor {
+        /// Returns which of the part's fields the walk enters.
+        ///
+        /// @param definition `Container` in the core group, and like `apps.DeploymentSpec` in the others
+        Predicate<String> visit(String definition, TypeSchema schema, ObjectField part);
+    }
+
+    public static void walk(TypeSchema schema, ObjectField part, Visitor visitor) {
+        if (part.node().isArray()) {
+            part.items().forEach(each -> walk(schema.items(), each, visitor));
+        } else if (part.node().isObject() && !schema.name().isEmpty()) {
+            Predicate<String> isEntered = visitor.visit(shortName(schema.name()), schema, part);
+            for (Map.Entry<String, JsonNode> each : part.node().properties()) {
+                TypeSchema field = each.getValue().isContainerNode() && isEntered.test(each.getKey())
+                        ? schema.field(each.getKey())
+                        : null;
+                if (field != null) {
+                    walk(field, part.get(each.getKey()), visitor);
+                }
+            }
+        }
+    }
+
+    /// Shortens a name such as `io.k8s.api.apps.v1.DeploymentSpec`.
+    private static String shortName(String name) {
+        int type = name.lastIndexOf('.');
+        int version = name.lastIndexOf('.', type - 1);
+        String group = name.substring(name.lastIndexOf('.', version - 1) + 1, version);
+        return group.equals("core") ? name.substring(type + 1) : group + name.substring(type);
+    }
+}

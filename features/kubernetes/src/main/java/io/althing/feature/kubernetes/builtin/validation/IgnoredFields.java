@@ -1,0 +1,153 @@
+package io.althing.feature.kubernetes.builtin.validation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.althing.feature.kubernetes.builtin.defaults.KindDefaults;
+import io.althing.feature.kubernetes.builtin.field.ObjectField;
+import io.althing.feature.kubernetes.builtin.field.SchemaWalk;
+import io.althing.feature.kubernetes.schema.TypeSchema;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Warns of what Althing stores and does not act on. It lists what has an effect, so that a field that a later version
+/// of Kubernetes adds gets its warning without a change here.
+public final class IgnoredFields {
+    private static final int WARNINGS_MAX = 20;
+    private static final String NO_EFFECT = "is stored, but Althing does not act on it";
+
+    /// The kinds that have their effect, and those that only hold data in Kubernetes, too.
+    private static final Set<String> KINDS = Set.of(
+            "Namespace",
+            "ConfigMap",
+            "Secret",
+            "ServiceAccount",
+            "Event",
+            "Node",
+            "Pod",
+            "PodTemplate",
+            "Service",
+            "EndpointSlice",
+            "Lease",
+            "ReplicaSet",
+            "Deployment",
+            "ControllerRevision",
+            "Job",
+            "CronJob",
+            "Role",
+            "RoleBinding",
+            "ClusterRole",
+            "ClusterRoleBinding",
+            "MutatingWebhookConfiguration",
+            "ValidatingWebhookConfiguration",
+            "PriorityClass");
+
+    /// The fields with an effect, by definition. All fields of other definitions have one.
+    private static final Map<String, Set<String>> ACTED_ON = Map.ofEntries(
+            fields(
+                    "PodSpec",
+                    "containers initContainers volumes restartPolicy terminationGracePeriodSeconds hostname activeDeadlineSeconds hostNetwork readinessGates enableServiceLinks nodeName nodeSelector affinity tolerations topologySpreadConstraints schedulerName schedulingGates priority priorityClassName overhead"),
+            fields(
+                    "Container",
+                    "name image command args workingDir env envFrom ports resources volumeMounts lifecycle startupProbe readinessProbe livenessProbe restartPolicy terminationMessagePolicy"),
+            fields("ContainerPort", "name containerPort hostPort"),
+            fields("EnvVarSource", "fieldRef resourceFieldRef configMapKeyRef secretKeyRef"),
+            fields("ResourceRequirements", "requests"),
+            fields("VolumeMount", "name mountPath subPath"),
+            fields(
+                    "Probe",
+                    "exec httpGet tcpSocket initialDelaySeconds timeoutSeconds periodSeconds successThreshold failureThreshold"),
+            fields("Lifecycle", "postStart preStop"),
+            fields("LifecycleHandler", "exec httpGet sleep"),
+            fields("Volume", "name configMap secret emptyDir downwardAPI projected hostPath"),
+            fields("EmptyDirVolumeSource", ""),
+            fields("VolumeProjection", "configMap secret downwardAPI"),
+            fields(
+                    "ServiceSpec",
+                    "type clusterIP clusterIPs selector ports externalName publishNotReadyAddresses sessionAffinity sessionAffinityConfig internalTrafficPolicy externalTrafficPolicy"),
+            fields("ServicePort", "name port targetPort nodePort appProtocol"),
+            fields("ServiceAccount", "apiVersion kind metadata"),
+            fields("NodeSpec", "taints unschedulable providerID"),
+            fields(
+                    "batch.JobSpec",
+                    "template selector manualSelector parallelism completions completionMode suspend backoffLimit activeDeadlineSeconds ttlSecondsAfterFinished podFailurePolicy podReplacementPolicy managedBy"));
+
+    /// The values that the server fills in, or that ask for what happens anyway, as JSON.
+    private static final Map<String, Set<String>> HARMLESS = Map.ofEntries(
+            fields("serviceAccountName", "\"default\""),
+            fields("preemptionPolicy", "\"PreemptLowerPriority\" \"Never\""),
+            fields("imagePullPolicy", "\"Always\" \"IfNotPresent\" \"Never\""),
+            fields("automountServiceAccountToken", "false"),
+            fields("protocol", "\"TCP\""),
+            fields("ipFamilies", "[\"IPv4\"]"),
+            fields("ipFamilyPolicy", "\"SingleStack\" \"PreferDualStack\""),
+            fields("allocateLoadBalancerNodePorts", "true"));
+
+    private IgnoredFields() {}
+
+    private static Map.Entry<String, Set<String>> fields(String key, String words) {
+        return Map.entry(key, Set.of(words.split(" ", -1)));
+    }
+
+    /// Returns the warnings for a write. An update gets them only for the fields that it changes.
+    ///
+    /// @param old null for a creation
+    public static List<String> warnings(TypeSchema schema, JsonNode object, @Nullable JsonNode old) {
+        String kind = object.path("kind").asText();
+        ObjectField root = ObjectField.root(object, old);
+        if (!KINDS.contains(kind)) {
+            boolean isNew = root.names().stream().anyMatch(each -> !each.equals("metadata") && isNew(root.get(each)));
+            return isNew
+                    ? List.of(
+                            "this " + kind + " " + NO_EFFECT + "; it has an effect only if you run a controller for it")
+                    : List.of();
+        }
+        List<String> warnings = new ArrayList<>();
+        SchemaWalk.walk(schema, root, (definition, _, part) -> {
+            warnOfValues(definition, part, warnings);
+            Set<String> actedOn = ACTED_ON.get(definition);
+            if (actedOn == null) {
+                return field -> !field.equals("status") && !field.equals("metadata");
+            }
+            for (String name : part.names()) {
+                if (!actedOn.contains(name)
+                        && isNew(part.get(name))
+                        && !isHarmless(definition, name, part.get(name).node())) {
+                    warnings.add(part.get(name).path() + ": the field " + NO_EFFECT);
+                }
+            }
+            return actedOn::contains;
+        });
+        if (warnings.size() <= WARNINGS_MAX) {
+            return warnings;
+        }
+        String rest = warnings.size() - WARNINGS_MAX + " more fields have no effect";
+        return Stream.concat(warnings.stream().limit(WARNINGS_MAX), Stream.of(rest))
+                .toList();
+    }
+
+    private static void warnOfValues(String definition, ObjectField part, List<String> warnings) {
+        if (definition.equals("Container") && !part.get("command").isSet() && isNew(part.get("image"))) {
+            warnings.add(part.get("image").path() + ": Althing's nodes run commands and no images; set `command`");
+        } else if (definition.equals("ServiceSpec") && part.get("type").is("LoadBalancer") && isNew(part.get("type"))) {
+            warnings.add(part.get("type").path() + ": Althing makes no load balancer; use the Service's node ports");
+        } else if (definition.equals("Secret")
+                && part.get("type").is("kubernetes.io/service-account-token")
+                && !part.isUpdate()) {
+            warnings.add("type: Althing puts no token into this Secret; use `kubectl create token`");
+        }
+    }
+
+    private static boolean isNew(ObjectField field) {
+        return !field.isUpdate() || field.isChanged();
+    }
+
+    private static boolean isHarmless(String definition, String field, JsonNode value) {
+        return (value.isContainerNode() && value.isEmpty())
+                || field.equals("serviceAccount")
+                || KindDefaults.isDefault(definition, field, value)
+                || (HARMLESS.containsKey(field) && HARMLESS.get(field).contains(value.toString()));
+    }
+}
