@@ -1,0 +1,138 @@
+package io.althing.feature.redis.state.lua;
+
+import io.althing.store.data.Bytes;
+import io.althing.store.data.Limit;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The state of one run of a script, and what it has used.
+final class ScriptRun {
+    @Limit(
+            of = "steps of a Lua script, about one for each operator, variable and statement",
+            beyond = "the script ends with an error")
+    static final long STEPS_MAX = 2_000_000;
+
+    @Limit(
+            of = "strings and tables that a Lua script creates, including those that it drops",
+            unit = Limit.Unit.BYTES,
+            beyond = "the script ends with an error")
+    static final long ALLOCATED_MAX = 32L << 20;
+
+    /// Far below the stack of a thread: an overflow of that would differ from member to member.
+    @Limit(
+            of = "nested calls, blocks and expressions in a Lua script",
+            beyond = "the script gets the error `stack overflow`")
+    static final int DEPTH_MAX = 600;
+
+    /// The memory of an empty string.
+    static final long STRING_BYTES = 40;
+
+    private static final int BYTES_PER_STEP = 32;
+
+    final LuaScript.Host host;
+    final LuaTable keys;
+    final LuaTable arguments;
+
+    /// The line that errors name.
+    int line = 1;
+
+    int depth;
+    boolean isResp3;
+
+    @Nullable
+    Long randomState;
+
+    private long steps;
+    private long settledSteps;
+    private long allocated;
+    private long lastId;
+
+    ScriptRun(LuaScript.Host host, List<Bytes> keys, List<Bytes> arguments) {
+        this.host = host;
+        this.keys =
+                newList(keys.stream().map(each -> counted(LuaValues.text(each))).toList());
+        this.arguments = newList(
+                arguments.stream().map(each -> counted(LuaValues.text(each))).toList());
+    }
+
+    void step(long count) {
+        steps += count;
+        if (steps > STEPS_MAX) {
+            throw new LuaException(
+                    "ERR the script was ended after " + STEPS_MAX + " steps, in line " + line
+                            + ": all other writes wait while a script runs, so split its work into several calls",
+                    true);
+        }
+    }
+
+    /// Charges bytes that are compared, searched or copied.
+    void scan(long bytes) {
+        step(bytes / BYTES_PER_STEP);
+    }
+
+    /// Charges memory, before it is taken where the script chooses the size.
+    void allocate(long bytes) {
+        allocated += Math.min(bytes, ALLOCATED_MAX + 1);
+        if (allocated > ALLOCATED_MAX) {
+            throw new LuaException(
+                    "ERR the script was ended in line " + line + " because it creates more than " + ALLOCATED_MAX
+                            + " bytes of strings and tables: split its work into several calls",
+                    true);
+        }
+        scan(bytes);
+    }
+
+    /// Charges a string that is no longer than what the script has paid for already.
+    String counted(String text) {
+        allocate(STRING_BYTES + text.length());
+        return text;
+    }
+
+    /// Passes the steps since the last time to the host.
+    void settle() {
+        long count = steps - settledSteps;
+        settledSteps = steps;
+        host.step(count);
+    }
+
+    /// Counts a level of recursion. After an error, `pcall` restores the depth.
+    void enter() {
+        step(1);
+        if (++depth > DEPTH_MAX) {
+            throw error("stack overflow: more than " + DEPTH_MAX + " nested calls, blocks and expressions");
+        }
+    }
+
+    <T> T leave(T result) {
+        depth--;
+        return result;
+    }
+
+    /// Returns a number that identifies and orders a table or a function.
+    long newId() {
+        return ++lastId;
+    }
+
+    LuaTable newTable() {
+        allocate(LuaTable.EMPTY_BYTES);
+        return new LuaTable(newId());
+    }
+
+    LuaTable newList(List<?> values) {
+        LuaTable table = newTable();
+        table.appendAll(this, values);
+        return table;
+    }
+
+    LuaTable newTable(String key, Object value) {
+        LuaTable table = newTable();
+        table.set(this, key, value);
+        return table;
+    }
+
+    /// Returns an error that names the current line.
+    LuaError error(String message) {
+        step(50);
+        return new LuaError(counted("user_script:" + line + ": " + message));
+    }
+}

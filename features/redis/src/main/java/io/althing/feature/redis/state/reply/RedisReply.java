@@ -1,0 +1,42 @@
+package io.althing.feature.redis.state.reply;
+
+import io.althing.store.data.Bytes;
+import java.util.List;
+
+/// The result of a command, with the types of RESP3. A connection in RESP2 gets the nearest older type.
+public sealed interface RedisReply {
+    RedisReply OK = new Status("OK");
+    RedisReply NULL = new Null();
+
+    /// @param text without line breaks; a character stands for one byte
+    record Status(String text) implements RedisReply {}
+
+    /// @param text begins with a code such as `ERR`, and has no line breaks; a character stands for one byte
+    record Failure(String text) implements RedisReply {}
+
+    record Int(long value) implements RedisReply {}
+
+    record Bulk(Bytes value) implements RedisReply {}
+
+    record Null() implements RedisReply {}
+
+    /// Differs from [Null] only in RESP2.
+    record NullArray() implements RedisReply {}
+
+    record Array(List<RedisReply> elements) implements RedisReply {}
+
+    /// @param elements keys and values in turns
+    record MapOf(List<RedisReply> elements) implements RedisReply {}
+
+    /// A flat array in RESP2, and an array of pairs in RESP3.
+    record Pairs(List<RedisReply> flat) implements RedisReply {}
+
+    record SetOf(List<RedisReply> elements) implements RedisReply {}
+
+    record Real(double value) implements RedisReply {}
+
+    record Bool(boolean value) implements RedisReply {}
+
+    /// A text for people, in the format `txt`.
+    record Verbatim(Bytes value) implements RedisReply {}
+}
