@@ -10,9 +10,8 @@ import java.util.TreeSet;
 /// Which controllers run, and how long they wait for nodes.
 ///
 /// @param enabled names from [#NAMES]
-/// @param nodeGrace how long a node may be silent before it counts as unreachable
-/// @param evictionDelay how long a pod without a toleration stays on a node that is not ready
-public record ControllerSettings(Set<String> enabled, Duration nodeGrace, Duration evictionDelay) {
+/// @param nodeGrace how long a node without a Lease may be silent, and the pods of a deleted node stay
+public record ControllerSettings(Set<String> enabled, Duration nodeGrace) {
     /// The controllers that stand for those of kube-controller-manager and kube-scheduler. Others belong to
     /// the API server, and always run.
     public static final List<String> NAMES = List.of(
@@ -37,17 +36,12 @@ public record ControllerSettings(Set<String> enabled, Duration nodeGrace, Durati
             "kubernetes-node-grace",
             "40s",
             Duration.ofSeconds(1),
-            "how long a Kubernetes node may be silent before its pods count as not ready");
-    private static final ProtocolSetting<Duration> EVICTION_DELAY = ProtocolSetting.duration(
-            "kubernetes-eviction-delay",
-            "30s",
-            Duration.ZERO,
-            "how long a pod without a toleration stays on a Kubernetes node that is unreachable or not ready");
+            "how long a Kubernetes node may be silent unless its Lease says so, and the pods of a deleted node stay");
 
-    public static final List<ProtocolSetting<?>> SETTINGS = List.of(ENABLED, NODE_GRACE, EVICTION_DELAY);
+    public static final List<ProtocolSetting<?>> SETTINGS = List.of(ENABLED, NODE_GRACE);
 
     public static ControllerSettings of(ProtocolSettings settings) {
-        return new ControllerSettings(settings.get(ENABLED), settings.get(NODE_GRACE), settings.get(EVICTION_DELAY));
+        return new ControllerSettings(settings.get(ENABLED), settings.get(NODE_GRACE));
     }
 
     static Set<String> parse(String text) {

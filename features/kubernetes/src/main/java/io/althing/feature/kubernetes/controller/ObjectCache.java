@@ -30,8 +30,17 @@ import org.jspecify.annotations.Nullable;
 /// keeps `apiVersion`, `kind` and the metadata that deletion depends on: name, namespace, `uid`,
 /// `resourceVersion`, `ownerReferences`, `finalizers` and `deletionTimestamp`.
 public final class ObjectCache {
-    private static final List<String> KEPT_METADATA = List.of(
-            "name", "namespace", "uid", "resourceVersion", "ownerReferences", "finalizers", "deletionTimestamp");
+    /// Of the object and of its metadata.
+    static final List<String> KEPT_FIELDS = List.of(
+            "apiVersion",
+            "kind",
+            "name",
+            "namespace",
+            "uid",
+            "resourceVersion",
+            "ownerReferences",
+            "finalizers",
+            "deletionTimestamp");
 
     private final Set<ObjectKey> wholeKinds = new HashSet<>();
 
@@ -40,6 +49,7 @@ public final class ObjectCache {
 
     private final Map<String, SortedSet<ObjectKey>> byOwner = new HashMap<>();
     private final Map<String, SortedSet<ObjectKey>> byNode = new HashMap<>();
+    private final Map<ObjectKey, SortedSet<ObjectKey>> uncontrolled = new HashMap<>();
     private final Map<String, ObjectKey> byUid = new HashMap<>();
 
     /// @param whole the kinds that are kept whole
@@ -97,6 +107,11 @@ public final class ObjectCache {
         return owned;
     }
 
+    /// Returns the objects of a kind that is kept whole which have no controller.
+    public List<ObjectNode> withoutController(ApiResource type, String namespace) {
+        return objectsOf(uncontrolled.getOrDefault(type.key(namespace, ""), Collections.emptySortedSet()));
+    }
+
     /// Returns the pods that are bound to a node, or for the empty name those without a node.
     public List<ObjectNode> podsOn(String node) {
         return objectsOf(byNode.getOrDefault(node, Collections.emptySortedSet()));
@@ -128,8 +143,7 @@ public final class ObjectCache {
         return wholeKinds.contains(new ObjectKey(key.group(), key.plural(), "", ""));
     }
 
-    /// Takes an object over, removes from it what is not kept, and returns the one that it replaces. Only
-    /// the frame and tests call this.
+    /// Takes an object over, and returns the one that it replaces. Only the frame and tests call this.
     ///
     /// @param object null for one that is gone
     public @Nullable ObjectNode put(ObjectKey key, @Nullable ObjectNode object) {
@@ -142,13 +156,7 @@ public final class ObjectCache {
             objects.remove(key);
             return old;
         }
-        if (keepsWhole(key)) {
-            Metadata.of(object).remove("managedFields");
-            objects.put(key, object);
-        } else {
-            Metadata.of(object.retain("apiVersion", "kind", "metadata")).retain(KEPT_METADATA);
-            objects.put(key, ObjectJson.bytes(object));
-        }
+        objects.put(key, keepsWhole(key) ? object : ObjectJson.bytes(object));
         byUid.put(Metadata.uid(object), key);
         index(key, object, true);
         return old;
@@ -157,12 +165,15 @@ public final class ObjectCache {
     private void index(ObjectKey key, ObjectNode object, boolean isAdded) {
         Metadata.ownerReferences(object)
                 .forEach(owner -> index(byOwner, owner.path("uid").asText(), key, isAdded));
+        if (keepsWhole(key) && Owners.controllerOf(object).isMissingNode()) {
+            index(uncontrolled, new ObjectKey(key.group(), key.plural(), key.namespace(), ""), key, isAdded);
+        }
         if (PODS.isKindOf(key)) {
             index(byNode, object.path("spec").path("nodeName").asText(), key, isAdded);
         }
     }
 
-    private static void index(Map<String, SortedSet<ObjectKey>> index, String value, ObjectKey key, boolean isAdded) {
+    private static <V> void index(Map<V, SortedSet<ObjectKey>> index, V value, ObjectKey key, boolean isAdded) {
         if (isAdded) {
             index.computeIfAbsent(value, _ -> new TreeSet<>()).add(key);
         } else {

@@ -3,6 +3,8 @@ package io.althing.feature.kubernetes.controller;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.Timestamps;
+import java.util.ArrayList;
+import java.util.List;
 
 /// What controllers ask about a pod.
 public final class PodFacts {
@@ -28,6 +30,14 @@ public final class PodFacts {
 
     public static boolean isReady(JsonNode pod) {
         return StatusConditions.isTrue(pod.path("status"), "Ready");
+    }
+
+    /// Returns the statuses of its init containers and its containers.
+    public static List<JsonNode> containerStatuses(JsonNode pod) {
+        List<JsonNode> all = new ArrayList<>();
+        pod.path("status").path("initContainerStatuses").forEach(all::add);
+        pod.path("status").path("containerStatuses").forEach(all::add);
+        return all;
     }
 
     /// Returns since when it is ready; [Long#MAX_VALUE] if it is not.

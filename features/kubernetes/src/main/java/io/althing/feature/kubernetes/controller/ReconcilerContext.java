@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.api.ObjectApi;
 import io.althing.feature.kubernetes.api.WriteOptions;
 import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.ObjectKey;
@@ -97,13 +98,16 @@ public final class ReconcilerContext {
         return api.delete(type, Metadata.namespace(object), Metadata.name(object), options, options());
     }
 
-    /// Returns the served kind of a key, in the stored version if that is served; null if there is none.
-    public @Nullable ApiResource typeOf(ObjectKey key) {
+    /// Returns the served kind of a key, in the stored version if that is served.
+    ///
+    /// @throws ApiStatusException if no version is served
+    public ApiResource typeOf(ObjectKey key) {
         return api.resources().stream()
                 .filter(each -> each.type().isKindOf(key))
                 .min(Comparator.comparing(each -> !each.type().equals(each.storedType())))
                 .map(Resource::type)
-                .orElse(null);
+                .orElseThrow(() -> ApiStatusException.badRequest(
+                        "no version of " + key.plural() + "." + key.group() + " is served"));
     }
 
     /// Takes the steps of a plan for an object. A write that is refused becomes a warning about the object.

@@ -52,9 +52,10 @@ public final class ReconcilerGroup implements Controller {
             var context = new ReconcilerContext(spec.name(), platform, cache, writes, events);
             running.add(new Running(spec.name(), context, spec.create().apply(context), metrics.of(spec.name())));
         }
+        new ObjectFeed(platform, cache, writes, this::changed).start();
     }
 
-    void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current) {
+    private void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current) {
         for (Running each : running) {
             try {
                 each.reconciler.changed(key, old, current);

@@ -1,6 +1,16 @@
 package io.althing.feature.kubernetes.controller.all;
 
 import io.althing.feature.kubernetes.controller.ReconcilerSpec;
+import io.althing.feature.kubernetes.controller.batch.CronJobReconciler;
+import io.althing.feature.kubernetes.controller.batch.JobReconciler;
+import io.althing.feature.kubernetes.controller.cleanup.GarbageCollector;
+import io.althing.feature.kubernetes.controller.cleanup.NamespaceCleaner;
+import io.althing.feature.kubernetes.controller.cleanup.NamespaceDefaults;
+import io.althing.feature.kubernetes.controller.endpoint.EndpointReconciler;
+import io.althing.feature.kubernetes.controller.node.NodeMonitor;
+import io.althing.feature.kubernetes.controller.node.PodEvictor;
+import io.althing.feature.kubernetes.controller.workload.DeploymentReconciler;
+import io.althing.feature.kubernetes.controller.workload.ReplicaSetReconciler;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,6 +20,16 @@ final class Reconcilers {
 
     static List<ReconcilerSpec> all() {
         List<ReconcilerSpec> all = new ArrayList<>();
+        all.add(NamespaceDefaults.SPEC);
+        all.add(NamespaceCleaner.SPEC);
+        all.add(GarbageCollector.SPEC);
+        all.add(DeploymentReconciler.SPEC);
+        all.add(ReplicaSetReconciler.SPEC);
+        all.add(CronJobReconciler.SPEC);
+        all.add(JobReconciler.SPEC);
+        all.add(EndpointReconciler.SPEC);
+        all.add(NodeMonitor.SPEC);
+        all.add(PodEvictor.SPEC);
         return all;
     }
 }

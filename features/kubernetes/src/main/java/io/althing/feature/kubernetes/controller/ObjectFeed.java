@@ -1,0 +1,126 @@
+package io.althing.feature.kubernetes.controller;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.object.ObjectKey;
+import io.althing.feature.kubernetes.state.ObjectState;
+import io.althing.feature.kubernetes.state.ObjectTables;
+import io.althing.feature.kubernetes.state.StoredKey;
+import io.althing.feature.kubernetes.state.StoredObject;
+import io.althing.platform.controller.ControllerContext;
+import io.althing.platform.read.ChangeFeed;
+import io.althing.platform.state.Row;
+import io.althing.store.watch.KeyEvent;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Fills the cache from this member's state, and keeps it up to date.
+final class ObjectFeed implements ChangeFeed.Listener {
+    interface Listener {
+        void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current);
+    }
+
+    private static final ObjectReader VALUES =
+            ObjectJson.MAPPER.reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+    private final ControllerContext platform;
+    private final ObjectCache cache;
+    private final CachedWrites writes;
+    private final Listener listener;
+
+    ObjectFeed(ControllerContext platform, ObjectCache cache, CachedWrites writes, Listener listener) {
+        this.platform = platform;
+        this.cache = cache;
+        this.writes = writes;
+        this.listener = listener;
+    }
+
+    void start() {
+        platform.follow(ObjectState.MACHINE, ObjectTables.OBJECTS.all().range(), restart() + 1, this);
+    }
+
+    @Override
+    public void changed(List<KeyEvent> events) {
+        for (KeyEvent event : events) {
+            take(
+                    keyOf(ObjectTables.OBJECTS.keyOf(event.pair().key())),
+                    event.isDelete() ? null : ObjectTables.OBJECTS.rowOf(event.pair()));
+        }
+        if (!events.isEmpty()) {
+            writes.reached(events.getLast().pair().modRevision());
+        }
+    }
+
+    /// Reads all objects in one task, so that no reconciler decides by a part of them.
+    @Override
+    public long restart() {
+        long revision = platform.read(ObjectState.MACHINE, keys -> {
+            Set<ObjectKey> gone = new TreeSet<>(cache.allKeys());
+            ObjectTables.OBJECTS.all().scan(keys).forEach(row -> {
+                gone.remove(keyOf(row.key()));
+                take(keyOf(row.key()), row);
+            });
+            gone.forEach(key -> take(key, null));
+            return keys.revision();
+        });
+        writes.reached(revision);
+        return revision;
+    }
+
+    private static ObjectKey keyOf(StoredKey key) {
+        return new ObjectKey(
+                key.group().intern(), key.plural().intern(), key.namespace().intern(), key.name());
+    }
+
+    private void take(ObjectKey key, @Nullable Row<StoredKey, StoredObject> row) {
+        ObjectNode current = row == null ? null : parse(row, cache.keepsWhole(key));
+        ObjectNode old = cache.put(key, current);
+        if (old == null && current == null
+                || old != null && current != null && Metadata.revision(old) == Metadata.revision(current)) {
+            return;
+        }
+        if (old != null && current != null && !Metadata.uid(old).equals(Metadata.uid(current))) {
+            listener.changed(key, old, null);
+            listener.changed(key, null, current);
+        } else {
+            listener.changed(key, old, current);
+        }
+    }
+
+    private static ObjectNode parse(Row<StoredKey, StoredObject> row, boolean isWhole) {
+        try (JsonParser parser =
+                ObjectJson.MAPPER.createParser(row.value().content().json().array())) {
+            parser.nextToken();
+            ObjectNode object = fields(parser, isWhole);
+            Metadata.of(object).put("resourceVersion", Long.toString(row.modRevision()));
+            return object;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /// Reads an object or its metadata, and builds no trees for the fields that the cache does not keep.
+    private static ObjectNode fields(JsonParser parser, boolean isWhole) throws IOException {
+        ObjectNode object = ObjectJson.object();
+        while (parser.nextFieldName() instanceof String name) {
+            boolean isObject = parser.nextToken() == JsonToken.START_OBJECT;
+            if (isObject && name.equals("metadata")) {
+                object.set(name, fields(parser, isWhole));
+            } else if (isWhole ? !name.equals("managedFields") : ObjectCache.KEPT_FIELDS.contains(name)) {
+                object.set(name, VALUES.readTree(parser));
+            } else {
+                parser.skipChildren();
+            }
+        }
+        return object;
+    }
+}

@@ -1,0 +1,96 @@
+package io.althing.feature.kubernetes.controller.batch;
+
+import static io.althing.feature.kubernetes.object.ApiResource.JOBS;
+import static io.althing.feature.kubernetes.object.ApiResource.PODS;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.controller.ObjectReconciler;
+import io.althing.feature.kubernetes.controller.Owners;
+import io.althing.feature.kubernetes.controller.ReconcilerContext;
+import io.althing.feature.kubernetes.controller.ReconcilerSpec;
+import io.althing.feature.kubernetes.controller.WritePlan;
+import io.althing.feature.kubernetes.controller.workload.PodCreator;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectKey;
+import io.althing.feature.kubernetes.object.Timestamps;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the pods of Jobs, and deletes Jobs whose time to live is over. [JobRun] decides each step.
+public final class JobReconciler implements ObjectReconciler {
+    public static final ReconcilerSpec SPEC = new ReconcilerSpec("job", List.of(JOBS, PODS), JobReconciler::new);
+
+    private final ReconcilerContext context;
+    private final PodCreator creator;
+
+    private JobReconciler(ReconcilerContext context) {
+        this.context = context;
+        this.creator = new PodCreator(context);
+    }
+
+    @Override
+    public void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current) {
+        if (PODS.isKindOf(key)) {
+            context.enqueueController(old, JOBS);
+            context.enqueueController(current, JOBS);
+            if (current != null && isAbandoned(current)) {
+                context.enqueue(key);
+            }
+        } else if (JOBS.isKindOf(key)) {
+            context.enqueue(key);
+            if (old != null && (current == null || !isRunning(current))) {
+                creator.forget(old);
+                context.cache().controlledBy(old, PODS).stream()
+                        .filter(JobPods::isTracked)
+                        .forEach(pod -> context.enqueue(PODS.keyOf(pod)));
+            }
+        }
+    }
+
+    private static boolean isRunning(JsonNode job) {
+        return !Metadata.isDeleting(job) && JobRun.ending(job).isMissingNode();
+    }
+
+    /// Returns whether a pod waits to be counted by a Job that will never do so.
+    private boolean isAbandoned(ObjectNode pod) {
+        if (!JobPods.isTracked(pod)) {
+            return false;
+        }
+        JsonNode owner = Owners.controllerOf(pod);
+        ObjectNode job = context.cache()
+                .get(JOBS.key(Metadata.namespace(pod), owner.path("name").asText()));
+        return job == null || !Metadata.uid(job).equals(owner.path("uid").asText()) || !isRunning(job);
+    }
+
+    @Override
+    public CompletionStage<?> reconcile(ObjectKey key) {
+        ObjectNode object = context.cache().get(key);
+        if (object == null) {
+            return completedFuture(null);
+        } else if (PODS.isKindOf(key)) {
+            return isAbandoned(object)
+                    ? context.run(key, object, new WritePlan().update(PODS, JobPods.untracked(object)))
+                    : completedFuture(null);
+        } else if (!isRunning(object)) {
+            return context.run(key, object, expiry(object, context.nowMillis()));
+        }
+        String manager = object.path("spec").path("managedBy").asText();
+        if (!manager.isEmpty() && !manager.equals("kubernetes.io/job-controller")) {
+            return completedFuture(null);
+        }
+        var run = new JobRun(object, context.cache().controlledBy(object, PODS), context.nowMillis());
+        return context.run(key, object, run.plan).thenCompose(_ -> creator.create(object, run.newPods));
+    }
+
+    static WritePlan expiry(ObjectNode job, long nowMillis) {
+        JsonNode seconds = job.path("spec").path("ttlSecondsAfterFinished");
+        if (Metadata.isDeleting(job) || !seconds.isNumber()) {
+            return new WritePlan();
+        }
+        long dueMillis = Timestamps.millis(JobRun.ending(job).path("lastTransitionTime")) + seconds.asLong() * 1000;
+        return dueMillis <= nowMillis ? new WritePlan().delete(JOBS, job) : new WritePlan().againAt(dueMillis);
+    }
+}

@@ -1,0 +1,220 @@
+package io.althing.feature.kubernetes.controller.batch;
+
+import static io.althing.feature.kubernetes.object.ApiResource.JOBS;
+import static io.althing.feature.kubernetes.object.ApiResource.PODS;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.controller.PodFacts;
+import io.althing.feature.kubernetes.controller.StatusConditions;
+import io.althing.feature.kubernetes.controller.WritePlan;
+import io.althing.feature.kubernetes.controller.workload.PodCreator;
+import io.althing.feature.kubernetes.controller.workload.RemovalOrder;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.Timestamps;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Decides the next step of a Job that has not ended, from the Job and its pods.
+final class JobRun {
+    private static final String FAILING = "FailureTarget";
+    private static final String SUCCEEDING = "SuccessCriteriaMet";
+    private static final long FIRST_BACK_OFF_MILLIS = 10_000;
+    private static final long BACK_OFF_MILLIS_MAX = 360_000;
+
+    final WritePlan plan = new WritePlan();
+
+    /// The pods to create after the plan.
+    final List<ObjectNode> newPods = new ArrayList<>();
+
+    private final ObjectNode job;
+    private final JsonNode spec;
+    private final List<ObjectNode> pods;
+    private final List<ObjectNode> active;
+    private final List<ObjectNode> terminating;
+    private final ObjectNode status;
+    private final JobTally tally;
+    private final long nowMillis;
+
+    JobRun(ObjectNode job, List<ObjectNode> pods, long nowMillis) {
+        this.job = job;
+        this.spec = job.path("spec");
+        this.pods = pods;
+        this.nowMillis = nowMillis;
+        this.active = pods.stream().filter(PodFacts::isActive).toList();
+        this.terminating = pods.stream()
+                .filter(pod -> Metadata.isDeleting(pod) && !PodFacts.hasEnded(pod))
+                .toList();
+        this.status = StatusConditions.statusOf(job)
+                .put("ready", active.stream().filter(PodFacts::isReady).count())
+                .put("terminating", terminating.size());
+        this.tally = new JobTally(job, pods, status);
+        StatusConditions.count(status, "active", active.size());
+        if (!isDecided()) {
+            followSuspension();
+            judge();
+        }
+        if (isDecided() && active.isEmpty() && terminating.isEmpty() && tally.recorded.isEmpty()) {
+            end();
+        }
+        plan.status(JOBS, job, status);
+        reportNewConditions();
+        tally.recorded.stream().limit(PodCreator.PODS_MAX).forEach(pod -> plan.update(PODS, JobPods.untracked(pod)));
+        active.stream()
+                .filter(pod -> isDecided() || !JobPods.isTracked(pod))
+                .limit(PodCreator.PODS_MAX)
+                .forEach(
+                        pod -> plan.delete(PODS, pod).normal("SuccessfulDelete", "Deleted pod: " + Metadata.name(pod)));
+        if (!isDecided() && active.stream().allMatch(JobPods::isTracked)) {
+            adjustPods();
+        }
+    }
+
+    /// Returns the condition `Complete` or `Failed`, or a missing node while the Job has not ended.
+    static JsonNode ending(JsonNode job) {
+        JsonNode status = job.path("status");
+        return Stream.of("Complete", "Failed")
+                .filter(type -> StatusConditions.isTrue(status, type))
+                .findFirst()
+                .map(type -> StatusConditions.find(status, type))
+                .orElse(MissingNode.getInstance());
+    }
+
+    private boolean isDecided() {
+        return StatusConditions.isTrue(status, FAILING) || StatusConditions.isTrue(status, SUCCEEDING);
+    }
+
+    private boolean isSuspended() {
+        return spec.path("suspend").asBoolean();
+    }
+
+    /// The deadline counts from the last resumption.
+    private void followSuspension() {
+        boolean wasSuspended = StatusConditions.isTrue(status, "Suspended");
+        if (isSuspended() != wasSuspended) {
+            set(
+                    "Suspended",
+                    isSuspended() ? "True" : "False",
+                    isSuspended() ? "JobSuspended" : "JobResumed",
+                    isSuspended() ? "Job suspended" : "Job resumed");
+        }
+        if (!isSuspended() && (wasSuspended || !status.hasNonNull("startTime"))) {
+            status.put("startTime", Timestamps.seconds(nowMillis));
+        }
+    }
+
+    private void judge() {
+        long limit = spec.path("backoffLimit").asLong();
+        long restarts = spec.at("/template/spec/restartPolicy").asText().equals("OnFailure")
+                ? active.stream().mapToLong(RemovalOrder::restarts).sum()
+                : 0;
+        long deadlineMillis = spec.hasNonNull("activeDeadlineSeconds") && !isSuspended()
+                ? Timestamps.millis(status.path("startTime"))
+                        + Math.min(spec.path("activeDeadlineSeconds").asLong(), Integer.MAX_VALUE) * 1000
+                : Long.MAX_VALUE;
+        if (!tally.fatalFailure.isEmpty()) {
+            set(FAILING, "True", "PodFailurePolicy", tally.fatalFailure);
+        } else if (tally.failed > limit || restarts >= Math.max(1, limit)) {
+            set(FAILING, "True", "BackoffLimitExceeded", "Job has reached the specified backoff limit");
+        } else if (active.isEmpty()
+                && tally.succeeded >= spec.path("completions").asLong(1)) {
+            // Before the deadline, which may have passed while the cluster had no leader.
+            set(SUCCEEDING, "True", "CompletionsReached", "Reached expected number of succeeded pods");
+        } else if (deadlineMillis <= nowMillis) {
+            set(FAILING, "True", "DeadlineExceeded", "Job was active longer than specified deadline");
+        } else {
+            plan.againAt(deadlineMillis);
+        }
+    }
+
+    private void end() {
+        boolean hasFailed = StatusConditions.isTrue(status, FAILING);
+        JsonNode cause = StatusConditions.find(status, hasFailed ? FAILING : SUCCEEDING);
+        set(
+                hasFailed ? "Failed" : "Complete",
+                "True",
+                cause.path("reason").asText(),
+                cause.path("message").asText());
+        if (!hasFailed) {
+            status.put("completionTime", Timestamps.seconds(nowMillis));
+        }
+    }
+
+    private void set(String type, String value, String reason, String message) {
+        StatusConditions.set(status, type, value, reason, message, nowMillis)
+                .put("lastProbeTime", Timestamps.seconds(nowMillis));
+    }
+
+    private void reportNewConditions() {
+        JsonNode failure = StatusConditions.find(status, "Failed");
+        if (StatusConditions.isTrue(status, "Complete")) {
+            plan.normal("Completed", "Job completed");
+        } else if (StatusConditions.isTrue(status, "Failed")) {
+            plan.warning(
+                    failure.path("reason").asText(), failure.path("message").asText());
+        } else if (StatusConditions.isTrue(status, "Suspended")
+                != StatusConditions.isTrue(job.path("status"), "Suspended")) {
+            plan.normal(isSuspended() ? "Suspended" : "Resumed", isSuspended() ? "Job suspended" : "Job resumed");
+        }
+    }
+
+    private void adjustPods() {
+        int parallelism = isSuspended() ? 0 : spec.path("parallelism").asInt();
+        // Without a number of completions, the first success tells that no work is left for new pods.
+        long left = spec.hasNonNull("completions")
+                ? spec.path("completions").asLong() - tally.succeeded
+                : tally.succeeded > 0 ? active.size() : parallelism;
+        int missing = Math.clamp(left, 0, parallelism) - active.size();
+        if (missing < 0) {
+            // A pod without the finalizer is deleted in the next step, and does not count as a failure.
+            RemovalOrder.first(Math.min(-missing, PodCreator.PODS_MAX), active, this::isUseful)
+                    .forEach(pod -> plan.update(PODS, JobPods.untracked(pod)));
+            return;
+        }
+        List<ObjectNode> awaited = JobPods.waitsForEnd(job) ? terminating : List.of();
+        int count = Math.min(missing - awaited.size(), PodCreator.PODS_MAX);
+        if (count > 0 && retryMillis() > nowMillis) {
+            plan.againAt(retryMillis());
+        } else if (count > 0 && JobTally.isIndexed(job)) {
+            Set<Integer> taken = Stream.concat(active.stream(), awaited.stream())
+                    .map(JobPods::index)
+                    .collect(Collectors.toSet());
+            IntStream.range(0, spec.path("completions").asInt())
+                    .filter(index -> !tally.completedIndexes.get(index) && !taken.contains(index))
+                    .limit(count)
+                    .forEach(index -> newPods.add(JobPods.create(job, index)));
+        } else {
+            IntStream.range(0, count).forEach(_ -> newPods.add(JobPods.create(job, -1)));
+        }
+    }
+
+    private boolean isUseful(JsonNode pod) {
+        return !JobTally.isIndexed(job)
+                || JobPods.index(pod) < spec.path("completions").asInt();
+    }
+
+    /// Returns when pods may be created: the delay doubles with each failure since the last success.
+    private long retryMillis() {
+        long successMillis = pods.stream()
+                .filter(JobPods::hasSucceeded)
+                .mapToLong(JobPods::endMillis)
+                .max()
+                .orElse(0);
+        var failures = pods.stream()
+                .filter(pod -> PodFacts.phase(pod).equals("Failed") && !Metadata.isDeleting(pod))
+                .mapToLong(JobPods::endMillis)
+                .filter(millis -> millis >= successMillis)
+                .summaryStatistics();
+        return failures.getCount() == 0
+                ? 0
+                : failures.getMax()
+                        + Math.min(
+                                BACK_OFF_MILLIS_MAX,
+                                FIRST_BACK_OFF_MILLIS << Math.min(failures.getCount() - 1, Byte.SIZE));
+    }
+}

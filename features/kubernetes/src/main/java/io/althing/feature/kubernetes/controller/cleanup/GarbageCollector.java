@@ -1,0 +1,229 @@
+package io.althing.feature.kubernetes.controller.cleanup;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.api.ObjectApi;
+import io.althing.feature.kubernetes.controller.ObjectCache;
+import io.althing.feature.kubernetes.controller.ObjectReconciler;
+import io.althing.feature.kubernetes.controller.ReconcilerContext;
+import io.althing.feature.kubernetes.controller.ReconcilerSpec;
+import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.object.ObjectKey;
+import io.althing.feature.kubernetes.resource.Resource;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/// Deletes objects whose owners are gone, and carries out the foreground and orphan policies of a deletion.
+///
+/// The cache has all kinds at one revision, so an owner that it lacks is really gone.
+public final class GarbageCollector implements ObjectReconciler {
+    public static final ReconcilerSpec SPEC = new ReconcilerSpec("garbage-collector", List.of(), GarbageCollector::new);
+
+    private static final String FOREGROUND = "foregroundDeletion";
+    private static final String ORPHAN = "orphan";
+    private static final int ORPHANS_MAX = 32;
+    private static final long UNKNOWN_KIND_MILLIS = 60_000;
+
+    private final ReconcilerContext context;
+    private final ObjectCache cache;
+
+    private GarbageCollector(ReconcilerContext context) {
+        this.context = context;
+        this.cache = context.cache();
+    }
+
+    @Override
+    public void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current) {
+        if (old != null
+                && current != null
+                && Metadata.ownerReferences(old).equals(Metadata.ownerReferences(current))
+                && Metadata.isDeleting(old) == Metadata.isDeleting(current)
+                && Metadata.finalizers(old).equals(Metadata.finalizers(current))) {
+            return;
+        }
+        if (old != null) {
+            ownersOf(old).filter(Metadata::isDeleting).forEach(this::enqueue);
+        }
+        ObjectNode latest = Objects.requireNonNull(current == null ? old : current);
+        if (current == null || waitsFor(current, FOREGROUND)) {
+            cache.dependents(Metadata.uid(latest)).forEach(context::enqueue);
+        }
+        if (current != null
+                && (Metadata.isDeleting(current)
+                        || !Metadata.ownerReferences(current).isEmpty())) {
+            context.enqueue(key);
+        }
+    }
+
+    private void enqueue(ObjectNode object) {
+        context.enqueue(Objects.requireNonNull(cache.keyOf(Metadata.uid(object))));
+    }
+
+    private static boolean waitsFor(JsonNode object, String finalizer) {
+        return Metadata.isDeleting(object) && Metadata.finalizers(object).contains(finalizer);
+    }
+
+    private static Stream<JsonNode> references(JsonNode object) {
+        return StreamSupport.stream(Metadata.ownerReferences(object).spliterator(), false);
+    }
+
+    private Stream<ObjectNode> ownersOf(JsonNode object) {
+        return references(object).map(reference -> ownerOf(object, reference)).filter(Objects::nonNull);
+    }
+
+    /// An owner in another namespace does not count, so that no tenant can hold up another one's deletions.
+    private @Nullable ObjectNode ownerOf(JsonNode object, JsonNode reference) {
+        ObjectKey key = cache.keyOf(reference.path("uid").asText());
+        return key != null && (key.namespace().isEmpty() || key.namespace().equals(Metadata.namespace(object)))
+                ? cache.get(key)
+                : null;
+    }
+
+    private Stream<ObjectNode> dependentsOf(ObjectKey key, JsonNode owner) {
+        return cache.dependents(Metadata.uid(owner)).stream()
+                .filter(each -> key.namespace().isEmpty() || key.namespace().equals(each.namespace()))
+                .map(each -> Objects.requireNonNull(cache.get(each)));
+    }
+
+    @Override
+    public CompletionStage<?> reconcile(ObjectKey key) {
+        ObjectNode object = cache.get(key);
+        if (object == null) {
+            return completedFuture(null);
+        } else if (waitsFor(object, ORPHAN)) {
+            var released = dependentsOf(key, object)
+                    .limit(ORPHANS_MAX)
+                    .map(each -> release(each, Set.of(Metadata.uid(object))))
+                    .toArray(CompletableFuture<?>[]::new);
+            return released.length == 0 ? finish(object, ORPHAN) : CompletableFuture.allOf(released);
+        } else if (waitsFor(object, FOREGROUND)) {
+            Set<String> waiting = waitingOwners(object);
+            boolean isBlocked = dependentsOf(key, object)
+                    .anyMatch(each -> !waiting.contains(Metadata.uid(each))
+                            && references(each)
+                                    .anyMatch(reference -> isBlocking(reference)
+                                            && reference.path("uid").asText().equals(Metadata.uid(object))));
+            return isBlocked ? completedFuture(null) : finish(object, FOREGROUND);
+        }
+        return Metadata.isDeleting(object) ? completedFuture(null) : collect(key, object);
+    }
+
+    private static boolean isBlocking(JsonNode reference) {
+        return reference.path("blockOwnerDeletion").asBoolean();
+    }
+
+    /// Returns the objects whose deletion waits for this one, at any distance. If it also waited for one
+    /// of them, that would be a cycle.
+    private Set<String> waitingOwners(ObjectNode object) {
+        Set<String> uids = new HashSet<>();
+        Deque<ObjectNode> open = new ArrayDeque<>(List.of(object));
+        while (open.poll() instanceof ObjectNode next) {
+            for (JsonNode reference : Metadata.ownerReferences(next)) {
+                ObjectNode owner = isBlocking(reference) ? ownerOf(next, reference) : null;
+                if (owner != null && waitsFor(owner, FOREGROUND) && uids.add(Metadata.uid(owner))) {
+                    open.add(owner);
+                }
+            }
+        }
+        return uids;
+    }
+
+    private CompletableFuture<?> collect(ObjectKey key, ObjectNode object) {
+        Set<String> leaving = new TreeSet<>();
+        boolean isKept = false;
+        boolean isAwaited = false;
+        for (JsonNode reference : Metadata.ownerReferences(object)) {
+            ObjectNode owner = ownerOf(object, reference);
+            if (owner == null ? canExist(key, object, reference) : waitsFor(owner, FOREGROUND)) {
+                leaving.add(reference.path("uid").asText());
+                isAwaited |= owner != null;
+            } else {
+                isKept = true;
+            }
+        }
+        if (leaving.isEmpty()) {
+            return completedFuture(null);
+        } else if (isKept) {
+            return release(object, leaving);
+        }
+        // Without a policy, the finalizers that the object has decide. Those of a Job would orphan its pods.
+        List<String> finalizers = Metadata.finalizers(object);
+        boolean isForeground =
+                isAwaited && dependentsOf(key, object).findAny().isPresent() || finalizers.contains(FOREGROUND);
+        String policy = isForeground ? "Foreground" : finalizers.contains(ORPHAN) ? "Orphan" : "Background";
+        return context.delete(context.typeOf(key), object, ObjectJson.object().put("propagationPolicy", policy));
+    }
+
+    /// A reference to an unknown kind, or from outside of namespaces into one, is a mistake rather than a
+    /// sign that the object is not needed.
+    private boolean canExist(ObjectKey key, JsonNode object, JsonNode reference) {
+        String apiVersion = reference.path("apiVersion").asText();
+        String group = apiVersion.substring(0, Math.max(0, apiVersion.indexOf('/')));
+        String kind = reference.path("kind").asText();
+        Optional<ApiResource> type = context.api().resources().stream()
+                .map(Resource::type)
+                .filter(each -> each.group().equals(group) && each.kind().equals(kind))
+                .findFirst();
+        if (type.isEmpty()) {
+            context.enqueueAfter(key, UNKNOWN_KIND_MILLIS);
+            return false;
+        } else if (type.get().isNamespaced() && key.namespace().isEmpty()) {
+            context.warning(
+                    object,
+                    "OwnerRefInvalidNamespace",
+                    "an object without a namespace cannot have a " + kind
+                            + " as its owner, and is not deleted with it");
+            return false;
+        }
+        return true;
+    }
+
+    private CompletableFuture<?> release(ObjectNode object, Set<String> ownerUids) {
+        ArrayNode references = Metadata.ownerReferences(object).deepCopy();
+        return patch(
+                object,
+                "ownerReferences",
+                ObjectJson.removeIf(
+                        references, each -> ownerUids.contains(each.path("uid").asText())));
+    }
+
+    private CompletableFuture<?> finish(ObjectNode object, String finalizer) {
+        ArrayNode finalizers = object.path("metadata").path("finalizers").deepCopy();
+        return patch(
+                object,
+                "finalizers",
+                ObjectJson.removeIf(finalizers, each -> each.asText().equals(finalizer)));
+    }
+
+    private CompletableFuture<?> patch(ObjectNode object, String field, ArrayNode value) {
+        ObjectKey key = Objects.requireNonNull(cache.keyOf(Metadata.uid(object)));
+        ObjectNode patch = ObjectJson.object();
+        Metadata.of(patch)
+                .put("resourceVersion", Long.toString(Metadata.revision(object)))
+                .set(field, value.isEmpty() ? null : value);
+        return context.api()
+                .patch(
+                        context.typeOf(key),
+                        key.namespace(),
+                        key.name(),
+                        ObjectApi.PatchType.MERGE,
+                        patch,
+                        context.options());
+    }
+}

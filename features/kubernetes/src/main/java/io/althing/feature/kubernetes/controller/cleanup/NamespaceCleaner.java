@@ -1,0 +1,167 @@
+package io.althing.feature.kubernetes.controller.cleanup;
+
+import static io.althing.feature.kubernetes.object.ApiResource.NAMESPACES;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.controller.ObjectCache;
+import io.althing.feature.kubernetes.controller.ObjectReconciler;
+import io.althing.feature.kubernetes.controller.ReconcilerContext;
+import io.althing.feature.kubernetes.controller.ReconcilerSpec;
+import io.althing.feature.kubernetes.controller.StatusConditions;
+import io.althing.feature.kubernetes.controller.WriteFailures;
+import io.althing.feature.kubernetes.controller.WritePlan;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.object.ObjectKey;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Deletes the contents of a namespace that is being deleted, says in its conditions what remains, and
+/// lets it go when it is empty. The store refuses new objects in such a namespace.
+public final class NamespaceCleaner implements ObjectReconciler {
+    public static final ReconcilerSpec SPEC =
+            new ReconcilerSpec("namespace", List.of(NAMESPACES), NamespaceCleaner::new);
+
+    private static final String FINALIZER = "kubernetes";
+    private static final int DELETIONS_MAX = 64;
+
+    private final ReconcilerContext context;
+    private final Set<String> terminating = new HashSet<>();
+
+    private NamespaceCleaner(ReconcilerContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current) {
+        if (!NAMESPACES.isKindOf(key)) {
+            if (terminating.contains(key.namespace())) {
+                context.enqueue(NAMESPACES.key("", key.namespace()));
+            }
+        } else if (current != null && Metadata.isDeleting(current)) {
+            terminating.add(key.name());
+            context.enqueue(key);
+        } else {
+            terminating.remove(key.name());
+        }
+    }
+
+    @Override
+    public CompletionStage<?> reconcile(ObjectKey key) {
+        ObjectCache cache = context.cache();
+        ObjectNode namespace = cache.get(key);
+        if (namespace == null
+                || !Metadata.isDeleting(namespace)
+                || !ObjectJson.texts(namespace.at("/spec/finalizers")).contains(FINALIZER)) {
+            return completedFuture(null);
+        }
+        List<ObjectKey> contents = cache.keysIn(key.name());
+        if (contents.isEmpty()) {
+            ObjectNode finalized = namespace.deepCopy();
+            ObjectJson.removeIf(
+                    finalized.withArray("/spec/finalizers"),
+                    each -> each.asText().equals(FINALIZER));
+            return context.api().update(NAMESPACES, finalized, context.options().of("finalize"));
+        }
+        // A random choice, so that objects whose deletion is refused do not hold up the others.
+        List<ObjectKey> shuffled = new ArrayList<>(contents);
+        Collections.shuffle(shuffled, context.platform().random());
+        var deletions = shuffled.stream()
+                .filter(each -> !Metadata.isDeleting(Objects.requireNonNull(cache.get(each))))
+                .limit(DELETIONS_MAX)
+                .map(this::delete)
+                .toArray(CompletableFuture<?>[]::new);
+        if (deletions.length == 0) {
+            return report(key, namespace, "");
+        }
+        return CompletableFuture.allOf(deletions)
+                .exceptionallyCompose(failure -> (WriteFailures.isRefusal(failure)
+                                ? report(key, namespace, WriteFailures.message(failure))
+                                : completedFuture(null))
+                        .thenCompose(_ -> CompletableFuture.failedFuture(failure)));
+    }
+
+    private CompletableFuture<?> delete(ObjectKey key) {
+        return completedFuture(key)
+                .thenCompose(_ -> context.api()
+                        .delete(
+                                context.typeOf(key),
+                                key.namespace(),
+                                key.name(),
+                                ObjectJson.object().put("propagationPolicy", "Background"),
+                                context.options()));
+    }
+
+    /// @param refusal why an object could not be deleted; empty if all could
+    private CompletableFuture<?> report(ObjectKey key, ObjectNode namespace, String refusal) {
+        Map<String, Integer> resources = new TreeMap<>();
+        Map<String, Integer> finalizers = new TreeMap<>();
+        for (ObjectKey each : context.cache().keysIn(key.name())) {
+            resources.merge(each.plural() + "." + each.group(), 1, Integer::sum);
+            Metadata.finalizers(Objects.requireNonNull(context.cache().get(each)))
+                    .forEach(name -> finalizers.merge(name, 1, Integer::sum));
+        }
+        ObjectNode status = StatusConditions.statusOf(namespace);
+        long nowMillis = context.nowMillis();
+        if (refusal.isEmpty()) {
+            StatusConditions.set(
+                    status,
+                    "NamespaceDeletionContentFailure",
+                    "False",
+                    "ContentDeleted",
+                    "All content successfully deleted, may be waiting on finalization",
+                    nowMillis);
+        } else if (!StatusConditions.isTrue(status, "NamespaceDeletionContentFailure")) {
+            StatusConditions.set(
+                    status,
+                    "NamespaceDeletionContentFailure",
+                    "True",
+                    "ContentDeletionFailed",
+                    "Failed to delete all resource types: " + refusal,
+                    nowMillis);
+        }
+        StatusConditions.set(
+                status,
+                "NamespaceContentRemaining",
+                "True",
+                "SomeResourcesRemain",
+                "Some resources are remaining: " + counts(resources, " has "),
+                nowMillis);
+        if (finalizers.isEmpty()) {
+            StatusConditions.set(
+                    status,
+                    "NamespaceFinalizersRemaining",
+                    "False",
+                    "ContentHasNoFinalizers",
+                    "All content-preserving finalizers finished",
+                    nowMillis);
+        } else {
+            StatusConditions.set(
+                    status,
+                    "NamespaceFinalizersRemaining",
+                    "True",
+                    "SomeFinalizersRemain",
+                    "Some content in the namespace has finalizers remaining: " + counts(finalizers, " in "),
+                    nowMillis);
+        }
+        return context.run(key, namespace, new WritePlan().status(NAMESPACES, namespace, status));
+    }
+
+    private static String counts(Map<String, Integer> counts, String link) {
+        return counts.entrySet().stream()
+                .limit(DELETIONS_MAX)
+                .map(each -> each.getKey() + link + each.getValue() + " resource instances")
+                .collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,86 @@
+package io.althing.feature.kubernetes.controller.cleanup;
+
+import static io.althing.feature.kubernetes.object.ApiResource.CONFIG_MAPS;
+import static io.althing.feature.kubernetes.object.ApiResource.NAMESPACES;
+import static io.althing.feature.kubernetes.object.ApiResource.SERVICE_ACCOUNTS;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.api.ObjectApi;
+import io.althing.feature.kubernetes.controller.ObjectReconciler;
+import io.althing.feature.kubernetes.controller.ReconcilerContext;
+import io.althing.feature.kubernetes.controller.ReconcilerSpec;
+import io.althing.feature.kubernetes.controller.RootCertificate;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectKey;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the ServiceAccount `default` and the ConfigMap `kube-root-ca.crt` in each namespace.
+public final class NamespaceDefaults implements ObjectReconciler {
+    public static final ReconcilerSpec SPEC =
+            new ReconcilerSpec("namespace-defaults", List.of(NAMESPACES), NamespaceDefaults::new);
+
+    private static final String ACCOUNT = "default";
+    private static final String ROOT_CERTIFICATE = "kube-root-ca.crt";
+
+    private final ReconcilerContext context;
+    private String pem = "";
+
+    private NamespaceDefaults(ReconcilerContext context) {
+        this.context = context;
+        var _ = context.platform()
+                .await(context.platform().provided(RootCertificate.class).pem())
+                .thenAccept(text -> {
+                    pem = text;
+                    context.cache()
+                            .keys(NAMESPACES)
+                            .forEach(key -> context.enqueue(CONFIG_MAPS.key(key.name(), ROOT_CERTIFICATE)));
+                });
+    }
+
+    @Override
+    public void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current) {
+        if (NAMESPACES.isKindOf(key)) {
+            context.enqueue(SERVICE_ACCOUNTS.key(key.name(), ACCOUNT));
+            context.enqueue(CONFIG_MAPS.key(key.name(), ROOT_CERTIFICATE));
+        } else if (SERVICE_ACCOUNTS.isKindOf(key) && key.name().equals(ACCOUNT)
+                || CONFIG_MAPS.isKindOf(key) && key.name().equals(ROOT_CERTIFICATE)) {
+            context.enqueue(key);
+        }
+    }
+
+    @Override
+    public CompletionStage<?> reconcile(ObjectKey key) {
+        ObjectNode namespace = context.cache().get(NAMESPACES.key("", key.namespace()));
+        if (namespace == null || Metadata.isDeleting(namespace)) {
+            return completedFuture(null);
+        }
+        boolean isAbsent = context.cache().get(key) == null;
+        if (SERVICE_ACCOUNTS.isKindOf(key)) {
+            return isAbsent
+                    ? context.api()
+                            .create(
+                                    SERVICE_ACCOUNTS,
+                                    SERVICE_ACCOUNTS.newObject(key.namespace(), ACCOUNT),
+                                    context.options())
+                    : completedFuture(null);
+        } else if (pem.isEmpty()) {
+            return completedFuture(null);
+        }
+        ObjectNode map = CONFIG_MAPS.newObject(key.namespace(), ROOT_CERTIFICATE);
+        map.putObject("data").put("ca.crt", pem);
+        // The cache does not have the data. A patch that changes nothing is not written.
+        return isAbsent
+                ? context.api().create(CONFIG_MAPS, map, context.options())
+                : context.api()
+                        .patch(
+                                CONFIG_MAPS,
+                                key.namespace(),
+                                ROOT_CERTIFICATE,
+                                ObjectApi.PatchType.MERGE,
+                                map,
+                                context.options());
+    }
+}

@@ -1,0 +1,114 @@
+package io.althing.feature.kubernetes.controller.endpoint;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.controller.PodFacts;
+import io.althing.feature.kubernetes.object.AssignedPorts;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The endpoints of a Service, in groups with the same ports. Pods can differ in the number of a named
+/// port, and in the ports that their nodes have assigned.
+final class EndpointGroups {
+    /// @param addressType `IPv4` or `IPv6`
+    record Shared(String addressType, ArrayNode ports) {}
+
+    /// The endpoints in the form of an EndpointSlice.
+    final Map<Shared, List<ObjectNode>> groups = new LinkedHashMap<>();
+
+    void addPod(JsonNode service, JsonNode pod) {
+        String address = pod.path("status").path("podIP").asText();
+        if (address.isEmpty() || PodFacts.hasEnded(pod)) {
+            return;
+        }
+        ArrayNode ports = ObjectJson.array();
+        for (JsonNode port : service.path("spec").path("ports")) {
+            int number = targetPort(port, pod);
+            if (number > 0) {
+                ports.add(port(port, AssignedPorts.actual(pod, number)));
+            }
+        }
+        boolean isReady = service.path("spec").path("publishNotReadyAddresses").asBoolean()
+                || PodFacts.isReady(pod) && !Metadata.isDeleting(pod);
+        ObjectNode endpoint = add(ports, address);
+        endpoint.putObject("conditions")
+                .put("ready", isReady)
+                .put("serving", PodFacts.isReady(pod))
+                .put("terminating", Metadata.isDeleting(pod));
+        endpoint.putObject("targetRef")
+                .put("kind", "Pod")
+                .put("namespace", Metadata.namespace(pod))
+                .put("name", Metadata.name(pod))
+                .put("uid", Metadata.uid(pod));
+        if (!PodFacts.node(pod).isEmpty()) {
+            endpoint.put("nodeName", PodFacts.node(pod));
+        }
+        if (pod.path("spec").path("subdomain").asText().equals(Metadata.name(service))
+                && pod.path("spec").hasNonNull("hostname")) {
+            endpoint.put("hostname", pod.path("spec").path("hostname").asText());
+        }
+    }
+
+    /// Adds a subset of an Endpoints object.
+    void addSubset(JsonNode subset) {
+        ArrayNode ports = ObjectJson.array();
+        subset.path("ports")
+                .forEach(port -> ports.add(port(port, port.path("port").asInt())));
+        for (String list : List.of("addresses", "notReadyAddresses")) {
+            for (JsonNode address : subset.path(list)) {
+                ObjectNode endpoint = add(ports, address.path("ip").asText());
+                endpoint.setAll(identity(address));
+                endpoint.putObject("conditions").put("ready", list.equals("addresses"));
+            }
+        }
+    }
+
+    /// Returns the fields that an endpoint has in both forms.
+    static ObjectNode identity(JsonNode endpoint) {
+        return endpoint.<ObjectNode>deepCopy().retain("hostname", "nodeName", "targetRef");
+    }
+
+    private ObjectNode add(ArrayNode ports, String address) {
+        ObjectNode endpoint = ObjectJson.object();
+        endpoint.putArray("addresses").add(address);
+        groups.computeIfAbsent(new Shared(address.contains(":") ? "IPv6" : "IPv4", ports), _ -> new ArrayList<>())
+                .add(endpoint);
+        return endpoint;
+    }
+
+    private static ObjectNode port(JsonNode declared, int number) {
+        return declared.<ObjectNode>deepCopy()
+                .retain("appProtocol")
+                .put("name", declared.path("name").asText())
+                .put("protocol", protocol(declared))
+                .put("port", number);
+    }
+
+    private static String protocol(JsonNode port) {
+        return port.path("protocol").asText("TCP");
+    }
+
+    /// Returns 0 if the pod has no port of that name.
+    private static int targetPort(JsonNode port, JsonNode pod) {
+        JsonNode target = port.path("targetPort");
+        if (!target.isTextual()) {
+            return target.asInt();
+        }
+        for (String list : List.of("containers", "initContainers")) {
+            for (JsonNode container : pod.path("spec").path(list)) {
+                for (JsonNode candidate : container.path("ports")) {
+                    if (candidate.path("name").equals(target)
+                            && protocol(candidate).equals(protocol(port))) {
+                        return candidate.path("containerPort").asInt();
+                    }
+                }
+            }
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,165 @@
+package io.althing.feature.kubernetes.controller.endpoint;
+
+import static io.althing.feature.kubernetes.object.ApiResource.ENDPOINT_SLICES;
+import static io.althing.feature.kubernetes.object.ApiResource.PODS;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.controller.NameSuffix;
+import io.althing.feature.kubernetes.controller.ObjectCache;
+import io.althing.feature.kubernetes.controller.Owners;
+import io.althing.feature.kubernetes.controller.WritePlan;
+import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.object.LabelSelector;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Decides the writes that bring the EndpointSlices and the Endpoints of one Service up to date.
+final class ServiceEndpoints {
+    static final ApiResource ENDPOINTS = new ApiResource("", "v1", "endpoints", "Endpoints", true);
+
+    private static final String MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
+    private static final String MANAGER = "endpointslice-controller.k8s.io";
+    private static final int SLICE_SIZE = 100;
+
+    /// Kubernetes cuts an Endpoints object at this size. The slices have all endpoints.
+    private static final int ADDRESSES_MAX = 1_000;
+
+    private static final String OVER_CAPACITY = "endpoints.kubernetes.io/over-capacity";
+
+    private ServiceEndpoints() {}
+
+    private static boolean hasSelector(JsonNode service) {
+        return !service.path("spec").path("selector").isEmpty()
+                && !service.path("spec").path("type").asText().equals("ExternalName");
+    }
+
+    static boolean selects(JsonNode service, JsonNode pod) {
+        return hasSelector(service)
+                && LabelSelector.ofLabels(service.path("spec").path("selector")).selects(pod);
+    }
+
+    static WritePlan plan(ObjectNode service, ObjectCache cache) {
+        var found = new EndpointGroups();
+        ObjectNode endpoints = cache.get(ENDPOINTS.keyOf(service));
+        if (hasSelector(service)) {
+            cache.list(PODS, Metadata.namespace(service)).stream()
+                    .filter(pod -> selects(service, pod))
+                    .forEach(pod -> found.addPod(service, pod));
+        } else if (endpoints != null
+                && !Metadata.labels(endpoints).containsKey("endpointslice.kubernetes.io/skip-mirror")
+                && Owners.controllerOf(endpoints).isMissingNode()) {
+            endpoints.path("subsets").forEach(found::addSubset);
+        }
+        Map<String, ObjectNode> slices = new LinkedHashMap<>();
+        found.groups.forEach((shared, members) -> {
+            for (int from = 0; from < members.size(); from += SLICE_SIZE) {
+                ObjectNode slice = slice(
+                        service, shared, from, members.subList(from, Math.min(members.size(), from + SLICE_SIZE)));
+                slices.put(Metadata.name(slice), slice);
+            }
+        });
+        if (slices.isEmpty() && hasSelector(service)) {
+            // An empty slice tells readers that the Service has no endpoints, and not that none are known yet.
+            ObjectNode slice = slice(service, new EndpointGroups.Shared("IPv4", ObjectJson.array()), 0, List.of());
+            slices.put(Metadata.name(slice), slice);
+        }
+        var plan = new WritePlan();
+        slices.values()
+                .forEach(slice -> write(
+                        plan, ENDPOINT_SLICES, cache.get(ENDPOINT_SLICES.keyOf(slice)), slice, "endpoints", "ports"));
+        cache.controlledBy(service, ENDPOINT_SLICES).stream()
+                .filter(slice -> MANAGER.equals(Metadata.labels(slice).get(MANAGED_BY))
+                        && !slices.containsKey(Metadata.name(slice))
+                        && !Metadata.isDeleting(slice))
+                .forEach(slice -> plan.delete(ENDPOINT_SLICES, slice));
+        if (hasSelector(service)) {
+            write(plan, ENDPOINTS, endpoints, endpoints(service, found), "subsets");
+        } else if (endpoints != null
+                && Owners.controllerOf(endpoints).path("uid").asText().equals(Metadata.uid(service))
+                && !Metadata.isDeleting(endpoints)) {
+            plan.delete(ENDPOINTS, endpoints);
+        }
+        return plan;
+    }
+
+    private static void write(
+            WritePlan plan, ApiResource type, @Nullable ObjectNode old, ObjectNode wanted, String... lists) {
+        if (old == null) {
+            plan.create(type, wanted);
+            return;
+        }
+        ObjectNode next = old.deepCopy();
+        Metadata.of(next).remove(List.of("annotations"));
+        Metadata.of(next).setAll(Metadata.of(wanted));
+        Stream.of(lists)
+                .filter(list -> !old.path(list).isEmpty() || !wanted.path(list).isEmpty())
+                .forEach(list -> next.set(list, wanted.get(list)));
+        if (!next.equals(old)) {
+            plan.update(type, next);
+        }
+    }
+
+    private static ObjectNode owned(ApiResource type, ObjectNode service, String name) {
+        ObjectNode object = Owners.adopt(type.newObject(Metadata.namespace(service), name), service);
+        ObjectNode labels = Metadata.of(object).putObject("labels");
+        Metadata.labels(service).forEach(labels::put);
+        if (service.path("spec").path("clusterIP").asText().equals("None")) {
+            labels.put("service.kubernetes.io/headless", "");
+        }
+        return object;
+    }
+
+    /// The name follows from the ports, so that a repeated creation cannot add a second slice.
+    private static ObjectNode slice(
+            ObjectNode service, EndpointGroups.Shared shared, int from, List<ObjectNode> members) {
+        String name = Metadata.name(service);
+        String hash = NameSuffix.hashOf(Metadata.uid(service) + shared.addressType() + shared.ports() + from);
+        ObjectNode slice = owned(ENDPOINT_SLICES, service, name + "-" + hash).put("addressType", shared.addressType());
+        Metadata.of(slice)
+                .withObjectProperty("labels")
+                .put("kubernetes.io/service-name", name)
+                .put(MANAGED_BY, MANAGER);
+        slice.putArray("endpoints").addAll(members);
+        return slice.set("ports", shared.ports());
+    }
+
+    private static ObjectNode endpoints(ObjectNode service, EndpointGroups found) {
+        ObjectNode endpoints = owned(ENDPOINTS, service, Metadata.name(service));
+        Metadata.of(endpoints)
+                .withObjectProperty("labels")
+                .put("endpoints.kubernetes.io/managed-by", "endpoint-controller");
+        ArrayNode subsets = endpoints.putArray("subsets");
+        int count = 0;
+        for (var group : found.groups.entrySet()) {
+            ObjectNode subset = ObjectJson.object();
+            for (ObjectNode member : group.getValue()) {
+                boolean isReady = member.path("conditions").path("ready").asBoolean();
+                if ((isReady || !member.path("conditions").path("terminating").asBoolean())
+                        && ++count <= ADDRESSES_MAX) {
+                    subset.withArrayProperty(isReady ? "addresses" : "notReadyAddresses")
+                            .add(EndpointGroups.identity(member)
+                                    .put("ip", member.path("addresses").path(0).asText()));
+                }
+            }
+            if (!subset.isEmpty()) {
+                for (JsonNode port : group.getKey().ports()) {
+                    ObjectNode copy = port.deepCopy();
+                    subset.withArrayProperty("ports")
+                            .add(copy.path("name").asText().isEmpty() ? copy.without("name") : copy);
+                }
+                subsets.add(subset);
+            }
+        }
+        if (count > ADDRESSES_MAX) {
+            Metadata.of(endpoints).putObject("annotations").put(OVER_CAPACITY, "truncated");
+        }
+        return endpoints;
+    }
+}

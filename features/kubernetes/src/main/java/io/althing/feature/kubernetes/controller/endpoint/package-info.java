@@ -1,0 +1,5 @@
+/// The EndpointSlices and Endpoints of Services.
+@NullMarked
+package io.althing.feature.kubernetes.controller.endpoint;
+
+import org.jspecify.annotations.NullMarked;

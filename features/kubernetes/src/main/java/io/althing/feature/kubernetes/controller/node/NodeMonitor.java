@@ -1,0 +1,140 @@
+package io.althing.feature.kubernetes.controller.node;
+
+import static io.althing.feature.kubernetes.object.ApiResource.LEASES;
+import static io.althing.feature.kubernetes.object.ApiResource.NODES;
+import static io.althing.feature.kubernetes.object.ApiResource.PODS;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.controller.ControllerSettings;
+import io.althing.feature.kubernetes.controller.ObjectReconciler;
+import io.althing.feature.kubernetes.controller.PodFacts;
+import io.althing.feature.kubernetes.controller.ReconcilerContext;
+import io.althing.feature.kubernetes.controller.ReconcilerSpec;
+import io.althing.feature.kubernetes.controller.StatusConditions;
+import io.althing.feature.kubernetes.controller.WritePlan;
+import io.althing.feature.kubernetes.object.ObjectKey;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/// Declares a node unreachable when neither its Lease nor its status was renewed for its grace period,
+/// marks its pods as not ready, and keeps its taints in line with its conditions.
+public final class NodeMonitor implements ObjectReconciler {
+    public static final ReconcilerSpec SPEC =
+            new ReconcilerSpec("node-lifecycle", List.of(NODES, LEASES, PODS), NodeMonitor::new);
+
+    private static final String LEASE_NAMESPACE = "kube-node-lease";
+
+    private final ReconcilerContext context;
+    private final Map<String, NodeSilence> silences = new HashMap<>();
+
+    private NodeMonitor(ReconcilerContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current) {
+        long nowNanos = context.platform().nanoTime();
+        boolean isLease = LEASES.isKindOf(key) && key.namespace().equals(LEASE_NAMESPACE);
+        if (NODES.isKindOf(key) && current == null) {
+            silences.remove(key.name());
+        } else if (NODES.isKindOf(key) && old == null) {
+            silences.put(key.name(), new NodeSilence(nowNanos));
+        }
+        if ((isLease || NODES.isKindOf(key)) && silences.get(key.name()) instanceof NodeSilence silence) {
+            if (old != null && current != null && (isLease || hasReported(old, current))) {
+                silence.heard(nowNanos);
+            }
+            context.enqueue(NODES.key("", key.name()));
+        }
+    }
+
+    private static boolean hasReported(ObjectNode old, ObjectNode current) {
+        return !NodeTaints.readiness(current).equals("Unknown")
+                && !old.path("status").equals(current.path("status"));
+    }
+
+    @Override
+    public CompletionStage<?> reconcile(ObjectKey key) {
+        ObjectNode node = context.cache().get(key);
+        NodeSilence silence = silences.get(key.name());
+        if (node == null || silence == null) {
+            return completedFuture(null);
+        }
+        long nowMillis = context.nowMillis();
+        long graceMillis = graceMillis(key.name());
+        boolean isSilent = silence.exceeds(graceMillis, context.platform().nanoTime());
+        boolean isUnknown = NodeTaints.readiness(node).equals("Unknown");
+        var plan = new WritePlan();
+        if (isSilent && !isUnknown) {
+            return context.run(
+                    key,
+                    node,
+                    plan.status(NODES, node, unknownStatus(node, nowMillis))
+                            .normal("NodeNotReady", "Node " + key.name() + " status is now: NodeNotReady"));
+        } else if (!isSilent) {
+            plan.againAt(nowMillis + NodeSilence.checkMillis(graceMillis));
+        }
+        ObjectNode tainted = NodeTaints.updated(node, nowMillis);
+        if (!tainted.equals(node)) {
+            plan.update(NODES, tainted);
+        }
+        // An agent that is back reports its pods itself, perhaps before it reports the node.
+        if (isUnknown && (isSilent || !silence.wasHeard())) {
+            for (ObjectNode pod : context.cache().podsOn(key.name())) {
+                if (PodFacts.isReady(pod)) {
+                    ObjectNode status = StatusConditions.statusOf(pod);
+                    StatusConditions.set(
+                            status,
+                            "Ready",
+                            "False",
+                            "NodeNotReady",
+                            "Node " + key.name() + " has stopped reporting",
+                            nowMillis);
+                    plan.status(PODS, pod, status);
+                }
+            }
+        }
+        return context.run(key, node, plan);
+    }
+
+    private long graceMillis(String node) {
+        ObjectNode lease = context.cache().get(LEASES.key(LEASE_NAMESPACE, node));
+        long seconds = lease == null
+                ? 0
+                : lease.path("spec").path("leaseDurationSeconds").asLong();
+        return seconds > 0
+                ? seconds * 1000
+                : context.platform()
+                        .provided(ControllerSettings.class)
+                        .nodeGrace()
+                        .toMillis();
+    }
+
+    private static ObjectNode unknownStatus(ObjectNode node, long nowMillis) {
+        ObjectNode status = StatusConditions.statusOf(node);
+        for (String type : List.of("Ready", "MemoryPressure", "DiskPressure", "PIDPressure")) {
+            if (StatusConditions.find(status, type).isObject()) {
+                StatusConditions.set(
+                        status,
+                        type,
+                        "Unknown",
+                        "NodeStatusUnknown",
+                        "Kubelet stopped posting node status.",
+                        nowMillis);
+            } else if (type.equals("Ready")) {
+                StatusConditions.set(
+                        status,
+                        type,
+                        "Unknown",
+                        "NodeStatusNeverUpdated",
+                        "Kubelet never posted node status.",
+                        nowMillis);
+            }
+        }
+        return status;
+    }
+}

@@ -1,0 +1,58 @@
+package io.althing.feature.kubernetes.controller.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.controller.ObjectCache;
+import io.althing.feature.kubernetes.controller.Owners;
+import io.althing.feature.kubernetes.controller.ReconcilerContext;
+import io.althing.feature.kubernetes.controller.WritePlan;
+import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.object.LabelSelector;
+import io.althing.feature.kubernetes.object.Metadata;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the objects that a controller owns equal to those that its selector matches.
+final class Adoption {
+    private static final int CHANGES_MAX = 100;
+
+    private Adoption() {}
+
+    /// Adopts the objects of a kind that match and have no controller, and releases those that match no more.
+    static WritePlan plan(ObjectCache cache, ObjectNode owner, ApiResource type) {
+        var plan = new WritePlan();
+        if (Metadata.isDeleting(owner)) {
+            return plan;
+        }
+        LabelSelector selector = selectorOf(owner);
+        Stream.concat(
+                        cache.controlledBy(owner, type).stream()
+                                .filter(each -> !selector.selects(each))
+                                .map(each -> Owners.release(each.deepCopy(), Set.of(Metadata.uid(owner)))),
+                        cache.withoutController(type, Metadata.namespace(owner)).stream()
+                                .filter(each -> selector.selects(each) && !Metadata.isDeleting(each))
+                                .map(each -> Owners.adopt(each.deepCopy(), owner)))
+                .limit(CHANGES_MAX)
+                .forEach(each -> plan.update(type, each));
+        return plan;
+    }
+
+    /// Enqueues the controller of a changed object, or those that could adopt it.
+    static void enqueueOwners(
+            ReconcilerContext context, ApiResource ownerType, @Nullable ObjectNode old, @Nullable ObjectNode current) {
+        context.enqueueController(old, ownerType);
+        context.enqueueController(current, ownerType);
+        if (current != null && Owners.controllerOf(current).isMissingNode()) {
+            for (ObjectNode owner : context.cache().list(ownerType, Metadata.namespace(current))) {
+                if (selectorOf(owner).selects(current)) {
+                    context.enqueue(ownerType.keyOf(owner));
+                }
+            }
+        }
+    }
+
+    static LabelSelector selectorOf(JsonNode owner) {
+        return LabelSelector.of(owner.path("spec").path("selector"));
+    }
+}

@@ -1,0 +1,59 @@
+package io.althing.feature.kubernetes.controller.workload;
+
+import static io.althing.feature.kubernetes.object.ApiResource.DEPLOYMENTS;
+import static io.althing.feature.kubernetes.object.ApiResource.PODS;
+import static io.althing.feature.kubernetes.object.ApiResource.REPLICA_SETS;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.controller.ObjectCache;
+import io.althing.feature.kubernetes.controller.ObjectReconciler;
+import io.althing.feature.kubernetes.controller.Owners;
+import io.althing.feature.kubernetes.controller.PodFacts;
+import io.althing.feature.kubernetes.controller.ReconcilerContext;
+import io.althing.feature.kubernetes.controller.ReconcilerSpec;
+import io.althing.feature.kubernetes.controller.WritePlan;
+import io.althing.feature.kubernetes.object.ObjectKey;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/// Rolls Deployments out through their ReplicaSets. [Rollout] decides each step.
+public final class DeploymentReconciler implements ObjectReconciler {
+    public static final ReconcilerSpec SPEC =
+            new ReconcilerSpec("deployment", List.of(DEPLOYMENTS, REPLICA_SETS, PODS), DeploymentReconciler::new);
+
+    private final ReconcilerContext context;
+
+    private DeploymentReconciler(ReconcilerContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current) {
+        if (DEPLOYMENTS.isKindOf(key)) {
+            context.enqueue(key);
+        } else if (REPLICA_SETS.isKindOf(key)) {
+            Adoption.enqueueOwners(context, DEPLOYMENTS, old, current);
+        } else if (PODS.isKindOf(key) && old != null && (current == null || PodFacts.hasEnded(current))) {
+            // The strategy Recreate waits for pods that no status counts any more.
+            ObjectKey set =
+                    context.cache().keyOf(Owners.controllerOf(old).path("uid").asText());
+            context.enqueueController(set == null ? null : context.cache().get(set), DEPLOYMENTS);
+        }
+    }
+
+    @Override
+    public CompletionStage<?> reconcile(ObjectKey key) {
+        ObjectCache cache = context.cache();
+        ObjectNode deployment = cache.get(key);
+        if (deployment == null) {
+            return completedFuture(null);
+        }
+        WritePlan adoption = Adoption.plan(cache, deployment, REPLICA_SETS);
+        return context.run(
+                key,
+                deployment,
+                adoption.steps().isEmpty() ? Rollout.plan(deployment, cache, context.nowMillis()) : adoption);
+    }
+}

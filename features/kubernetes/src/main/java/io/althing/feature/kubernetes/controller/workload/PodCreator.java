@@ -1,0 +1,107 @@
+package io.althing.feature.kubernetes.controller.workload;
+
+import static io.althing.feature.kubernetes.object.ApiResource.PODS;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.controller.NameSuffix;
+import io.althing.feature.kubernetes.controller.Owners;
+import io.althing.feature.kubernetes.controller.ReconcilerContext;
+import io.althing.feature.kubernetes.controller.WriteFailures;
+import io.althing.feature.kubernetes.object.Metadata;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/// Creates the pods of controllers, in batches of 1, 2, 4 and so on: a template that is refused then
+/// costs one request.
+public final class PodCreator {
+    /// How many pods one reconcile creates or deletes.
+    public static final int PODS_MAX = 127;
+
+    private static final int PREFIX_LENGTH_MAX = 58;
+    private static final int SUFFIX_LENGTH = 5;
+
+    private final ReconcilerContext context;
+
+    /// The names of creations with an unknown outcome, by the owner's `uid`. Such a pod can still appear,
+    /// so the next attempt uses its name again and cannot create a second one.
+    private final Map<String, List<String>> uncertain = new HashMap<>();
+
+    public PodCreator(ReconcilerContext context) {
+        this.context = context;
+    }
+
+    /// Returns a pod from the owner's `spec.template`, without a name.
+    ///
+    /// @param nameEnd follows the owner's name in `generateName`
+    public static ObjectNode fromTemplate(JsonNode owner, String nameEnd) {
+        JsonNode template = owner.path("spec").path("template");
+        ObjectNode pod = PODS.newObject(Metadata.namespace(owner), "");
+        if (template.path("metadata") instanceof ObjectNode metadata) {
+            Metadata.of(pod).setAll(metadata.deepCopy().retain("labels", "annotations", "finalizers"));
+        }
+        String name = Metadata.name(owner);
+        Metadata.of(pod)
+                .put(
+                        "generateName",
+                        name.substring(0, Math.min(name.length(), PREFIX_LENGTH_MAX - nameEnd.length())) + nameEnd);
+        pod.set("spec", template.path("spec").deepCopy());
+        return Owners.adopt(pod, owner);
+    }
+
+    /// Names and creates pods, and records events about their owner.
+    public CompletableFuture<?> create(JsonNode owner, List<ObjectNode> pods) {
+        CompletableFuture<?> last = completedFuture(null);
+        for (int from = 0; from < pods.size(); from = 2 * from + 1) {
+            List<ObjectNode> batch = pods.subList(from, Math.min(pods.size(), 2 * from + 1));
+            last = last.thenCompose(_ -> CompletableFuture.allOf(
+                    batch.stream().map(pod -> createOne(owner, pod)).toArray(CompletableFuture<?>[]::new)));
+        }
+        return last;
+    }
+
+    private CompletableFuture<?> createOne(JsonNode owner, ObjectNode pod) {
+        String name = nameFor(owner, Metadata.of(pod).path("generateName").asText());
+        Metadata.of(pod).put("name", name);
+        return context.api().create(PODS, pod, context.options()).whenComplete((_, failure) -> {
+            if (failure == null) {
+                context.normal(owner, "SuccessfulCreate", "Created pod: " + name);
+            } else if (WriteFailures.isRefusal(failure)) {
+                context.warning(
+                        owner,
+                        "FailedCreate",
+                        "Error creating: "
+                                + WriteFailures.message(failure)
+                                        .replace(
+                                                name,
+                                                Metadata.of(pod)
+                                                        .path("generateName")
+                                                        .asText()));
+            } else if (!WriteFailures.isRace(failure) && context.cache().keyOf(Metadata.uid(owner)) != null) {
+                uncertain
+                        .computeIfAbsent(Metadata.uid(owner), _ -> new ArrayList<>())
+                        .add(name);
+            }
+        });
+    }
+
+    private String nameFor(JsonNode owner, String prefix) {
+        List<String> names = uncertain.getOrDefault(Metadata.uid(owner), new ArrayList<>());
+        names.removeIf(name -> context.cache().get(PODS.key(Metadata.namespace(owner), name)) != null);
+        for (int i = 0; i < names.size(); i++) {
+            if (names.get(i).startsWith(prefix)) {
+                return names.remove(i);
+            }
+        }
+        return prefix + NameSuffix.of(context.platform().random().nextLong(), SUFFIX_LENGTH);
+    }
+
+    /// Releases what is kept for an owner that is gone.
+    public void forget(JsonNode owner) {
+        uncertain.remove(Metadata.uid(owner));
+    }
+}

@@ -1,0 +1,152 @@
+package io.althing.feature.kubernetes.controller.workload;
+
+import static io.althing.feature.kubernetes.object.ApiResource.PODS;
+import static io.althing.feature.kubernetes.object.ApiResource.REPLICA_SETS;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.controller.ObjectReconciler;
+import io.althing.feature.kubernetes.controller.PodFacts;
+import io.althing.feature.kubernetes.controller.ReconcilerContext;
+import io.althing.feature.kubernetes.controller.ReconcilerSpec;
+import io.althing.feature.kubernetes.controller.StatusConditions;
+import io.althing.feature.kubernetes.controller.WriteFailures;
+import io.althing.feature.kubernetes.controller.WritePlan;
+import io.althing.feature.kubernetes.object.LabelSelector;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectKey;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps as many active pods as a ReplicaSet asks for, and counts them in its status.
+public final class ReplicaSetReconciler implements ObjectReconciler {
+    public static final ReconcilerSpec SPEC =
+            new ReconcilerSpec("replicaset", List.of(REPLICA_SETS, PODS), ReplicaSetReconciler::new);
+
+    private final ReconcilerContext context;
+    private final PodCreator creator;
+
+    private ReplicaSetReconciler(ReconcilerContext context) {
+        this.context = context;
+        this.creator = new PodCreator(context);
+    }
+
+    @Override
+    public void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current) {
+        if (PODS.isKindOf(key)) {
+            Adoption.enqueueOwners(context, REPLICA_SETS, old, current);
+        } else if (current == null) {
+            creator.forget(Objects.requireNonNull(old));
+        } else if (REPLICA_SETS.isKindOf(key)
+                && (old == null || Metadata.generation(old) != Metadata.generation(current) || !isFailing(current))) {
+            // Its own report of a failure must not cut the back-off short.
+            context.enqueue(key);
+        }
+    }
+
+    private static boolean isFailing(JsonNode set) {
+        return StatusConditions.isTrue(set.path("status"), "ReplicaFailure");
+    }
+
+    @Override
+    public CompletionStage<?> reconcile(ObjectKey key) {
+        ObjectNode set = context.cache().get(key);
+        if (set == null) {
+            return completedFuture(null);
+        }
+        WritePlan adoption = Adoption.plan(context.cache(), set, PODS);
+        if (!adoption.steps().isEmpty()) {
+            return context.run(key, set, adoption);
+        }
+        List<ObjectNode> pods = activePods(set);
+        int missing =
+                Metadata.isDeleting(set) ? 0 : set.path("spec").path("replicas").asInt() - pods.size();
+        int count = Math.min(Math.abs(missing), PodCreator.PODS_MAX);
+        CompletableFuture<?> change = missing > 0
+                ? creator.create(
+                        set,
+                        Stream.generate(() -> PodCreator.fromTemplate(set, "-"))
+                                .limit(count)
+                                .toList())
+                : remove(set, pods, count);
+        return change.handle((_, failure) -> {
+                    if (failure == null) {
+                        return context.run(key, set, statusPlan(set, "", ""));
+                    }
+                    // With an unknown outcome the pods cannot be counted, and a rollout must wait for that count.
+                    WritePlan report = !WriteFailures.isRefusal(failure)
+                            ? new WritePlan()
+                            : statusPlan(
+                                    set, missing > 0 ? "FailedCreate" : "FailedDelete", WriteFailures.message(failure));
+                    return context.run(key, set, report).thenCompose(_ -> change);
+                })
+                .thenCompose(result -> result.thenApply(_ -> key));
+    }
+
+    private List<ObjectNode> activePods(ObjectNode set) {
+        return context.cache().controlledBy(set, PODS).stream()
+                .filter(PodFacts::isActive)
+                .toList();
+    }
+
+    private CompletableFuture<?> remove(ObjectNode set, List<ObjectNode> pods, int count) {
+        long nowMillis = context.nowMillis();
+        List<ObjectNode> removed =
+                count == 0 ? List.of() : RemovalOrder.first(count, pods, pod -> availableMillis(set, pod) <= nowMillis);
+        return CompletableFuture.allOf(removed.stream()
+                .map(pod -> context.run(
+                        REPLICA_SETS.keyOf(set),
+                        set,
+                        new WritePlan()
+                                .delete(PODS, pod)
+                                .normal("SuccessfulDelete", "Deleted pod: " + Metadata.name(pod))))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /// Returns from when on a pod counts as available; [Long#MAX_VALUE] if it is not ready.
+    private static long availableMillis(JsonNode set, JsonNode pod) {
+        long waitMillis = set.path("spec").path("minReadySeconds").asLong() * 1000;
+        if (!PodFacts.isReady(pod)) {
+            return Long.MAX_VALUE;
+        }
+        return waitMillis == 0 ? 0 : PodFacts.readyMillis(pod) + waitMillis;
+    }
+
+    /// @param reason why pods cannot be created or deleted; empty if they can
+    private WritePlan statusPlan(ObjectNode set, String reason, String message) {
+        long nowMillis = context.nowMillis();
+        List<ObjectNode> pods = activePods(set);
+        var plan = new WritePlan();
+        long[] availableMillis =
+                pods.stream().mapToLong(pod -> availableMillis(set, pod)).toArray();
+        Arrays.stream(availableMillis).filter(millis -> millis > nowMillis).forEach(plan::againAt);
+        var labels = LabelSelector.ofLabels(set.at("/spec/template/metadata/labels"));
+        ObjectNode status = StatusConditions.statusOf(set)
+                .put("replicas", pods.size())
+                .put("observedGeneration", Metadata.generation(set));
+        StatusConditions.count(
+                status,
+                "fullyLabeledReplicas",
+                pods.stream().filter(labels::selects).count());
+        StatusConditions.count(
+                status, "readyReplicas", pods.stream().filter(PodFacts::isReady).count());
+        StatusConditions.count(
+                status,
+                "availableReplicas",
+                Arrays.stream(availableMillis)
+                        .filter(millis -> millis <= nowMillis)
+                        .count());
+        if (reason.isEmpty()) {
+            StatusConditions.remove(status, "ReplicaFailure");
+        } else if (!isFailing(set)) {
+            StatusConditions.set(status, "ReplicaFailure", "True", reason, message, nowMillis);
+        }
+        return plan.status(REPLICA_SETS, set, status);
+    }
+}

@@ -1,0 +1,96 @@
+package io.althing.feature.kubernetes.controller.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// The arithmetic of a rolling update. It keeps two bounds: there are never more than `replicas + surge`
+/// pods, and no available pod is removed unless `replicas - unavailable` of them stay.
+record RolloutSizes(long replicas, long surge, long unavailable) {
+    /// @param wanted what the ReplicaSet asks for
+    /// @param existing its active pods
+    /// @param available those of them that are available, up to `wanted`
+    /// @param scaledFor `replicas + surge` when it was last scaled; 0 if that is not known
+    record Size(long wanted, long existing, long available, long scaledFor) {}
+
+    static RolloutSizes of(JsonNode deployment) {
+        long replicas = deployment.path("spec").path("replicas").asLong();
+        if (isRecreate(deployment)) {
+            return new RolloutSizes(replicas, 0, 0);
+        }
+        JsonNode bounds = deployment.at("/spec/strategy/rollingUpdate");
+        long surge = Math.ceilDiv(hundredths(bounds.path("maxSurge"), replicas), 100);
+        long unavailable = hundredths(bounds.path("maxUnavailable"), replicas) / 100;
+        // Percentages can round to two zeros, with which no step is possible.
+        return new RolloutSizes(
+                replicas, surge, Math.min(replicas, surge == 0 ? Math.max(1, unavailable) : unavailable));
+    }
+
+    static boolean isRecreate(JsonNode deployment) {
+        return deployment.at("/spec/strategy/type").asText().equals("Recreate");
+    }
+
+    private static long hundredths(JsonNode bound, long replicas) {
+        String text = bound.asText();
+        return text.matches("\\d{1,9}%")
+                ? Long.parseLong(text, 0, text.length() - 1, 10) * replicas
+                : bound.asLong() * 100;
+    }
+
+    long podsMax() {
+        return replicas == 0 ? 0 : replicas + surge;
+    }
+
+    /// Returns the sizes after one step.
+    ///
+    /// @param sets the oldest first, and the one with the current template last
+    long[] step(List<Size> sets) {
+        long[] sizes = sets.stream().mapToLong(Size::wanted).toArray();
+        int last = sizes.length - 1;
+        Size current = sets.getLast();
+        long pods = sets.stream()
+                .mapToLong(set -> Math.max(set.wanted, set.existing))
+                .sum();
+        sizes[last] = Math.min(replicas, current.wanted + Math.max(0, podsMax() - pods));
+        if (sizes[last] != current.wanted) {
+            return sizes;
+        }
+        long availableMin = replicas - unavailable;
+        // New pods that are not available yet may never be, so no old pod goes in their favour.
+        long removable = Arrays.stream(sizes).sum() - availableMin - (current.wanted - current.available);
+        for (int i = 0; i < last; i++) {
+            long removed = Math.clamp(removable, 0, sizes[i] - sets.get(i).available);
+            sizes[i] -= removed;
+            removable -= removed;
+        }
+        long spare = sets.stream().mapToLong(Size::available).sum() - availableMin;
+        for (int i = 0; i < last; i++) {
+            long removed = Math.clamp(spare, 0, sizes[i]);
+            sizes[i] -= removed;
+            spare -= removed;
+        }
+        return sizes;
+    }
+
+    /// Returns the sizes after `replicas` has changed during a rollout: each ReplicaSet keeps its share,
+    /// and the largest one takes what rounding leaves.
+    long[] proportional(List<Size> sets) {
+        long total = sets.stream().mapToLong(Size::wanted).sum();
+        long[] sizes = sets.stream()
+                .mapToLong(set -> Math.round(
+                        (double) set.wanted * podsMax() / Math.max(1, set.scaledFor == 0 ? total : set.scaledFor)))
+                .toArray();
+        long rest = podsMax() - Arrays.stream(sizes).sum();
+        for (int i : IntStream.range(0, sizes.length)
+                .boxed()
+                .sorted(Comparator.comparingLong(index -> -sets.get(index).wanted))
+                .toList()) {
+            long added = Math.max(rest, -sizes[i]);
+            sizes[i] += added;
+            rest -= added;
+        }
+        return sizes;
+    }
+}
