@@ -13,11 +13,21 @@ import java.util.function.Consumer;
 /// @param bodyBytesMax a longer request gets the status 413, and its connection is closed
 /// @param handler runs on the event loop of all clients, must not block, and responds now or later
 /// @param routes what the handler serves: those of its [HttpRouter]
+/// @param needsTls whether clients of `tcp://` ports can use TLS even if the operator has given no
+///     certificate: the member then signs its own
 public record HttpEndpoint(
         ProtocolSetting<List<ListenUrl>> listen,
         int bodyBytesMax,
         Consumer<HttpExchange> handler,
-        List<? extends RoutePattern> routes) {
+        List<? extends RoutePattern> routes,
+        boolean needsTls) {
+    public HttpEndpoint(
+            ProtocolSetting<List<ListenUrl>> listen,
+            int bodyBytesMax,
+            Consumer<HttpExchange> handler,
+            List<? extends RoutePattern> routes) {
+        this(listen, bodyBytesMax, handler, routes, false);
+    }
     /// An endpoint whose handler has no router.
     public HttpEndpoint(ProtocolSetting<List<ListenUrl>> listen, int bodyBytesMax, Consumer<HttpExchange> handler) {
         this(listen, bodyBytesMax, handler, List.of());

@@ -6,6 +6,7 @@ import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +22,13 @@ public interface HttpExchange {
     /// Sends the response, from any thread. The server sets the headers for length and connection.
     /// Responses after the first are ignored, and so is one for a client that has disconnected.
     void respond(FullHttpResponse response);
+
+    /// Begins a response whose body follows in parts, instead of [#respond]. Any thread.
+    ///
+    /// @param mayUpgrade whether a client that asks for a WebSocket gets one
+    default HttpStream stream(HttpResponse head, boolean mayUpgrade) {
+        throw new UnsupportedOperationException("this exchange has no connection");
+    }
 
     /// Sends plain text, as [#respond(FullHttpResponse)] does.
     default void respond(int status, String text) {

@@ -6,6 +6,7 @@ import io.althing.node.maintenance.DiskSpaceMonitor;
 import io.althing.node.transport.NettyChannels;
 import io.althing.node.transport.NettyPeerNetwork;
 import io.althing.platform.endpoint.GrpcEndpoint;
+import io.althing.platform.endpoint.OwnPorts;
 import io.althing.platform.gateway.JsonGateway;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.permission.DeclaredRoute;
@@ -33,6 +34,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -40,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -83,8 +86,8 @@ public final class ClientListener implements AutoCloseable {
                 ConnectionMemory.ofThisMachine(config.clients().rangesBytesMax()));
         this.optionalTls = new OptionalTls(config);
         this.tracing = tracing;
-        this.protocolListener =
-                new ProtocolListener(loops, tls, config.tls().isCertificateLogin(), connectionLimits, httpRules);
+        this.protocolListener = new ProtocolListener(
+                loops, tls, optionalTls, config.tls().isCertificateLogin(), connectionLimits, httpRules);
     }
 
     /// Opens all ports.
@@ -158,6 +161,18 @@ public final class ClientListener implements AutoCloseable {
             throws IOException {
         routes = () -> Stream.concat(protocols.declaredRoutes().stream(), http.ownRoutes())
                 .toList();
+        protocols.context().provide(OwnPorts.class, new OwnPorts() {
+            @Override
+            public List<InetSocketAddress> addresses(String protocol) {
+                return protocolAddresses(protocol);
+            }
+
+            @Override
+            public CompletableFuture<List<X509Certificate>> certificates() {
+                return (tls == null ? optionalTls.open() : CompletableFuture.completedFuture(tls))
+                        .thenApply(ClientTls::certificates);
+            }
+        });
         GrpcPorts ports = new GrpcPorts(config, loops, tls, connectionLimits, tracing, calls, protocols, httpRules);
         member.metrics()
                 .budget("inbound", ports.budget()::heldBytes, ports.budget().bytesMax());

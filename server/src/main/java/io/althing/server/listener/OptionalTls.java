@@ -38,7 +38,7 @@ final class OptionalTls implements AutoCloseable {
         }
     }
 
-    private synchronized CompletableFuture<ClientTls> open() {
+    synchronized CompletableFuture<ClientTls> open() {
         if (opened == null || opened.isCompletedExceptionally()) {
             opened = CompletableFuture.supplyAsync(
                     this::load,
@@ -64,7 +64,7 @@ final class OptionalTls implements AutoCloseable {
     private TlsOptions selfSigned() {
         var folder = config.dataDirectory().resolve("fixtures").resolve("client");
         var files = new TlsOptions.KeyFiles(folder.resolve("cert.pem"), folder.resolve("key.pem"));
-        var signing = new TlsOptions.SelfSigning(YEARS, List.of("localhost"));
+        var signing = new TlsOptions.SelfSigning(YEARS, List.of("localhost", "127.0.0.1"));
         return new TlsOptions(files, files, null, signing, TlsOptions.Protocols.DEFAULT);
     }
 

@@ -49,10 +49,12 @@ final class ProtocolListener {
     private record TcpPort(
             ProtocolSetting<List<ListenUrl>> listen,
             BiFunction<Channel, ClientConnection, List<ChannelHandler>> handlers,
-            boolean detectsTls) {}
+            boolean detectsTls,
+            boolean needsTls) {}
 
     private final EventLoopGroup loops;
     private final @Nullable ClientTls tls;
+    private final OptionalTls optionalTls;
     private final boolean isCertificateLogin;
     private final ConnectionLimits connectionLimits;
     private final HttpRules httpRules;
@@ -64,11 +66,13 @@ final class ProtocolListener {
     ProtocolListener(
             EventLoopGroup loops,
             @Nullable ClientTls tls,
+            OptionalTls optionalTls,
             boolean isCertificateLogin,
             ConnectionLimits connectionLimits,
             HttpRules httpRules) {
         this.loops = loops;
         this.tls = tls;
+        this.optionalTls = optionalTls;
         this.isCertificateLogin = isCertificateLogin;
         this.connectionLimits = connectionLimits;
         this.httpRules = httpRules;
@@ -118,12 +122,14 @@ final class ProtocolListener {
                                 client.meter(),
                                 counts,
                                 endpoint.handlers().apply(client)),
-                        endpoint.detectsTls()));
+                        endpoint.detectsTls(),
+                        false));
         var http = protocol.httpEndpoints().stream()
                 .map(endpoint -> new TcpPort(
                         endpoint.listen(),
                         (channel, client) -> HttpEndpointHandler.handlers(channel, endpoint, httpRules, client, counts),
-                        true));
+                        true,
+                        endpoint.needsTls()));
         return Stream.concat(tcp, http).toList();
     }
 
@@ -182,8 +188,9 @@ final class ProtocolListener {
                 client -> endpoint.handlers().apply(channel, client), isEncrypted, isCertificateLogin, meter);
         if (url.isEncrypted()) {
             channel.pipeline().addLast(Objects.requireNonNull(tls).handshakeHandler());
-        } else if (endpoint.detectsTls() && tls != null) {
-            channel.pipeline().addLast(new TlsDetector(tls, starts));
+        } else if (endpoint.needsTls() || endpoint.detectsTls() && tls != null) {
+            channel.pipeline()
+                    .addLast(new TlsDetector(tls == null ? optionalTls::detector : tls::handshakeHandler, starts));
             return;
         }
         channel.pipeline().addLast(starts.apply(url.isEncrypted()));

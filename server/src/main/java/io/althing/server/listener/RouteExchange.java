@@ -2,6 +2,7 @@ package io.althing.server.listener;
 
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpExchange;
+import io.althing.platform.endpoint.HttpStream;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -9,6 +10,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpUtil;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -65,6 +67,14 @@ final class RouteExchange implements HttpExchange, PendingResponse {
             // The event loop has ended, and the connection with it.
             response.release();
         }
+    }
+
+    @Override
+    public HttpStream stream(HttpResponse head, boolean mayUpgrade) {
+        hasResponse.set(true);
+        var stream = new StreamedResponse(context, client.meter(), request, head, mayUpgrade);
+        stream.closed().thenRun(() -> isOver = true);
+        return stream;
     }
 
     private void write(FullHttpResponse response) {

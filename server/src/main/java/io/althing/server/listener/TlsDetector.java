@@ -1,13 +1,14 @@
 package io.althing.server.listener;
 
-import io.althing.server.tls.ClientTls;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The first handler of a connection on a port that has no TLS of its own: adds TLS if the client
@@ -15,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 final class TlsDetector extends ByteToMessageDecoder {
     private static final byte HANDSHAKE = 22;
 
-    private final ClientTls tls;
+    private final Supplier<ChannelHandler> handshakes;
     private final Function<Boolean, ConnectionStart> starts;
     private @Nullable Future<?> timeout;
 
     /// @param starts makes the next handler, for a connection with or without TLS
-    TlsDetector(ClientTls tls, Function<Boolean, ConnectionStart> starts) {
-        this.tls = tls;
+    TlsDetector(Supplier<ChannelHandler> handshakes, Function<Boolean, ConnectionStart> starts) {
+        this.handshakes = handshakes;
         this.starts = starts;
     }
 
@@ -35,7 +36,7 @@ final class TlsDetector extends ByteToMessageDecoder {
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
         boolean isEncrypted = in.getByte(in.readerIndex()) == HANDSHAKE;
         if (isEncrypted) {
-            context.pipeline().addLast(tls.handshakeHandler());
+            context.pipeline().addLast(handshakes.get());
         }
         context.pipeline().addLast(starts.apply(isEncrypted));
         context.fireChannelActive();

@@ -8,6 +8,7 @@ import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /// TLS of the ports for clients.
@@ -42,6 +43,11 @@ public final class ClientTls implements AutoCloseable {
         } catch (SSLPeerUnverifiedException _) {
             return "";
         }
+    }
+
+    /// Returns the certificate that clients are shown, followed by those of intermediate authorities.
+    public List<X509Certificate> certificates() {
+        return resources.reloader().latest().chain();
     }
 
     /// When the current certificates expire.

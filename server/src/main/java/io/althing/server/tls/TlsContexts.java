@@ -5,6 +5,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -27,6 +28,7 @@ final class TlsContexts {
     /// How long a client can resume a session without presenting its certificate again.
     private static final int SESSION_SECONDS = 600;
 
+    private final List<X509Certificate> chain;
     private final Instant end;
     private final SSLContext accepting;
     private final SSLContext dialling;
@@ -35,7 +37,13 @@ final class TlsContexts {
     private final String[] cipherSuites;
 
     private TlsContexts(
-            Instant end, SSLContext accepting, SSLContext dialling, TlsOptions options, ConnectionKind connectionKind) {
+            List<X509Certificate> chain,
+            Instant end,
+            SSLContext accepting,
+            SSLContext dialling,
+            TlsOptions options,
+            ConnectionKind connectionKind) {
+        this.chain = chain;
         this.end = end;
         this.accepting = accepting;
         this.dialling = dialling;
@@ -54,7 +62,12 @@ final class TlsContexts {
         SSLContext accept = context(own, certificateTrustManager);
         accept.getServerSessionContext().setSessionTimeout(SESSION_SECONDS);
         Instant end = own.end().isBefore(dialling.end()) ? own.end() : dialling.end();
-        return new TlsContexts(end, accept, context(dialling, certificateTrustManager), options, connectionKind);
+        return new TlsContexts(
+                own.chain(), end, accept, context(dialling, certificateTrustManager), options, connectionKind);
+    }
+
+    List<X509Certificate> chain() {
+        return chain;
     }
 
     /// When the first of this member's certificates expires.
