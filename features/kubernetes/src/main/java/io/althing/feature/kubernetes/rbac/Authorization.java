@@ -1,0 +1,200 @@
+package io.althing.feature.kubernetes.rbac;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.api.LocalObjects;
+import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.object.LabelSelector;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.UserInfo;
+import io.althing.feature.kubernetes.resource.Resource;
+import io.althing.store.auth.AuthState;
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.User;
+import io.althing.store.auth.UserRole;
+import io.althing.store.command.Authorizer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Decides what users may do. A request is allowed if authentication is off, if the user is in
+/// `system:masters`, if the cluster's roles grant the key of the object, or if a binding grants it.
+/// It judges by this member's own state. Any thread; never waits for other members.
+///
+/// Only the name and the groups of a [UserInfo] grant anything. Its caller can be the user who has
+/// issued a token, or who impersonates another one.
+public final class Authorization {
+    public static final String GROUP = "rbac.authorization.k8s.io";
+    public static final ApiResource ROLES = new ApiResource(GROUP, "v1", "roles", "Role", true);
+    public static final ApiResource CLUSTER_ROLES = new ApiResource(GROUP, "v1", "clusterroles", "ClusterRole", false);
+    public static final ApiResource BINDINGS = new ApiResource(GROUP, "v1", "rolebindings", "RoleBinding", true);
+    public static final ApiResource CLUSTER_BINDINGS =
+            new ApiResource(GROUP, "v1", "clusterrolebindings", "ClusterRoleBinding", false);
+
+    public static final String MASTERS = "system:masters";
+    public static final String AUTHENTICATED = "system:authenticated";
+    public static final String SERVICE_ACCOUNT_PREFIX = "system:serviceaccount:";
+    private static final String UNAUTHENTICATED = "system:unauthenticated";
+
+    /// Followed by a role of the cluster: the group of its users.
+    private static final String ROLE_PREFIX = "althing:";
+
+    private final Supplier<AuthState> auth;
+    private final LocalObjects objects;
+
+    public Authorization(Supplier<AuthState> auth, LocalObjects objects) {
+        this.auth = auth;
+        this.objects = objects;
+    }
+
+    /// Returns a user of the cluster as Kubernetes sees it.
+    public UserInfo userOf(Caller caller) {
+        String name = caller.user();
+        return name == null ? new UserInfo(caller, "system:anonymous", List.of(UNAUTHENTICATED)) : named(caller, name);
+    }
+
+    /// Returns a user of the cluster or a service account with its groups.
+    ///
+    /// @param caller whose limits apply
+    public UserInfo named(Caller caller, String name) {
+        List<String> groups = new ArrayList<>();
+        String[] account = name.split(":", -1);
+        if (name.startsWith(SERVICE_ACCOUNT_PREFIX) && account.length == 4) {
+            groups.addAll(List.of("system:serviceaccounts", "system:serviceaccounts:" + account[2]));
+        } else if (auth.get().user(name) instanceof User user) {
+            user.roles().forEach(role -> groups.add(role.equals(UserRole.ROOT) ? MASTERS : ROLE_PREFIX + role));
+        }
+        groups.add(
+                name.startsWith(User.ANONYMOUS_PREFIX) || name.equals("system:anonymous")
+                        ? UNAUTHENTICATED
+                        : AUTHENTICATED);
+        return new UserInfo(caller, name, List.copyOf(groups));
+    }
+
+    public boolean allowsEverything(UserInfo user) {
+        return !auth.get().isEnabled() || user.groups().contains(MASTERS);
+    }
+
+    public boolean allows(UserInfo user, AccessRequest request) {
+        return allowsEverything(user)
+                || allowsByKey(user, request)
+                || allowsByRules(boundRules(user, request.namespace()), request);
+    }
+
+    /// @throws ApiStatusException with the code 403 unless the request is allowed
+    public void require(UserInfo user, AccessRequest request) {
+        if (!allows(user, request)) {
+            throw request.refusal(user.name());
+        }
+    }
+
+    /// Returns the first few of the permissions that the user does not have.
+    List<AccessRequest> missing(UserInfo user, String namespace, List<AccessRequest> wanted) {
+        List<JsonNode> rules = boundRules(user, namespace);
+        return wanted.stream()
+                .filter(each -> !allowsByRules(rules, each) && !allowsByKey(user, each))
+                .limit(10)
+                .toList();
+    }
+
+    private static boolean allowsByRules(List<JsonNode> rules, AccessRequest request) {
+        return rules.stream().anyMatch(rule -> PolicyRules.allows(rule, request));
+    }
+
+    private boolean allowsByKey(UserInfo user, AccessRequest request) {
+        AuthState state = auth.get();
+        if (state.user(user.name()) == null) {
+            return false;
+        }
+        boolean hasNoNamespaces = objects.resources().stream()
+                .map(Resource::type)
+                .anyMatch(type -> !type.isNamespaced()
+                        && type.plural().equals(request.plural())
+                        && type.group().equals(request.group()));
+        return KeyPermissions.allows(Authorizer.forReads(state), user.name(), request, hasNoNamespaces);
+    }
+
+    /// Returns all that a user may do in a namespace, as the rules of a role.
+    public List<JsonNode> rules(UserInfo user, String namespace) {
+        if (allowsEverything(user) || allowsByKey(user, new AccessRequest("*", "*", "*", "", "", ""))) {
+            return DefaultRoles.everything();
+        }
+        List<JsonNode> rules = boundRules(user, namespace);
+        for (ApiResource type : objects.resources().stream().map(Resource::type).toList()) {
+            String scope = type.isNamespaced() ? namespace : "";
+            if (allowsByKey(user, AccessRequest.of("list", type, scope, ""))) {
+                boolean mayWrite = allowsByKey(user, AccessRequest.of("create", type, scope, ""));
+                rules.add(PolicyRules.rule(
+                        mayWrite ? DefaultRoles.READ + " " + DefaultRoles.WRITE : DefaultRoles.READ,
+                        type.group(),
+                        type.plural()));
+            }
+        }
+        return rules;
+    }
+
+    private List<JsonNode> boundRules(UserInfo user, String namespace) {
+        List<JsonNode> rules = new ArrayList<>();
+        rules.add(
+                PolicyRules.rule("create", "authorization.k8s.io", "selfsubjectaccessreviews selfsubjectrulesreviews"));
+        rules.add(PolicyRules.rule("create", "authentication.k8s.io", "selfsubjectreviews"));
+        rules.add(DefaultRoles.paths(
+                "get", "/api /api/* /apis /apis/* /openapi /openapi/* /version /version/ /healthz /livez /readyz"));
+        List<ObjectNode> ofNamespace = namespace.isEmpty() ? List.of() : objects.list(BINDINGS, namespace);
+        Stream.concat(objects.list(CLUSTER_BINDINGS, "").stream(), ofNamespace.stream())
+                .filter(binding -> PolicyRules.elements(binding.path("subjects"))
+                        .anyMatch(subject -> isUser(subject, Metadata.namespace(binding), user)))
+                .map(binding -> List.of(
+                        binding.path("roleRef"), binding.path("metadata").path("namespace")))
+                .distinct()
+                .forEach(role ->
+                        rulesOf(role.getFirst(), role.getLast().asText("")).ifPresent(rules::addAll));
+        return rules;
+    }
+
+    private static boolean isUser(JsonNode subject, String bindingNamespace, UserInfo user) {
+        String name = subject.path("name").asText();
+        String namespace = subject.path("namespace").asText("");
+        return switch (subject.path("kind").asText()) {
+            case "User" -> name.equals(user.name());
+            case "Group" -> user.groups().contains(name);
+            case "ServiceAccount" ->
+                user.name()
+                        .equals(SERVICE_ACCOUNT_PREFIX + (namespace.isEmpty() ? bindingNamespace : namespace) + ":"
+                                + name);
+            default -> false;
+        };
+    }
+
+    /// Returns the rules of the role that a binding refers to; nothing if there is no such role.
+    Optional<List<JsonNode>> rulesOf(JsonNode roleRef, String namespace) {
+        String name = roleRef.path("name").asText();
+        Optional<ObjectNode> role = roleRef.path("kind").asText().equals(ROLES.kind())
+                ? objects.find(ROLES, namespace, name)
+                : objects.find(CLUSTER_ROLES, "", name);
+        return role.map(this::aggregatedRules);
+    }
+
+    /// No controller copies the rules of the roles that an `aggregationRule` selects: they count here.
+    private List<JsonNode> aggregatedRules(ObjectNode role) {
+        List<JsonNode> rules = new ArrayList<>();
+        Set<String> seen = new TreeSet<>(Set.of(Metadata.name(role)));
+        var open = new ArrayDeque<>(List.of(role));
+        while (!open.isEmpty()) {
+            ObjectNode next = open.remove();
+            next.path("rules").forEach(rules::add);
+            for (JsonNode each : next.path("aggregationRule").path("clusterRoleSelectors")) {
+                LabelSelector selector = LabelSelector.of(each);
+                objects.list(CLUSTER_ROLES, "").stream()
+                        .filter(other -> selector.selects(other) && seen.add(Metadata.name(other)))
+                        .forEach(open::add);
+            }
+        }
+        return rules;
+    }
+}

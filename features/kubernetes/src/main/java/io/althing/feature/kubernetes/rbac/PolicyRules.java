@@ -1,0 +1,88 @@
+package io.althing.feature.kubernetes.rbac;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.object.ApiStatusException;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.store.data.Limit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/// The meaning of the rules in roles.
+final class PolicyRules {
+    @Limit(of = "combinations of verbs, groups, resources and names in a role that is checked for escalation")
+    private static final int COMBINATIONS_MAX = 20_000;
+
+    private PolicyRules() {}
+
+    static boolean allows(JsonNode rule, AccessRequest request) {
+        if (!has(rule.path("verbs"), request.verb())) {
+            return false;
+        }
+        if (!request.path().isEmpty()) {
+            return ObjectJson.texts(rule.path("nonResourceURLs")).stream()
+                    .anyMatch(url -> url.endsWith("*")
+                            ? request.path().startsWith(url.substring(0, url.length() - 1))
+                            : url.equals(request.path()));
+        }
+        JsonNode resources = rule.path("resources");
+        JsonNode names = rule.path("resourceNames");
+        return has(rule.path("apiGroups"), request.group())
+                && (has(resources, request.resource())
+                        || !request.subresource().isEmpty() && has(resources, "*/" + request.subresource()))
+                && (names.isEmpty() || ObjectJson.texts(names).contains(request.name()));
+    }
+
+    static Stream<JsonNode> elements(JsonNode array) {
+        return StreamSupport.stream(array.spliterator(), false);
+    }
+
+    private static boolean has(JsonNode values, String wanted) {
+        for (JsonNode value : values) {
+            if (value.asText().equals("*") || value.asText().equals(wanted)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Returns each single permission that the rules grant.
+    static List<AccessRequest> permissions(List<JsonNode> rules, String namespace) {
+        List<AccessRequest> all = new ArrayList<>();
+        for (JsonNode rule : rules) {
+            List<String> names =
+                    rule.path("resourceNames").isEmpty() ? List.of("") : ObjectJson.texts(rule.path("resourceNames"));
+            double targets = (double) rule.path("apiGroups").size()
+                            * rule.path("resources").size()
+                            * names.size()
+                    + rule.path("nonResourceURLs").size();
+            if (all.size() + Math.max(1, targets) * rule.path("verbs").size() > COMBINATIONS_MAX) {
+                throw ApiStatusException.badRequest("the role has more than " + COMBINATIONS_MAX
+                        + " combinations of verbs, groups, resources and names: split it into several roles");
+            }
+            for (String verb : ObjectJson.texts(rule.path("verbs"))) {
+                rule.path("nonResourceURLs").forEach(url -> all.add(AccessRequest.ofPath(verb, url.asText())));
+                for (JsonNode resource :
+                        rule.path("apiGroups").isEmpty() ? List.<JsonNode>of() : rule.path("resources")) {
+                    String[] parts = resource.asText().split("/", 2);
+                    for (JsonNode group : rule.path("apiGroups")) {
+                        names.forEach(name -> all.add(new AccessRequest(
+                                verb, group.asText(), parts[0], parts.length > 1 ? parts[1] : "", namespace, name)));
+                    }
+                }
+            }
+        }
+        return all;
+    }
+
+    /// Returns a rule. Each argument has words that are separated by spaces.
+    static ObjectNode rule(String verbs, String group, String resources) {
+        ObjectNode rule = ObjectJson.object();
+        Stream.of(verbs.split(" ")).forEach(rule.putArray("verbs")::add);
+        rule.putArray("apiGroups").add(group);
+        Stream.of(resources.split(" ")).forEach(rule.putArray("resources")::add);
+        return rule;
+    }
+}
