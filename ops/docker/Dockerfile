@@ -26,6 +26,8 @@ VOLUME /var/lib/althing
 EXPOSE 2379 2380
 # ZooKeeper, Consul, DNS, Nacos, Apollo, Seata and RocketMQ, if --protocols and their addresses are given.
 EXPOSE 2181 8500 8600 8600/udp 8848 9848 8080 8091 8081
+# Kubernetes' API.
+EXPOSE 6443
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s CMD ["/opt/althing/healthcheck", "livez"]
 # A container that restarts may get another address, so the JVM must not remember names for its usual 30 s.

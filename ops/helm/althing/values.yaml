@@ -25,6 +25,8 @@ protocols:
   dns: {enabled: false, requireTls: false}
   nacos: {enabled: false, requireTls: false}
   apollo: {enabled: false, requireTls: false}
+  # Althing's own Kubernetes API, not that of the cluster in which it runs.
+  kubernetes: {enabled: false, requireTls: false}
   # Seata's clients have no TLS of their own: with requireTls, each needs a proxy.
   seata: {enabled: false, requireTls: false}
   rocketmq: {enabled: false, requireTls: false}

@@ -51,6 +51,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
   (dict "of" "nacos" "name" "nacos" "port" 8848 "flag" "nacos-listen-urls")
   (dict "of" "nacos" "name" "nacos-grpc" "port" 9848 "flag" "nacos-grpc-listen-urls")
   (dict "of" "apollo" "name" "apollo" "port" 8080 "flag" "apollo-listen-urls")
+  (dict "of" "kubernetes" "name" "kubernetes" "port" 6443 "flag" "kubernetes-listen-urls")
   (dict "of" "seata" "name" "seata" "port" 8091 "flag" "seata-listen-urls")
   (dict "of" "rocketmq" "name" "rocketmq" "port" 8081 "flag" "rocketmq-listen-urls") }}
 {{- $all := list }}
@@ -91,6 +92,9 @@ NACOS_SERVER_ADDR: {{ include "althing.forEachMember" (list . (printf "%s:8848" 
 {{- end }}
 {{- if $protocols.apollo.enabled }}
 APOLLO_META: {{ include "althing.forEachMember" (list . (printf "%s://%s:8080" (ternary "https" "http" $protocols.apollo.requireTls) $member) ",") }}
+{{- end }}
+{{- if $protocols.kubernetes.enabled }}
+KUBERNETES_SERVER: https://{{ $any }}:6443
 {{- end }}
 {{- if $protocols.seata.enabled }}
 SEATA_GROUPLIST: {{ include "althing.forEachMember" (list . (printf "%s:8091" $member) ";") }}

@@ -21,6 +21,7 @@ import io.althing.cli.coordination.LockCommand;
 import io.althing.cli.coordination.SessionCommands;
 import io.althing.cli.diagnostics.CheckCommands;
 import io.althing.cli.diagnostics.DoctorCommand;
+import io.althing.cli.diagnostics.KubeconfigCommand;
 import io.althing.cli.diagnostics.ProtocolsCommand;
 import io.althing.cli.diagnostics.SlowCommand;
 import io.althing.cli.diagnostics.TopCommand;
@@ -327,6 +328,11 @@ public final class Cli {
                         "Show slow requests, the newest last: their key, their user, and how the time of a"
                                 + " write was spent. Each member keeps its latest 256 since it started."
                                 + " --warning-unary-request-duration defines slow."),
+                Subcommand.of(
+                        "kubeconfig",
+                        () -> new KubeconfigCommand(terminal),
+                        "Print a file with which kubectl and Helm reach the cluster.",
+                        "While authentication is on, it has a token of the user: keep it secret."),
                 Subcommand.of("check", () -> CheckCommands.of(terminal), "Load tests: perf.")));
         return all;
     }

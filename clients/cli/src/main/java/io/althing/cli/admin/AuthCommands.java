@@ -129,6 +129,7 @@ public final class AuthCommands {
                 "consul",
                 "dns",
                 "etcd",
+                "kubernetes",
                 "metrics",
                 "nacos",
                 "native",

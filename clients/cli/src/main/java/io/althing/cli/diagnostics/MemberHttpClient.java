@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import io.althing.cli.command.CommonOptions;
+import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
@@ -118,7 +119,16 @@ final class MemberHttpClient implements AutoCloseable {
         try {
             HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
             if (response.statusCode() != OK) {
-                throw new IOException(request.uri() + " answers " + response.statusCode());
+                boolean isText =
+                        response.headers().firstValue("Content-Type").orElse("").startsWith("text/plain");
+                String reason = isText
+                        ? response.body()
+                                .lines()
+                                .findFirst()
+                                .map(line -> ": " + EscapedText.cell(line))
+                                .orElse("")
+                        : "";
+                throw new IOException(request.uri() + " answers " + response.statusCode() + reason);
             }
             return response.body();
         } catch (InterruptedException e) {

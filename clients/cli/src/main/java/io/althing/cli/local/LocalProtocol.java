@@ -12,6 +12,7 @@ public enum LocalProtocol {
     DNS("name server ", "", " or ", 8600),
     APOLLO("apollo.meta=", "http://", ",", 8080),
     NACOS("serverAddr=", "", ",", 8848, 9848),
+    KUBERNETES("ctl kubeconfig: ", "https://", " or ", 6443),
     SEATA("grouplist=", "", ";", 8091),
     ROCKETMQ("endpoints ", "", ";", 8081);
 

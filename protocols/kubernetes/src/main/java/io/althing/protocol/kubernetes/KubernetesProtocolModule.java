@@ -1,0 +1,30 @@
+package io.althing.protocol.kubernetes;
+
+import io.althing.platform.Protocol;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.ProtocolModule;
+import io.althing.platform.settings.ListenUrl;
+import io.althing.platform.settings.ProtocolSetting;
+import io.althing.platform.settings.ProtocolSettings;
+import java.util.List;
+
+/// The name and the settings of the protocol.
+public final class KubernetesProtocolModule implements ProtocolModule {
+    static final ProtocolSetting<List<ListenUrl>> LISTEN_URLS =
+            ProtocolSetting.tcp("listen-urls", 6443, "where kubectl and other clients of Kubernetes connect");
+
+    @Override
+    public String name() {
+        return "kubernetes";
+    }
+
+    @Override
+    public List<ProtocolSetting<?>> settings() {
+        return List.of(LISTEN_URLS);
+    }
+
+    @Override
+    public Protocol start(ProtocolContext context, ProtocolSettings settings) {
+        return new KubernetesProtocol(context);
+    }
+}

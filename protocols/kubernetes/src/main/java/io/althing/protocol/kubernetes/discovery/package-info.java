@@ -1,0 +1,5 @@
+/// What clients read to learn about the server: its version, its health, its kinds and their schemas.
+@NullMarked
+package io.althing.protocol.kubernetes.discovery;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,72 @@
+package io.althing.protocol.kubernetes.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.body.RequestBodies;
+import io.althing.feature.kubernetes.object.ApiStatusException;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.platform.read.ReadQueue;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// Parses the bodies of requests. Users take turns with large ones. Any thread.
+public final class BodyReader {
+    private static final int SMALL_BYTES = 16 << 10;
+    private static final String PROTOBUF = "application/vnd.kubernetes.protobuf";
+
+    private final ReadQueue queue;
+
+    public BodyReader(ReadQueue queue) {
+        this.queue = queue;
+    }
+
+    /// Returns the media type of the body, without parameters. As in Kubernetes, the default is JSON.
+    public static String mediaType(KubernetesCall call) {
+        String type = call.header("Content-Type").split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
+        return type.isEmpty() ? ResponseFormat.JSON : type;
+    }
+
+    public static ApiStatusException unsupported(String accepted) {
+        return new ApiStatusException(
+                415,
+                "UnsupportedMediaType",
+                "the body of the request was in an unknown format - accepted media types include: " + accepted);
+    }
+
+    /// Returns an object; one without fields if the body is empty.
+    ///
+    /// @param problems takes texts about duplicate fields
+    public ObjectNode object(KubernetesCall call, Consumer<String> problems) {
+        if (call.body().length == 0) {
+            return ObjectJson.object();
+        }
+        JsonNode body = switch (mediaType(call)) {
+            case ResponseFormat.JSON -> json(call, problems);
+            case "application/yaml" -> yaml(call, problems);
+            case PROTOBUF -> parse(call, RequestBodies::protobuf);
+            default -> throw unsupported("application/json, application/yaml, " + PROTOBUF);
+        };
+        if (body instanceof ObjectNode object
+                && (object.path("metadata").isObject() || !object.hasNonNull("metadata"))) {
+            return object;
+        }
+        throw ApiStatusException.badRequest("the body and its metadata must be objects");
+    }
+
+    public JsonNode json(KubernetesCall call, Consumer<String> problems) {
+        return parse(call, bytes -> RequestBodies.json(bytes, problems));
+    }
+
+    public JsonNode yaml(KubernetesCall call, Consumer<String> problems) {
+        return parse(call, bytes -> RequestBodies.yaml(bytes, problems));
+    }
+
+    private JsonNode parse(KubernetesCall call, Function<byte[], JsonNode> parser) {
+        byte[] body = call.body();
+        return body.length <= SMALL_BYTES
+                ? parser.apply(body)
+                : queue.submit(call.user().caller(), body.length, () -> parser.apply(body))
+                        .join();
+    }
+}

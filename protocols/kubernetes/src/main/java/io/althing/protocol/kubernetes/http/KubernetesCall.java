@@ -1,0 +1,243 @@
+package io.althing.protocol.kubernetes.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.object.ApiStatusException;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.object.UserInfo;
+import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.endpoint.HttpExchange;
+import io.althing.platform.endpoint.HttpStream;
+import io.althing.platform.endpoint.UrlEncoding;
+import io.althing.store.data.Limit;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import java.nio.channels.ClosedChannelException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/// One request and its response. Belongs to the virtual thread of the request.
+public final class KubernetesCall {
+    @Limit(
+            of = "warnings in one response of Kubernetes' API",
+            unit = Limit.Unit.BYTES,
+            beyond = "further ones are left out")
+    private static final int WARNING_BYTES_MAX = 4 << 10;
+
+    private static final int WARNING_LENGTH_MAX = 1 << 10;
+
+    private final HttpExchange exchange;
+    private final CallsInProgress calls;
+    private final String method;
+    private final String path;
+    private final String query;
+    private final HttpHeaders headers;
+    private final byte[] body;
+    private final HttpHeaders responseHeaders = new DefaultHttpHeaders();
+
+    /// Guarded by itself: the checks of a write run on other threads.
+    private final Set<String> warnings = new LinkedHashSet<>();
+
+    private int warningBytes;
+    private @Nullable Map<String, List<String>> parameters;
+    private @Nullable Supplier<UserInfo> identity;
+    private @Nullable UserInfo user;
+    private Runnable release = () -> {};
+    private @Nullable HttpStream stream;
+
+    /// Copies what it needs of the request, within the handler of the exchange.
+    KubernetesCall(HttpExchange exchange, CallsInProgress calls) {
+        this.exchange = exchange;
+        this.calls = calls;
+        FullHttpRequest request = exchange.request();
+        String[] uri = request.uri().split("\\?", 2);
+        this.method = request.method().name();
+        this.path = uri[0];
+        this.query = uri.length > 1 ? uri[1] : "";
+        this.headers = request.headers();
+        this.body = ByteBufUtil.getBytes(request.content());
+    }
+
+    public String method() {
+        return method;
+    }
+
+    /// Returns the path as the client has sent it.
+    public String path() {
+        return path;
+    }
+
+    public HttpHeaders headers() {
+        return headers;
+    }
+
+    public String header(String name) {
+        return String.join(",", headers.getAll(name));
+    }
+
+    public ClientConnection client() {
+        return exchange.client();
+    }
+
+    byte[] body() {
+        return body;
+    }
+
+    /// Returns a parameter of the query; empty if it is absent.
+    public String parameter(String name) {
+        if (parameters == null) {
+            parameters = UrlEncoding.parameters(query);
+        }
+        return parameters.getOrDefault(name, List.of("")).getFirst();
+    }
+
+    /// Returns whether a parameter is true; null if it is absent.
+    public @Nullable Boolean optionalFlag(String name) {
+        String value = parameter(name);
+        return value.isEmpty() ? null : !value.equals("0") && !value.equalsIgnoreCase("false");
+    }
+
+    public boolean flag(String name) {
+        return Boolean.TRUE.equals(optionalFlag(name));
+    }
+
+    /// Returns a parameter that is an integer; 0 if it is absent.
+    public long number(String name) {
+        String value = parameter(name);
+        try {
+            return value.isEmpty() ? 0 : Long.parseLong(value);
+        } catch (NumberFormatException _) {
+            throw ApiStatusException.badRequest("the parameter " + name + " must be an integer, not \"" + value + "\"");
+        }
+    }
+
+    /// @param current returns the user as it is now
+    void identify(Supplier<UserInfo> current) {
+        identity = current;
+        user = current.get();
+        release = calls.admit(user.caller(), body.length);
+    }
+
+    /// Returns the sender as it was when the request began.
+    public UserInfo user() {
+        return Objects.requireNonNull(user, "a public route has no user");
+    }
+
+    /// Returns the sender with its present groups, for a response that lasts.
+    ///
+    /// @throws ApiStatusException if its credentials have been revoked
+    public UserInfo currentUser() {
+        return Objects.requireNonNull(identity, "a public route has no user").get();
+    }
+
+    /// Adds a header `Warning` to the response. Any thread.
+    public void warn(String text) {
+        String plain = text.substring(0, Math.min(text.length(), WARNING_LENGTH_MAX))
+                .replaceAll("\\p{Cntrl}", " ")
+                .replaceAll("[\\\\\"]", "\\\\$0");
+        // Netty writes each character of a header as one byte.
+        String value = "299 - \"" + new String(plain.getBytes(UTF_8), StandardCharsets.ISO_8859_1) + "\"";
+        synchronized (warnings) {
+            if (warningBytes < WARNING_BYTES_MAX && warnings.add(value)) {
+                warningBytes += value.length();
+            }
+        }
+    }
+
+    public void respond(int status, ResponseFormat format, JsonNode object) {
+        respond(
+                status,
+                format.mediaType(),
+                flag("pretty") ? (object.toPrettyString() + "\n").getBytes(UTF_8) : ObjectJson.bytes(object));
+    }
+
+    public void respond(int status, String contentType, byte[]... parts) {
+        exchange.respond(withHeaders(HttpExchange.response(status, contentType, Unpooled.wrappedBuffer(parts))));
+    }
+
+    /// Sends a document that changes rarely, unless the client has it.
+    public void respondCacheable(String contentType, byte[] document) {
+        var checksum = new CRC32C();
+        checksum.update(document);
+        String tag = "\"%x-%x-%x\"".formatted(document.length, checksum.getValue(), Arrays.hashCode(document));
+        responseHeaders.set(HttpHeaderNames.ETAG, tag).set(HttpHeaderNames.VARY, "Accept");
+        if (header("If-None-Match").contains(tag)) {
+            respond(304, contentType);
+        } else {
+            respond(200, contentType, document);
+        }
+    }
+
+    /// Begins a response of unknown length. It ends when the handler returns, and before the member stops.
+    public HttpStream stream(String contentType) {
+        return open(contentType, false);
+    }
+
+    /// As [#stream], for a response that waits for changes: the request no longer counts as in progress.
+    ///
+    /// @param mayUpgrade whether a client that asks for a WebSocket gets one
+    public HttpStream follow(String contentType, boolean mayUpgrade) {
+        release.run();
+        release = () -> {};
+        HttpStream opened = open(contentType, mayUpgrade);
+        calls.endAtStop(opened);
+        return opened;
+    }
+
+    private HttpStream open(String contentType, boolean mayUpgrade) {
+        var head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+        head.headers().set(HttpHeaderNames.CONTENT_TYPE, contentType);
+        stream = exchange.stream(withHeaders(head), mayUpgrade);
+        return stream;
+    }
+
+    private <R extends HttpResponse> R withHeaders(R response) {
+        response.headers().add(responseHeaders).set(HttpHeaderNames.CACHE_CONTROL, "no-cache, private");
+        synchronized (warnings) {
+            response.headers().add(HttpHeaderNames.WARNING, warnings);
+        }
+        return response;
+    }
+
+    void fail(Throwable failure) {
+        if (failure.getCause() instanceof ClosedChannelException) {
+            return;
+        }
+        ApiStatusException error = StatusResponses.of(failure);
+        if (stream != null) {
+            stream.abort();
+            return;
+        }
+        ObjectNode status = error.status();
+        JsonNode retry = status.at("/details/retryAfterSeconds");
+        if (retry.isNumber()) {
+            responseHeaders.set(HttpHeaderNames.RETRY_AFTER, retry.asText());
+        }
+        respond(error.code(), ResponseFormat.JSON, ObjectJson.bytes(status));
+    }
+
+    void end() {
+        release.run();
+        if (stream != null) {
+            stream.end();
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.althing.protocol.kubernetes.http;
+
+import io.althing.feature.kubernetes.object.UserInfo;
+import io.althing.platform.endpoint.HttpExchange;
+import io.althing.platform.endpoint.HttpRouter;
+import io.althing.platform.permission.RouteAccess;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/// Takes each request off the event loop, finds its user and its route, and turns failures into a `Status`.
+public final class KubernetesRouter {
+    private final HttpRouter<KubernetesRoute> router;
+    private final Executor threads;
+    private final CallsInProgress calls;
+    private final Function<KubernetesCall, Supplier<UserInfo>> users;
+
+    /// @param users authenticates a request
+    public KubernetesRouter(
+            List<KubernetesRoute> routes,
+            Executor threads,
+            CallsInProgress calls,
+            Function<KubernetesCall, Supplier<UserInfo>> users) {
+        this.router = new HttpRouter<>(routes);
+        this.threads = threads;
+        this.calls = calls;
+        this.users = users;
+    }
+
+    public List<KubernetesRoute> routes() {
+        return router.routes();
+    }
+
+    public void accept(HttpExchange exchange) {
+        var call = new KubernetesCall(exchange, calls);
+        threads.execute(() -> {
+            try {
+                serve(call);
+            } catch (RuntimeException | StackOverflowError e) {
+                call.fail(e);
+            } finally {
+                call.end();
+            }
+        });
+    }
+
+    private void serve(KubernetesCall call) {
+        switch (router.find(call.method(), call.path())) {
+            case HttpRouter.Found<KubernetesRoute>(var route, var _) -> {
+                if (route.access() != RouteAccess.PUBLIC) {
+                    call.identify(users.apply(call));
+                }
+                route.handler().accept(call);
+            }
+            case HttpRouter.Missing<KubernetesRoute>(var allowed) ->
+                throw allowed.isEmpty()
+                        ? StatusResponses.unknownPath()
+                        : StatusResponses.methodNotAllowed(
+                                "this path has only the methods " + String.join(", ", allowed));
+        }
+    }
+}

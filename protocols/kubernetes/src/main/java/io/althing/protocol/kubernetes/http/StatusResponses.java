@@ -1,0 +1,78 @@
+package io.althing.protocol.kubernetes.http;
+
+import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.object.ApiStatusException;
+import io.althing.feature.kubernetes.object.FieldError;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.store.command.MemoryBudget;
+import io.grpc.StatusRuntimeException;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
+
+/// The errors of this protocol, and the translation of the platform's.
+public final class StatusResponses {
+    private StatusResponses() {}
+
+    public static ApiStatusException unauthorized(String why) {
+        return new ApiStatusException(401, "Unauthorized", why);
+    }
+
+    public static ApiStatusException unknownPath() {
+        return new ApiStatusException(404, "NotFound", "the server could not find the requested resource");
+    }
+
+    public static ApiStatusException methodNotAllowed(String why) {
+        return new ApiStatusException(405, "MethodNotAllowed", why);
+    }
+
+    public static ApiStatusException tooManyRequests(String why) {
+        return new ApiStatusException(429, "TooManyRequests", why).retryAfter(1);
+    }
+
+    /// @param kind such as `ListOptions`
+    public static ApiStatusException invalidOption(String kind, FieldError cause) {
+        return ApiStatusException.invalid(new ApiResource("meta.k8s.io", "v1", "", kind, false), "", List.of(cause));
+    }
+
+    public static ApiStatusException of(Throwable failure) {
+        return switch (failure) {
+            case ApiStatusException known -> known;
+            case CompletionException outer when outer.getCause() != null -> of(outer.getCause());
+            case MemoryBudget.Refused _ ->
+                tooManyRequests("the requests in progress use all memory reserved for them: try again later");
+            case RejectedExecutionException _ -> ofPlatform(GrpcErrors.serverStopped());
+            default -> ofPlatform(GrpcErrors.of(failure));
+        };
+    }
+
+    /// Clients repeat a request whose response has `Retry-After`, so only one without effect gets it.
+    private static ApiStatusException ofPlatform(StatusRuntimeException error) {
+        String text = GrpcErrors.plainText(error).replaceFirst("^althing: ", "");
+        return switch (error.getStatus().getCode()) {
+            case UNAUTHENTICATED -> unauthorized(text);
+            case PERMISSION_DENIED -> new ApiStatusException(403, "Forbidden", text);
+            case RESOURCE_EXHAUSTED ->
+                text.contains("stored-bytes") || text.contains("database space exceeded")
+                        ? new ApiStatusException(403, "Forbidden", "exceeded quota: " + text)
+                        : tooManyRequests(text);
+            case UNAVAILABLE, DEADLINE_EXCEEDED -> unavailable(error, text);
+            case INVALID_ARGUMENT, FAILED_PRECONDITION, OUT_OF_RANGE ->
+                text.equals("request is too large")
+                        ? new ApiStatusException(
+                                413, "RequestEntityTooLarge", "Request entity too large: see --max-request-bytes")
+                        : ApiStatusException.badRequest(text);
+            default -> ApiStatusException.internal(text);
+        };
+    }
+
+    private static ApiStatusException unavailable(StatusRuntimeException error, String text) {
+        if (GrpcErrors.isNotExecuted(error)) {
+            return new ApiStatusException(503, "ServiceUnavailable", text + ": the request had no effect; try again")
+                    .retryAfter(1);
+        }
+        return text.contains("timed out")
+                ? new ApiStatusException(504, "Timeout", "Timeout: " + text + "; a write may still take effect")
+                : new ApiStatusException(503, "ServiceUnavailable", text + ": try again, or at another member");
+    }
+}

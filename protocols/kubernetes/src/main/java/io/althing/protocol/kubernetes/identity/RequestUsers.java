@@ -1,0 +1,143 @@
+package io.althing.protocol.kubernetes.identity;
+
+import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.object.ApiStatusException;
+import io.althing.feature.kubernetes.object.UserInfo;
+import io.althing.feature.kubernetes.rbac.AccessRequest;
+import io.althing.feature.kubernetes.rbac.Authorization;
+import io.althing.node.Member;
+import io.althing.node.Outcome;
+import io.althing.platform.authentication.ClientAuthentication;
+import io.althing.platform.authentication.TokenCallers;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.permission.RouteAccess;
+import io.althing.protocol.kubernetes.http.KubernetesCall;
+import io.althing.protocol.kubernetes.http.StatusResponses;
+import io.althing.store.auth.Caller;
+import io.netty.handler.codec.http.HttpHeaders;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Finds the user of a request and checks its permissions. Blocks.
+public final class RequestUsers {
+    private final Member member;
+    private final ClientAuthentication authentication;
+    private final TokenCallers callers;
+    private final SignedTokens tokens;
+    private final Authorization authorization;
+
+    public RequestUsers(
+            Member member, ClientAuthentication authentication, SignedTokens tokens, Authorization authorization) {
+        this.member = member;
+        this.authentication = authentication;
+        this.callers = new TokenCallers(member, authentication);
+        this.tokens = tokens;
+        this.authorization = authorization;
+    }
+
+    /// Authenticates a request and charges it to its user.
+    ///
+    /// @return gives the user as it is at that time, and throws once its credentials are revoked
+    public Supplier<UserInfo> identify(KubernetesCall call) {
+        Supplier<UserInfo> sender = authenticate(call);
+        if (call.headers().names().stream().noneMatch(name -> name.regionMatches(true, 0, "Impersonate-", 0, 12))) {
+            return sender;
+        }
+        if (!isOn()) {
+            call.warn("authentication is off, so every user may do everything: see `ctl auth enable`");
+        }
+        return () -> impersonated(sender.get(), call.headers());
+    }
+
+    boolean isOn() {
+        return member.store().auth().isEnabled();
+    }
+
+    private Supplier<UserInfo> authenticate(KubernetesCall call) {
+        String token = TokenCallers.token(call.headers());
+        if (isOn() && SignedTokens.isSigned(token)) {
+            Supplier<UserInfo> user = ofToken(token, List.of(SignedTokens.AUDIENCE));
+            authentication.require(
+                    RouteAccess.USER, user.get().caller(), call.client().meter());
+            return user;
+        }
+        Caller caller = callers.find(RouteAccess.USER, token, call.client()).join();
+        return () -> {
+            if (!authentication.admits(RouteAccess.USER, caller)) {
+                throw StatusResponses.unauthorized("the user was deleted, or authentication was enabled: log in");
+            }
+            return authorization.userOf(caller);
+        };
+    }
+
+    /// @param audiences the token must be meant for one of them
+    Supplier<UserInfo> ofToken(String token, List<String> audiences) {
+        SignedTokens.TokenClaims claims = tokens.verify(token);
+        if (Collections.disjoint(claims.audiences(), audiences)) {
+            throw StatusResponses.unauthorized(
+                    "token audiences " + claims.audiences() + " is invalid for the target audiences " + audiences);
+        }
+        withLatestState(() -> tokens.requireUnrevoked(claims));
+        return () -> {
+            tokens.requireUnrevoked(claims);
+            return authorization.named(Caller.of(claims.issuer()), claims.subject());
+        };
+    }
+
+    /// @throws ApiStatusException with the code 403 unless the request is allowed
+    public void require(KubernetesCall call, AccessRequest request) {
+        withLatestState(() -> authorization.require(call.user(), request));
+    }
+
+    /// Repeats a check that fails once this member has caught up: another member may just have
+    /// granted the right.
+    private void withLatestState(Runnable check) {
+        try {
+            check.run();
+        } catch (ApiStatusException _) {
+            catchUp();
+            check.run();
+        }
+    }
+
+    void catchUp() {
+        var caughtUp = new CompletableFuture<Outcome<?>>();
+        member.awaitLinearizable(caughtUp::complete);
+        if (caughtUp.join() instanceof Outcome.Unavailable<?>(var reason, var _)) {
+            throw GrpcErrors.of(new Outcome.Unavailable<>(reason, true));
+        }
+    }
+
+    private UserInfo impersonated(UserInfo sender, HttpHeaders headers) {
+        String name = headers.get("Impersonate-User", "");
+        if (name.isEmpty()
+                || headers.names().stream()
+                        .map(each -> each.toLowerCase(Locale.ROOT))
+                        .anyMatch(each -> each.equals("impersonate-uid") || each.startsWith("impersonate-extra-"))) {
+            throw ApiStatusException.badRequest(
+                    "impersonation needs a user, and may name groups; users have no uid and no extra fields here");
+        }
+        String[] account = name.split(":", -1);
+        authorization.require(
+                sender,
+                name.startsWith(Authorization.SERVICE_ACCOUNT_PREFIX) && account.length == 4
+                        ? AccessRequest.of("impersonate", ApiResource.SERVICE_ACCOUNTS, account[2], account[3])
+                        : new AccessRequest("impersonate", "", "users", "", "", name));
+        List<String> groups = headers.getAll("Impersonate-Group");
+        if (groups.isEmpty()) {
+            return authorization.named(sender.caller(), name);
+        }
+        groups.forEach(
+                group -> authorization.require(sender, new AccessRequest("impersonate", "", "groups", "", "", group)));
+        return new UserInfo(
+                sender.caller(),
+                name,
+                Stream.concat(groups.stream(), Stream.of(Authorization.AUTHENTICATED))
+                        .distinct()
+                        .toList());
+    }
+}

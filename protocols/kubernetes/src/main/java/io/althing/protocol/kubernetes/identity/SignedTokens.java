@@ -1,0 +1,176 @@
+package io.althing.protocol.kubernetes.identity;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.api.LocalObjects;
+import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.rbac.Authorization;
+import io.althing.protocol.kubernetes.http.StatusResponses;
+import io.althing.store.auth.AuthState;
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.User;
+import io.althing.store.data.Limit;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/// Tokens that outlast a login, as JSON Web Tokens. Members sign them with the key that they share
+/// while authentication is on, so they are stored nowhere and are valid at each member. Any thread.
+public final class SignedTokens {
+    /// The audience of the tokens that this API accepts.
+    static final String AUDIENCE = "https://kubernetes.default.svc";
+
+    @Limit(of = "life of a token for Kubernetes' API", unit = Limit.Unit.SECONDS)
+    public static final long LIFE_SECONDS_MAX = 365 * 24 * 3600;
+
+    private static final String ALGORITHM = "HmacSHA256";
+    private static final String HEADER =
+            encode("{\"alg\":\"HS256\",\"kid\":\"althing-kubernetes\"}".getBytes(UTF_8)) + ".";
+    private static final String ACCOUNT = "kubernetes.io";
+
+    /// The objects whose deletion revokes a token, by the name of their claim.
+    static final Map<String, ApiResource> BOUND = Map.of(
+            "serviceaccount",
+            ApiResource.SERVICE_ACCOUNTS,
+            "pod",
+            ApiResource.PODS,
+            "secret",
+            ApiResource.SECRETS,
+            "node",
+            ApiResource.NODES);
+
+    /// @param expiresMillis since 1970
+    public record IssuedToken(String text, long expiresMillis) {}
+
+    /// The content of a token whose signature is right.
+    record TokenClaims(String subject, String issuer, List<String> audiences, JsonNode all) {}
+
+    private final Supplier<AuthState> auth;
+    private final InstantSource clock;
+    private final LocalObjects objects;
+
+    public SignedTokens(Supplier<AuthState> auth, InstantSource clock, LocalObjects objects) {
+        this.auth = auth;
+        this.clock = clock;
+        this.objects = objects;
+    }
+
+    /// Returns a token of a user of the cluster. A new password revokes it.
+    public IssuedToken ofUser(User user, long lifeSeconds) {
+        return sign(
+                ObjectJson.object().put("passwordRevision", user.passwordRevision()),
+                user.name(),
+                user.name(),
+                List.of(AUDIENCE),
+                lifeSeconds);
+    }
+
+    /// Returns a token of a service account. Its requests count for the limits of the issuer.
+    ///
+    /// @param bound the account, and other objects that must exist
+    IssuedToken ofServiceAccount(Caller issuer, List<ObjectNode> bound, List<String> audiences, long lifeSeconds) {
+        ObjectNode claims = ObjectJson.object();
+        ObjectNode account = claims.putObject(ACCOUNT).put("namespace", Metadata.namespace(bound.getFirst()));
+        for (ObjectNode each : bound) {
+            account.putObject(each.path("kind").asText().toLowerCase(Locale.ROOT))
+                    .put("name", Metadata.name(each))
+                    .put("uid", Metadata.uid(each));
+        }
+        String subject = Authorization.SERVICE_ACCOUNT_PREFIX + Metadata.namespace(bound.getFirst()) + ":"
+                + Metadata.name(bound.getFirst());
+        return sign(claims, subject, Objects.requireNonNullElse(issuer.user(), ""), audiences, lifeSeconds);
+    }
+
+    private IssuedToken sign(
+            ObjectNode claims, String subject, String issuer, List<String> audiences, long lifeSeconds) {
+        long now = clock.instant().getEpochSecond();
+        claims.put("iss", AUDIENCE)
+                .put("sub", subject)
+                .put("iat", now)
+                .put("exp", now + lifeSeconds)
+                .put("user", issuer);
+        audiences.forEach(claims.putArray("aud")::add);
+        String signed = HEADER + encode(ObjectJson.bytes(claims));
+        return new IssuedToken(signed + "." + signature(signed), (now + lifeSeconds) * 1000);
+    }
+
+    static boolean isSigned(String token) {
+        return token.startsWith(HEADER);
+    }
+
+    /// Checks the signature and the expiry, but not [#requireUnrevoked].
+    TokenClaims verify(String token) {
+        int end = token.lastIndexOf('.');
+        if (!auth.get().isEnabled()
+                || end < HEADER.length()
+                || !MessageDigest.isEqual(
+                        signature(token.substring(0, end)).getBytes(UTF_8),
+                        token.substring(end + 1).getBytes(UTF_8))) {
+            throw StatusResponses.unauthorized(
+                    "the token is of another cluster, or from before authentication was enabled: get a new one");
+        }
+        JsonNode claims = ObjectJson.parse(Base64.getUrlDecoder().decode(token.substring(HEADER.length(), end)));
+        if (clock.instant().getEpochSecond() >= claims.path("exp").asLong()) {
+            throw StatusResponses.unauthorized("the token has expired: get a new one");
+        }
+        return new TokenClaims(
+                claims.path("sub").asText(),
+                claims.path("user").asText(),
+                ObjectJson.texts(claims.path("aud")),
+                claims);
+    }
+
+    void requireUnrevoked(TokenClaims claims) {
+        JsonNode account = claims.all().path(ACCOUNT);
+        User user = auth.get().user(claims.issuer());
+        if (user == null
+                || account.isMissingNode()
+                        && user.passwordRevision()
+                                != claims.all().path("passwordRevision").asLong()) {
+            throw StatusResponses.unauthorized("the token is revoked: its user was deleted or has a new password");
+        }
+        BOUND.forEach((claim, type) -> {
+            JsonNode bound = account.path(claim);
+            if (bound.isObject()
+                    && objects.find(
+                                    type,
+                                    type.isNamespaced()
+                                            ? account.path("namespace").asText()
+                                            : "",
+                                    bound.path("name").asText())
+                            .filter(object -> Metadata.uid(object)
+                                    .equals(bound.path("uid").asText()))
+                            .isEmpty()) {
+                throw StatusResponses.unauthorized("the token is revoked: its " + type.kind() + " was deleted");
+            }
+        });
+    }
+
+    /// The key differs from that of logins, so that neither kind of token passes as the other.
+    private String signature(String signed) {
+        try {
+            Mac mac = Mac.getInstance(ALGORITHM);
+            mac.init(new SecretKeySpec(
+                    ("kubernetes." + encode(auth.get().tokenKey().array())).getBytes(UTF_8), ALGORITHM));
+            return encode(mac.doFinal(signed.getBytes(UTF_8)));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java has " + ALGORITHM, e);
+        }
+    }
+
+    private static String encode(byte[] bytes) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+    }
+}

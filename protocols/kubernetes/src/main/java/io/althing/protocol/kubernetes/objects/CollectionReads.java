@@ -1,0 +1,216 @@
+package io.althing.protocol.kubernetes.objects;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.api.EncodedObject;
+import io.althing.feature.kubernetes.api.ListOptions;
+import io.althing.feature.kubernetes.api.ListPart;
+import io.althing.feature.kubernetes.api.ObjectWatch;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.rbac.AccessRequest;
+import io.althing.feature.kubernetes.rbac.Authorization;
+import io.althing.node.Member;
+import io.althing.platform.endpoint.HttpStream;
+import io.althing.protocol.kubernetes.http.KubernetesCall;
+import io.althing.protocol.kubernetes.http.ResourcePath;
+import io.althing.protocol.kubernetes.http.ResponseFormat;
+import io.althing.protocol.kubernetes.http.StatusResponses;
+import io.althing.store.data.Limit;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/// Sends lists and watches. Both read on only when the client has taken what was sent.
+public final class CollectionReads {
+    @Limit(
+            of = "time of a Kubernetes watch",
+            unit = Limit.Unit.SECONDS,
+            beyond = "it ends, and the client opens another")
+    private static final long WATCH_SECONDS_MAX = 3_600;
+
+    private static final long BOOKMARK_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long LAST_BOOKMARK_MILLIS = 200;
+    private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int ELECTIONS_WITHOUT_LEADER_MAX = 3;
+    private static final byte[] COMMA = {','};
+
+    private final Member member;
+    private final Authorization authorization;
+
+    public CollectionReads(Member member, Authorization authorization) {
+        this.member = member;
+        this.authorization = authorization;
+    }
+
+    static ListOptions options(KubernetesCall call, ResourcePath path) {
+        String fields = call.parameter("fieldSelector");
+        if (!path.name().isEmpty()) {
+            fields = "metadata.name=" + path.name().replaceAll("[\\\\,=]", "\\\\$0")
+                    + (fields.isEmpty() ? "" : "," + fields);
+        }
+        return new ListOptions(
+                call.parameter("labelSelector"),
+                fields,
+                call.parameter("resourceVersion"),
+                call.parameter("resourceVersionMatch"),
+                Math.max(0, call.number("limit")),
+                call.parameter("continue"),
+                call.optionalFlag("sendInitialEvents"));
+    }
+
+    public void serve(KubernetesCall call, ResourcePath path, ObjectSource source) {
+        var view = new ObjectView(call, source.resource(), true, member.majorityClock());
+        ListOptions options = options(call, path);
+        AccessRequest access = ResourceRoutes.accessOf(call, path);
+        if (access.verb().equals("list")) {
+            list(call, view, source.list(options).join());
+            return;
+        }
+        long seconds = call.number("timeoutSeconds");
+        long lifeNanos =
+                TimeUnit.SECONDS.toNanos(seconds > 0 ? Math.min(seconds, WATCH_SECONDS_MAX) : WATCH_SECONDS_MAX);
+        try (ObjectWatch watch = source.watch(options).join()) {
+            new OpenWatch(call, access, view, watch).run(System.nanoTime() + lifeNanos);
+        }
+    }
+
+    private static void list(KubernetesCall call, ObjectView view, ListPart first) {
+        List<byte[]> pieces = new ArrayList<>(List.of(view.listStart()));
+        HttpStream stream =
+                first.next() == null ? null : call.stream(view.format().mediaType());
+        boolean hasItems = false;
+        ListPart part = first;
+        while (true) {
+            for (EncodedObject item : part.items()) {
+                if (hasItems) {
+                    pieces.add(COMMA);
+                }
+                hasItems = true;
+                pieces.add(view.item(item));
+            }
+            var next = part.next();
+            if (next == null || stream == null) {
+                break;
+            }
+            stream.send(pieces).join();
+            pieces = new ArrayList<>();
+            part = next.get().join();
+        }
+        pieces.add(listEnd(part));
+        if (stream == null) {
+            call.respond(200, view.format().mediaType(), pieces.toArray(byte[][]::new));
+        } else {
+            stream.send(pieces).join();
+        }
+    }
+
+    private static byte[] listEnd(ListPart last) {
+        ObjectNode metadata = ObjectJson.object().put("resourceVersion", Long.toString(last.revision()));
+        if (!last.continueToken().isEmpty()) {
+            metadata.put("continue", last.continueToken());
+        }
+        if (last.remaining() > 0) {
+            metadata.put("remainingItemCount", last.remaining());
+        }
+        return ("],\"metadata\":" + metadata + "}\n").getBytes(UTF_8);
+    }
+
+    /// One watch, on the thread of its request.
+    private final class OpenWatch {
+        private final KubernetesCall call;
+        private final AccessRequest access;
+        private final ObjectView view;
+        private final ObjectWatch watch;
+        private final HttpStream stream;
+        private final Semaphore wakeUps = new Semaphore(0);
+        private long leaderSeenNanos = System.nanoTime();
+
+        OpenWatch(KubernetesCall call, AccessRequest access, ObjectView view, ObjectWatch watch) {
+            this.call = call;
+            this.access = access;
+            this.view = view;
+            this.watch = watch;
+            this.stream = call.follow(ResponseFormat.JSON, true);
+            stream.closed().thenRun(wakeUps::release);
+        }
+
+        void run(long endNanos) {
+            try {
+                deliver(endNanos);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            } catch (RuntimeException e) {
+                if (!stream.closed().isDone() && !(e.getCause() instanceof ClosedChannelException)) {
+                    stream.send(List.of(line(
+                                    "ERROR",
+                                    ObjectJson.bytes(StatusResponses.of(e).status()))))
+                            .join();
+                }
+            }
+        }
+
+        private void deliver(long endNanos) throws InterruptedException {
+            boolean hasBookmarks = call.flag("allowWatchBookmarks");
+            long bookmarkNanos = System.nanoTime() + BOOKMARK_NANOS;
+            CompletableFuture<List<ObjectWatch.Event>> next = ask();
+            while (!stream.closed().isDone() && System.nanoTime() - endNanos < 0 && hasLeader()) {
+                wakeUps.tryAcquire(Math.min(CHECK_NANOS, endNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
+                next = sendIfDone(next);
+                if (hasBookmarks && System.nanoTime() - bookmarkNanos >= 0) {
+                    bookmarkNanos = System.nanoTime() + BOOKMARK_NANOS;
+                    watch.requestBookmark();
+                }
+            }
+            if (hasBookmarks && !stream.closed().isDone()) {
+                watch.requestBookmark();
+                wakeUps.tryAcquire(LAST_BOOKMARK_MILLIS, TimeUnit.MILLISECONDS);
+                sendIfDone(next);
+            }
+        }
+
+        private CompletableFuture<List<ObjectWatch.Event>> ask() {
+            CompletableFuture<List<ObjectWatch.Event>> next = watch.next();
+            next.whenComplete((_, _) -> wakeUps.release());
+            return next;
+        }
+
+        /// Returns the events to wait for. The permission is checked after the events were read.
+        private CompletableFuture<List<ObjectWatch.Event>> sendIfDone(CompletableFuture<List<ObjectWatch.Event>> next) {
+            boolean isDone = next.isDone();
+            authorization.require(call.currentUser(), access);
+            if (!isDone) {
+                return next;
+            }
+            stream.send(next.join().stream()
+                            .map(event -> line(event.type().name(), view.ofEvent(event)))
+                            .toList())
+                    .join();
+            return ask();
+        }
+
+        /// A member that is cut off receives no changes, so its clients must go to another one.
+        private boolean hasLeader() {
+            var status = member.status();
+            if (status.leaderId() != 0) {
+                leaderSeenNanos = System.nanoTime();
+            }
+            return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - leaderSeenNanos)
+                    <= ELECTIONS_WITHOUT_LEADER_MAX * status.electionTimeoutMillis();
+        }
+    }
+
+    private static byte[] line(String type, byte[] object) {
+        byte[] start = ("{\"type\":\"" + type + "\",\"object\":").getBytes(UTF_8);
+        return ByteBuffer.allocate(start.length + object.length + 2)
+                .put(start)
+                .put(object)
+                .put((byte) '}')
+                .put((byte) '\n')
+                .array();
+    }
+}

@@ -1,0 +1,16 @@
+package io.althing.protocol.kubernetes.objects;
+
+import io.althing.feature.kubernetes.api.ListOptions;
+import io.althing.feature.kubernetes.api.ListPart;
+import io.althing.feature.kubernetes.api.ObjectWatch;
+import io.althing.feature.kubernetes.resource.Resource;
+import java.util.concurrent.CompletableFuture;
+
+/// The objects of one kind, as lists and watches need them.
+public interface ObjectSource {
+    Resource resource();
+
+    CompletableFuture<ListPart> list(ListOptions options);
+
+    CompletableFuture<ObjectWatch> watch(ListOptions options);
+}
