@@ -114,7 +114,6 @@
     <jspecify.version>1.0.1</jspecify.version>
     <!-- The version that Nacos' messages bring. -->
     <jackson.version>2.18.4</jackson.version>
-    <cel.version>0.6.1</cel.version>
     <kotlin.version>2.3.21</kotlin.version>
     <kafka.version>3.9.1</kafka.version>
     <rocketmq-client.version>5.2.0</rocketmq-client.version>

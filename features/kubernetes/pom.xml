@@ -29,11 +29,6 @@
       <artifactId>snakeyaml-engine</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.projectnessie.cel</groupId>
-      <artifactId>cel-standalone</artifactId>
-      <version>${cel.version}</version>
-    </dependency>
-    <dependency>
       <groupId>io.althing</groupId>
       <artifactId>althing-platform</artifactId>
       <version>${project.version}</version>

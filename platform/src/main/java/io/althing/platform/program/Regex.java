@@ -5,6 +5,7 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.althing.store.data.Limit;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -131,6 +132,23 @@ public final class Regex {
         return IntStream.range(0, matcher.find() ? matcher.groupCount() + 1 : 0)
                 .mapToObj(group -> Objects.requireNonNullElse(matcher.group(group), ""))
                 .toList();
+    }
+
+    /// Returns the first matches that do not overlap.
+    ///
+    /// @throws ProgramException if the steps are used up
+    public List<String> matchesIn(String text, long countMax, Steps steps) {
+        List<String> matches = new ArrayList<>();
+        Matcher matcher = pattern.matcher(text);
+        for (int end = 0; matches.size() < countMax; end = matcher.end()) {
+            // Each search can read to the end of the text.
+            steps.charge(pattern.programSize() * (text.length() - end + 10L));
+            if (!matcher.find()) {
+                break;
+            }
+            matches.add(matcher.group());
+        }
+        return matches;
     }
 
     int programSize() {

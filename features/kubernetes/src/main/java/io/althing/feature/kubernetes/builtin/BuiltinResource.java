@@ -15,6 +15,7 @@ import io.althing.feature.kubernetes.resource.ObjectWrite;
 import io.althing.feature.kubernetes.resource.Resource;
 import io.althing.feature.kubernetes.resource.Resource.Column;
 import io.althing.feature.kubernetes.schema.TypeSchema;
+import io.althing.feature.kubernetes.webhook.WebhookConfigurations;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -140,7 +141,9 @@ record BuiltinResource(ApiResource type, List<String> shortNames, List<String> c
         if (!write.subresource().isEmpty() && !write.subresource().equals("scale")) {
             return List.of();
         }
-        List<FieldError> errors = KindValidation.errors(schema(), object, write.old());
+        List<FieldError> errors = type.kind().endsWith("WebhookConfiguration")
+                ? WebhookConfigurations.validate(object)
+                : KindValidation.errors(schema(), object, write.old());
         if (errors.isEmpty() && write.subresource().isEmpty()) {
             IgnoredFields.warnings(schema(), object, write.old()).forEach(write.warnings());
         }

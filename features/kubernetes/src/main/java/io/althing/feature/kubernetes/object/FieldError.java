@@ -46,6 +46,11 @@ public record FieldError(String reason, String field, String message) {
         return new FieldError("FieldValueTooLong", field, "Too long: may not be more than " + bytesMax + " bytes");
     }
 
+    public static FieldError tooMany(String field, long count, long countMax) {
+        return new FieldError(
+                "FieldValueTooMany", field, "Too many: " + count + ": must have at most " + countMax + " items");
+    }
+
     private static String join(String first, String detail) {
         return detail.isEmpty() ? first : first + ": " + detail;
     }

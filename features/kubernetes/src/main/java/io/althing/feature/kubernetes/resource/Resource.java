@@ -92,6 +92,11 @@ public interface Resource {
         return Optional.empty();
     }
 
+    /// Returns the warning for each request to this version, if it is deprecated.
+    default Optional<String> deprecation() {
+        return Optional.empty();
+    }
+
     /// Returns what is wrong with a name.
     List<String> nameErrors(String name);
 

@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// The forms in which cells show times, lists and selectors.
-final class CellTexts {
+public final class CellTexts {
     static final String NONE = "<none>";
     static final String UNSET = "<unset>";
     static final String UNKNOWN = "<unknown>";
@@ -23,7 +23,7 @@ final class CellTexts {
     }
 
     /// Returns two or three significant digits, such as `5m30s` or `47h`.
-    static String duration(long millis) {
+    public static String duration(long millis) {
         long seconds = millis / 1000;
         long minutes = seconds / 60;
         long hours = minutes / 60;

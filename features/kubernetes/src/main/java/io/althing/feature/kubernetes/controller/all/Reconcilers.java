@@ -11,6 +11,7 @@ import io.althing.feature.kubernetes.controller.node.NodeMonitor;
 import io.althing.feature.kubernetes.controller.node.PodEvictor;
 import io.althing.feature.kubernetes.controller.workload.DeploymentReconciler;
 import io.althing.feature.kubernetes.controller.workload.ReplicaSetReconciler;
+import io.althing.feature.kubernetes.custom.DefinitionReconciler;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -30,6 +31,7 @@ final class Reconcilers {
         all.add(EndpointReconciler.SPEC);
         all.add(NodeMonitor.SPEC);
         all.add(PodEvictor.SPEC);
+        all.add(DefinitionReconciler.SPEC);
         return all;
     }
 }

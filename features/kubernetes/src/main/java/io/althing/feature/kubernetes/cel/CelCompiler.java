@@ -1,0 +1,214 @@
+package io.althing.feature.kubernetes.cel;
+
+import io.althing.feature.kubernetes.cel.Expression.Aggregate;
+import io.althing.feature.kubernetes.cel.Expression.Call;
+import io.althing.feature.kubernetes.cel.Expression.Index;
+import io.althing.feature.kubernetes.cel.Expression.Literal;
+import io.althing.feature.kubernetes.cel.Expression.Name;
+import io.althing.feature.kubernetes.cel.Expression.Select;
+import io.althing.platform.program.Regex;
+import io.althing.platform.program.Steps;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Checks the names and types of an expression, and makes code of it.
+final class CelCompiler {
+    private record Variable(String name, CelType type) {}
+
+    private final List<Variable> scope = new ArrayList<>();
+    private final Steps compileSteps;
+    final Set<String> usedNames = new HashSet<>();
+    int variablesMax;
+    private int depth;
+
+    CelCompiler(Steps steps) {
+        this.compileSteps = steps;
+    }
+
+    /// Returns the number of a new variable.
+    int declare(String name, CelType type) {
+        scope.add(new Variable(name, type));
+        variablesMax = Math.max(variablesMax, scope.size());
+        return scope.size() - 1;
+    }
+
+    Code compile(Expression expression) {
+        if (++depth > 2 * CelParser.DEPTH_MAX) {
+            throw new CelException("the expression has too many operators in a row: split it");
+        }
+        Code code = switch (expression) {
+            case Literal(Object value) -> constant(value);
+            case Name(String name) -> variable(name);
+            case Select(Select(Name(String first), String second, var _), String third, var _)
+            when CelValues.isTypeName(first + "." + second + "." + third) ->
+                variable(first + "." + second + "." + third);
+            case Select select -> select(select);
+            case Index index -> index(index);
+            case Aggregate aggregate -> aggregate(aggregate);
+            case Call call -> call(call);
+        };
+        depth--;
+        return code;
+    }
+
+    private static Code constant(Object value) {
+        return new Code(value == CelValues.Null.NULL ? CelType.ANY : CelType.of(value.getClass()), (_, _) -> value);
+    }
+
+    private int numberOf(String name) {
+        return scope.stream().map(Variable::name).toList().lastIndexOf(name);
+    }
+
+    private Code variable(String name) {
+        int number = numberOf(name);
+        if (number >= 0) {
+            usedNames.add(name);
+            return new Code(scope.get(number).type(), (variables, _) -> variables[number]);
+        } else if (CelValues.isTypeName(name)) {
+            return constant(new CelValues.TypeName(name));
+        }
+        throw new CelException("undeclared reference to '" + name + "'");
+    }
+
+    private Code select(Select select) {
+        Code operand = compile(select.operand());
+        return lookup(operand, constant(select.field()), select.isOptional(), type -> type.field(select.field()));
+    }
+
+    private Code index(Index index) {
+        return lookup(compile(index.operand()), compile(index.key()), index.isOptional(), type -> {
+            if (!type.mayBe(List.class) && !type.mayBe(Map.class)) {
+                throw new CelException("type '" + CelValues.nameOf(type.kind()) + "' has no index");
+            }
+            return type.element();
+        });
+    }
+
+    /// A step on an optional value is optional, too.
+    private static Code lookup(Code operand, Code key, boolean isOptional, UnaryOperator<CelType> typeOfPart) {
+        boolean isChained = operand.type().kind() == Optional.class;
+        CelType type = typeOfPart.apply(isChained ? operand.type().element() : operand.type());
+        return new Code(isOptional || isChained ? type.within(Optional.class) : type, (variables, steps) -> {
+            Object whole = operand.run(variables, steps);
+            Object name = CelValues.key(key.run(variables, steps), steps);
+            if (whole instanceof Optional<?> optional) {
+                return optional.flatMap(value -> part(value, name));
+            } else if (isOptional) {
+                return part(whole, name);
+            }
+            return part(whole, name)
+                    .orElseThrow(() -> new CelException(
+                            (whole instanceof List ? "index out of bounds: " : "no such key: ") + name));
+        });
+    }
+
+    private static Optional<Object> part(Object whole, Object key) {
+        if (whole instanceof List<?> list) {
+            long index = Code.as(Long.class, key);
+            return index >= 0 && index < list.size() ? Optional.of(list.get((int) index)) : Optional.empty();
+        }
+        return whole == CelValues.Null.NULL
+                ? Optional.empty()
+                : Optional.ofNullable(Code.as(Map.class, whole).get(key));
+    }
+
+    private Code aggregate(Aggregate aggregate) {
+        List<Code> values =
+                aggregate.elements().stream().map(each -> compile(each.value())).toList();
+        List<Code> keys = aggregate.isMap()
+                ? aggregate.elements().stream().map(each -> compile(each.key())).toList()
+                : List.of();
+        return new Code(CelType.of(aggregate.isMap() ? Map.class : List.class), (variables, steps) -> {
+            steps.charge(CelValues.ELEMENT_STEPS * (values.size() + 1L));
+            Map<Object, Object> all = new LinkedHashMap<>();
+            for (int i = 0; i < values.size(); i++) {
+                Object key = aggregate.isMap() ? CelValues.key(keys.get(i).run(variables, steps), steps) : i;
+                Object value = values.get(i).run(variables, steps);
+                Optional<?> element =
+                        aggregate.elements().get(i).isOptional() ? Code.as(Optional.class, value) : Optional.of(value);
+                element.ifPresent(present -> all.put(key, present));
+            }
+            return aggregate.isMap() ? all : List.copyOf(all.values());
+        });
+    }
+
+    private Code call(Call call) {
+        String function = call.function();
+        List<Expression> arguments = call.arguments();
+        if (function.equals("has")) {
+            if (arguments.size() != 1
+                    || !(arguments.getFirst() instanceof Select(Expression operand, String field, var _))) {
+                throw new CelException("invalid argument to has() macro: it takes a field, as in has(self.name)");
+            }
+            Code found = select(new Select(operand, field, true));
+            return new Code(
+                    CelType.BOOL,
+                    (variables, steps) ->
+                            Code.as(Optional.class, found.run(variables, steps)).isPresent());
+        } else if (function.startsWith(".")
+                && arguments.getFirst() instanceof Name(String space)
+                && numberOf(space) < 0
+                && CelFunctions.has(space + function)) {
+            return call(new Call(space + function, arguments.subList(1, arguments.size())));
+        } else if (Comprehension.NAMES.contains(function)) {
+            int outer = scope.size();
+            Code code = Comprehension.compile(call, this);
+            scope.subList(outer, scope.size()).clear();
+            return code;
+        }
+        List<Code> codes = new ArrayList<>(arguments.stream().map(this::compile).toList());
+        if (Set.of("matches", ".matches", ".find", ".findAll").contains(function) && codes.size() > 1) {
+            codes.set(1, regex(arguments.get(1), codes.get(1).expecting(String.class)));
+        }
+        Code lazy = lazy(function, codes);
+        return lazy != null ? lazy : CelFunctions.call(function, codes);
+    }
+
+    private Code regex(Expression source, Code text) {
+        if (source instanceof Literal(String pattern)) {
+            return constant(Regex.compile(pattern, compileSteps));
+        }
+        return new Code(
+                CelType.of(Regex.class),
+                (variables, steps) -> Regex.compile(Code.as(String.class, text.run(variables, steps)), steps));
+    }
+
+    /// Returns the code of a function that does not need all its arguments.
+    private static @Nullable Code lazy(String function, List<Code> codes) {
+        if (function.equals("_&&_") || function.equals("_||_")) {
+            codes.forEach(each -> each.expecting(Boolean.class));
+            boolean decisive = function.equals("_||_");
+            return new Code(
+                    CelType.BOOL,
+                    (variables, steps) ->
+                            Code.decide(decisive, 2, i -> codes.get(i).isTrue(variables, steps), steps));
+        } else if (function.equals("_?_:_")) {
+            Code condition = codes.getFirst().expecting(Boolean.class);
+            CelType type = codes.get(1).type().equals(codes.get(2).type())
+                    ? codes.get(1).type()
+                    : CelType.ANY;
+            return new Code(
+                    type,
+                    (variables, steps) -> codes.get(condition.isTrue(variables, steps) ? 1 : 2)
+                            .run(variables, steps));
+        } else if ((function.equals(".or") || function.equals(".orValue")) && codes.size() == 2) {
+            Code first = codes.getFirst().expecting(Optional.class);
+            boolean unwraps = function.equals(".orValue");
+            return new Code(unwraps ? first.type().element() : first.type(), (variables, steps) -> {
+                Optional<?> value = Code.as(Optional.class, first.run(variables, steps));
+                if (value.isEmpty()) {
+                    return codes.get(1).run(variables, steps);
+                }
+                return unwraps ? value.get() : value;
+            });
+        }
+        return null;
+    }
+}

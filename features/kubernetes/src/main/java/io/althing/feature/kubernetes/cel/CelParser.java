@@ -1,0 +1,157 @@
+package io.althing.feature.kubernetes.cel;
+
+import io.althing.feature.kubernetes.cel.Expression.Call;
+import io.althing.feature.kubernetes.cel.Expression.Element;
+import io.althing.feature.kubernetes.cel.Expression.Literal;
+import io.althing.store.data.Limit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// Parses the [grammar of CEL](https://github.com/google/cel-spec/blob/master/doc/langdef.md#syntax),
+/// with optional fields and without messages.
+final class CelParser {
+    @Limit(of = "nesting of a CEL expression")
+    static final int DEPTH_MAX = 100;
+
+    /// The binary operators, from the weakest to the strongest.
+    private static final List<List<String>> LEVELS = List.of(
+            List.of("||"),
+            List.of("&&"),
+            List.of("<=", ">=", "==", "!=", "<", ">", "in"),
+            List.of("+", "-"),
+            List.of("*", "/", "%"));
+
+    private final CelTokens tokens;
+    private int depth;
+
+    private CelParser(String text) {
+        tokens = new CelTokens(text);
+    }
+
+    static Expression parse(String text) {
+        var parser = new CelParser(text);
+        Expression all = parser.expression();
+        if (!parser.tokens.isAtEnd()) {
+            throw parser.tokens.error("expected an operator or the end");
+        }
+        return all;
+    }
+
+    private Expression nested(Supplier<Expression> part) {
+        if (++depth > DEPTH_MAX) {
+            throw tokens.error("the expression is nested more than " + DEPTH_MAX + " times");
+        }
+        Expression result = part.get();
+        depth--;
+        return result;
+    }
+
+    private Expression expression() {
+        Expression condition = nested(() -> binary(0));
+        if (!tokens.accept("?")) {
+            return condition;
+        }
+        Expression then = nested(() -> binary(0));
+        tokens.expect(":");
+        return new Call("_?_:_", List.of(condition, then, nested(this::expression)));
+    }
+
+    private Expression binary(int level) {
+        if (level == LEVELS.size()) {
+            return unary();
+        }
+        Expression left = binary(level + 1);
+        for (String operator = operator(level); !operator.isEmpty(); operator = operator(level)) {
+            left = new Call("_" + operator + "_", List.of(left, binary(level + 1)));
+        }
+        return left;
+    }
+
+    private String operator(int level) {
+        for (String each : LEVELS.get(level)) {
+            if (tokens.accept(each)) {
+                return each;
+            }
+        }
+        return "";
+    }
+
+    private Expression unary() {
+        Object literal = tokens.literal();
+        if (literal != null) {
+            return members(new Literal(literal));
+        } else if (tokens.accept("!")) {
+            return new Call("!_", List.of(nested(this::unary)));
+        } else if (tokens.accept("-")) {
+            return new Call("-_", List.of(nested(this::unary)));
+        }
+        return members(primary());
+    }
+
+    private Expression members(Expression first) {
+        Expression operand = first;
+        while (true) {
+            if (tokens.accept(".")) {
+                boolean isOptional = tokens.accept("?");
+                String name = tokens.name();
+                operand = !isOptional && tokens.accept("(")
+                        ? call("." + name, List.of(operand))
+                        : new Expression.Select(operand, name, isOptional);
+            } else if (tokens.accept("[")) {
+                boolean isOptional = tokens.accept("?");
+                operand = new Expression.Index(operand, expression(), isOptional);
+                tokens.expect("]");
+            } else {
+                return operand;
+            }
+        }
+    }
+
+    private Expression primary() {
+        if (tokens.accept("(")) {
+            Expression inner = expression();
+            tokens.expect(")");
+            return inner;
+        } else if (tokens.accept("[")) {
+            return aggregate("]");
+        } else if (tokens.accept("{")) {
+            return aggregate("}");
+        }
+        String name = tokens.name();
+        return switch (name) {
+            case "true", "false" -> new Literal(name.equals("true"));
+            case "null" -> new Literal(CelValues.Null.NULL);
+            default -> tokens.accept("(") ? call(name, List.of()) : new Expression.Name(name);
+        };
+    }
+
+    private Call call(String function, List<Expression> receiver) {
+        List<Expression> arguments = new ArrayList<>(receiver);
+        if (!tokens.accept(")")) {
+            do {
+                arguments.add(expression());
+            } while (tokens.accept(","));
+            tokens.expect(")");
+        }
+        return new Call(function, arguments);
+    }
+
+    private Expression aggregate(String end) {
+        boolean isMap = end.equals("}");
+        List<Element> elements = new ArrayList<>();
+        while (!tokens.accept(end)) {
+            boolean isOptional = tokens.accept("?");
+            Expression first = expression();
+            if (isMap) {
+                tokens.expect(":");
+            }
+            elements.add(new Element(first, isMap ? expression() : first, isOptional));
+            if (!tokens.accept(",")) {
+                tokens.expect(end);
+                break;
+            }
+        }
+        return new Expression.Aggregate(elements, isMap);
+    }
+}

@@ -1,0 +1,62 @@
+package io.althing.feature.kubernetes.cel;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.althing.platform.program.Steps;
+import io.althing.store.data.Limit;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// A compiled expression whose variables are JSON trees. Immutable.
+public final class CelProgram {
+    @Limit(of = "CEL expression", unit = Limit.Unit.CHARACTERS)
+    private static final int LENGTH_MAX = 100_000;
+
+    private static final int COMPILE_STEPS = 50;
+
+    /// @param schema a structural schema, against which fields and types are checked; a missing node for none
+    /// @param isOptional whether the expression sees an optional, which is empty for a missing node
+    public record Variable(String name, JsonNode schema, boolean isOptional) {}
+
+    private final List<Variable> declared;
+    private final Code code;
+    private final int variablesMax;
+    private final Set<String> usedNames;
+
+    /// @param result `Boolean` or `String`
+    /// @throws CelException if the text is not valid, or uses what is not declared
+    /// @throws ProgramException if a regular expression is not valid, or the steps are used up
+    public CelProgram(String text, Class<?> result, List<Variable> declared, Steps steps) {
+        if (text.length() > LENGTH_MAX) {
+            throw new CelException("the expression is longer than " + LENGTH_MAX + " characters");
+        }
+        steps.charge((long) COMPILE_STEPS * text.length());
+        var compiler = new CelCompiler(steps);
+        for (Variable each : declared) {
+            CelType type = CelType.of(each.schema());
+            compiler.declare(each.name(), each.isOptional() ? type.within(Optional.class) : type);
+        }
+        this.declared = declared;
+        this.code = compiler.compile(CelParser.parse(text)).expecting(result);
+        this.variablesMax = compiler.variablesMax;
+        this.usedNames = Set.copyOf(compiler.usedNames);
+    }
+
+    public boolean uses(String variable) {
+        return usedNames.contains(variable);
+    }
+
+    /// @param values in the order of the variables
+    /// @throws CelException if the expression has no value, as for an absent field
+    /// @throws ProgramException if the steps are used up
+    public <T> T evaluate(Class<T> result, Steps steps, JsonNode... values) {
+        Object[] variables = new Object[variablesMax];
+        for (int i = 0; i < values.length; i++) {
+            Object value = JsonValues.of(values[i], declared.get(i).schema(), steps);
+            variables[i] = declared.get(i).isOptional()
+                    ? Optional.of(value).filter(each -> each != CelValues.Null.NULL)
+                    : value;
+        }
+        return Code.as(result, code.run(variables, steps));
+    }
+}

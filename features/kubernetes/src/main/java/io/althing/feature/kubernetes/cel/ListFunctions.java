@@ -1,0 +1,193 @@
+package io.althing.feature.kubernetes.cel;
+
+import io.althing.feature.kubernetes.cel.CelFunctions.Given;
+import io.althing.platform.program.Steps;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// The functions of lists, sets and maps.
+final class ListFunctions {
+    private ListFunctions() {}
+
+    static void addTo(CelFunctions all) {
+        all.unary("size .size", List.class, Long.class, list -> (long) list.size());
+        all.unary("size .size", Map.class, Long.class, map -> (long) map.size());
+        all.add("_+_", List.class, ListFunctions::concat, List.class, List.class);
+        all.add(
+                "_in_",
+                Boolean.class,
+                given -> CelValues.indexOf(given.list(1), given.any(0), given.steps()) >= 0,
+                Object.class,
+                List.class);
+        all.add(
+                "_in_",
+                Boolean.class,
+                given -> ((Map<?, ?>) given.any(1)).get(CelValues.key(given.any(0), given.steps())) != null,
+                Object.class,
+                Map.class);
+        all.add(
+                ".indexOf",
+                Long.class,
+                given -> (long) CelValues.indexOf(given.list(0), given.any(1), given.steps()),
+                List.class,
+                Object.class);
+        all.add(".lastIndexOf", Long.class, ListFunctions::lastIndexOf, List.class, Object.class);
+        all.add(
+                ".isSorted",
+                Boolean.class,
+                given -> IntStream.range(1, given.list(0).size())
+                        .allMatch(i -> order(given.steps())
+                                        .compare(
+                                                given.list(0).get(i - 1),
+                                                given.list(0).get(i))
+                                <= 0),
+                List.class);
+        all.add(
+                ".min",
+                Object.class,
+                given -> items(given)
+                        .min(order(given.steps()))
+                        .orElseThrow(() -> new CelException("min called on empty list")),
+                List.class);
+        all.add(
+                ".max",
+                Object.class,
+                given -> items(given)
+                        .max(order(given.steps()))
+                        .orElseThrow(() -> new CelException("max called on empty list")),
+                List.class);
+        all.add(
+                ".sum",
+                Object.class,
+                given -> items(given).reduce(ListFunctions::add).orElse(0L),
+                List.class);
+        addTransformations(all);
+    }
+
+    private static void addTransformations(CelFunctions all) {
+        all.add(
+                ".sort",
+                List.class,
+                given -> items(given).sorted(order(given.steps())).toList(),
+                List.class);
+        all.add(
+                ".reverse",
+                List.class,
+                given -> new ArrayList<>(items(given).toList().reversed()),
+                List.class);
+        all.add(".distinct", List.class, ListFunctions::distinct, List.class);
+        all.add(
+                ".flatten",
+                List.class,
+                given -> items(given)
+                        .flatMap(
+                                each -> each instanceof List<?> inner ? counted(inner, given.steps()) : Stream.of(each))
+                        .toList(),
+                List.class);
+        all.add(
+                ".slice",
+                List.class,
+                given -> counted(
+                                given.list(0)
+                                        .subList(Math.toIntExact(given.number(1)), Math.toIntExact(given.number(2))),
+                                given.steps())
+                        .toList(),
+                List.class,
+                Long.class,
+                Long.class);
+        all.add(".first", Optional.class, given -> given.list(0).stream().findFirst(), List.class);
+        all.add(
+                ".last",
+                Optional.class,
+                given -> given.list(0).reversed().stream().findFirst(),
+                List.class);
+        all.add("lists.range", List.class, ListFunctions::range, Long.class);
+        all.add("sets.contains", Boolean.class, given -> contains(given, 0, 1), List.class, List.class);
+        all.add(
+                "sets.equivalent",
+                Boolean.class,
+                given -> contains(given, 0, 1) && contains(given, 1, 0),
+                List.class,
+                List.class);
+        all.add(
+                "sets.intersects",
+                Boolean.class,
+                given -> items(given).anyMatch(each -> CelValues.indexOf(given.list(1), each, given.steps()) >= 0),
+                List.class,
+                List.class);
+    }
+
+    static Comparator<Object> order(Steps steps) {
+        return (left, right) -> {
+            steps.charge(10L + CelValues.length(left));
+            return CelValues.compare(left, right);
+        };
+    }
+
+    private static boolean contains(Given given, int whole, int part) {
+        return CelValues.containsAll(given.list(whole), given.list(part), given.steps());
+    }
+
+    private static Stream<Object> items(Given given) {
+        return counted(given.list(0), given.steps());
+    }
+
+    private static Stream<Object> counted(List<?> list, Steps steps) {
+        steps.charge((long) CelValues.ELEMENT_STEPS * list.size());
+        return list.stream().map(Object.class::cast);
+    }
+
+    private static List<Long> range(Given given) {
+        int size = Math.toIntExact(Math.max(0, given.number(0)));
+        given.steps().charge((long) CelValues.ELEMENT_STEPS * size);
+        return IntStream.range(0, size).asLongStream().boxed().toList();
+    }
+
+    private static long lastIndexOf(Given given) {
+        int fromEnd = CelValues.indexOf(given.list(0).reversed(), given.any(1), given.steps());
+        return fromEnd < 0 ? -1 : given.list(0).size() - 1 - fromEnd;
+    }
+
+    private static Object add(Object left, Object right) {
+        return switch (left) {
+            case Duration time -> time.plus(Code.as(Duration.class, right));
+            case Double number -> number + Code.as(Double.class, right);
+            default -> Math.addExact(Code.as(Long.class, left), Code.as(Long.class, right));
+        };
+    }
+
+    private static List<Object> distinct(Given given) {
+        List<Object> kept = new ArrayList<>();
+        items(given)
+                .filter(each -> CelValues.indexOf(kept, each, given.steps()) < 0)
+                .forEachOrdered(kept::add);
+        return kept;
+    }
+
+    /// In a set or a list with keys, an element of the second list replaces the same one of the first.
+    private static List<Object> concat(Given given) {
+        List<?> first = given.list(0);
+        if (!JsonValues.isUnordered(first)) {
+            return Stream.concat(items(given), counted(given.list(1), given.steps()))
+                    .toList();
+        }
+        List<Object> all = new ArrayList<>(items(given).toList());
+        List<Object> identities =
+                all.stream().map(each -> JsonValues.identity(first, each)).toList();
+        counted(given.list(1), given.steps()).forEachOrdered(each -> {
+            int index = CelValues.indexOf(identities, JsonValues.identity(first, each), given.steps());
+            if (index < 0) {
+                all.add(each);
+            } else {
+                all.set(index, each);
+            }
+        });
+        return all;
+    }
+}

@@ -1,0 +1,202 @@
+package io.althing.feature.kubernetes.custom;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.api.ObjectApi;
+import io.althing.feature.kubernetes.controller.ObjectReconciler;
+import io.althing.feature.kubernetes.controller.ReconcilerContext;
+import io.althing.feature.kubernetes.controller.ReconcilerSpec;
+import io.althing.feature.kubernetes.controller.StatusConditions;
+import io.althing.feature.kubernetes.controller.WriteFailures;
+import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.object.ObjectKey;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Deletes the objects of a definition that is being deleted, migrates objects to the storage version, and accepts
+/// names that have
+/// become free.
+public final class DefinitionReconciler implements ObjectReconciler {
+    public static final ReconcilerSpec SPEC =
+            new ReconcilerSpec("customresourcedefinition", List.of(ApiResource.DEFINITIONS), DefinitionReconciler::new);
+
+    /// The condition that shows the progress of a migration.
+    static final String MIGRATING = "StorageMigrating";
+
+    private static final int BATCH = 50;
+    private static final long RETRY_MILLIS = 5_000;
+
+    private final ReconcilerContext context;
+
+    /// The last key that was tried for each definition, so that objects which fail do not hold up the others.
+    private final Map<ObjectKey, ObjectKey> cursors = new TreeMap<>();
+
+    private DefinitionReconciler(ReconcilerContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current) {
+        if (ApiResource.DEFINITIONS.isKindOf(key)) {
+            cursors.keySet().removeIf(each -> current == null && each.equals(key));
+            if (old == null
+                    || current == null
+                    || Metadata.generation(old) != Metadata.generation(current)
+                    || Metadata.isDeleting(old) != Metadata.isDeleting(current)
+                    || !old.at("/status/storedVersions").equals(current.at("/status/storedVersions"))) {
+                context.enqueue(key);
+                context.cache().list(ApiResource.DEFINITIONS).stream()
+                        .filter(each -> !StatusConditions.isTrue(each.path("status"), "NamesAccepted"))
+                        .forEach(each -> context.enqueue(ApiResource.DEFINITIONS.keyOf(each)));
+            }
+        } else if (current == null) {
+            ObjectKey owner = ApiResource.DEFINITIONS.key("", key.plural() + "." + key.group());
+            if (context.cache().get(owner) instanceof ObjectNode definition && Metadata.isDeleting(definition)) {
+                context.enqueue(owner);
+            }
+        }
+    }
+
+    @Override
+    public CompletionStage<?> reconcile(ObjectKey key) {
+        ObjectNode definition = context.cache().get(key);
+        if (definition == null) {
+            return completedFuture(null);
+        } else if (Metadata.isDeleting(definition)) {
+            return cleanUp(key, definition);
+        } else if (!StatusConditions.isTrue(definition.path("status"), "NamesAccepted")) {
+            // Each write decides about the names again.
+            return writeStatus(definition, _ -> {}).thenRun(() -> {
+                if (context.cache().get(key) instanceof ObjectNode now
+                        && StatusConditions.isTrue(now.path("status"), "NamesAccepted")) {
+                    context.enqueue(key);
+                }
+            });
+        }
+        return definition.at("/status/storedVersions").size() > 1 ? migrate(key, definition) : completedFuture(null);
+    }
+
+    private CompletableFuture<?> writeStatus(ObjectNode definition, Consumer<ObjectNode> change) {
+        ObjectNode copy = definition.deepCopy();
+        change.accept(copy.withObjectProperty("status"));
+        return context.api()
+                .update(ApiResource.DEFINITIONS, copy, context.options().of("status"));
+    }
+
+    private CompletableFuture<?> report(ObjectNode definition, String type, String reason, String message) {
+        return writeStatus(
+                definition, status -> StatusConditions.set(status, type, "True", reason, message, context.nowMillis()));
+    }
+
+    private CompletionStage<?> cleanUp(ObjectKey key, ObjectNode definition) {
+        ApiResource type = CustomResources.storedType(definition);
+        List<ObjectKey> left = context.cache().keys(type).toList();
+        if (left.isEmpty()) {
+            ObjectNode released = definition.deepCopy();
+            ObjectJson.removeIf(
+                    Metadata.of(released).withArrayProperty("finalizers"),
+                    each -> each.asText().equals(CustomResources.CLEANUP_FINALIZER));
+            return context.api().update(ApiResource.DEFINITIONS, released, context.options());
+        }
+        List<ObjectKey> pending = left.stream()
+                .filter(each -> context.cache().get(each) instanceof ObjectNode object && !Metadata.isDeleting(object))
+                .toList();
+        if (pending.isEmpty()) {
+            return report(
+                    definition,
+                    "Terminating",
+                    "InstanceDeletionPending",
+                    left.size() + " objects wait for their finalizers, such as " + nameOf(left.getFirst()));
+        }
+        return nextBatch(
+                        key,
+                        pending,
+                        each -> context.api()
+                                .delete(type, each.namespace(), each.name(), ObjectJson.object(), context.options()))
+                .thenCompose(failure -> report(
+                        definition,
+                        "Terminating",
+                        failure.isEmpty() ? "InstanceDeletionInProgress" : "InstanceDeletionFailed",
+                        failure.orElse("CustomResource deletion is in progress")));
+    }
+
+    private CompletionStage<?> migrate(ObjectKey key, ObjectNode definition) {
+        ApiResource stored = CustomResources.storedType(definition);
+        List<ObjectKey> all = context.cache().keys(stored).toList();
+        List<ObjectKey> pending = all.stream()
+                .filter(each -> context.cache().get(each) instanceof ObjectNode object
+                        && !object.path("apiVersion").asText().equals(stored.apiVersion()))
+                .toList();
+        String progress =
+                (all.size() - pending.size()) + " of " + all.size() + " objects are stored as " + stored.version();
+        if (pending.isEmpty()) {
+            return writeStatus(definition, status -> {
+                        status.putArray("storedVersions").add(stored.version());
+                        StatusConditions.set(status, MIGRATING, "False", "Succeeded", progress, context.nowMillis());
+                    })
+                    .thenRun(() -> context.normal(definition, "StorageMigrated", progress));
+        }
+        ApiResource served = context.typeOf(pending.getFirst());
+        if (served == null) {
+            return report(definition, MIGRATING, "Failing", progress + "; no version is served");
+        }
+        // A write stores the object in the storage version, even if it changes nothing.
+        return nextBatch(
+                        key,
+                        pending,
+                        each -> context.api()
+                                .patch(
+                                        served,
+                                        each.namespace(),
+                                        each.name(),
+                                        ObjectApi.PatchType.MERGE,
+                                        ObjectJson.object(),
+                                        context.options()))
+                .thenCompose(failure -> report(
+                        definition,
+                        MIGRATING,
+                        failure.isEmpty() ? "InProgress" : "Failing",
+                        progress + failure.map(each -> "; " + each).orElse("")));
+    }
+
+    /// Writes some of the objects, and asks for the next pass. Returns the first failure.
+    private CompletableFuture<Optional<String>> nextBatch(
+            ObjectKey key, List<ObjectKey> pending, Function<ObjectKey, CompletableFuture<?>> write) {
+        ObjectKey after = cursors.remove(key);
+        List<ObjectKey> rest = pending.stream()
+                .filter(each -> after == null || each.compareTo(after) > 0)
+                .sorted()
+                .toList();
+        List<ObjectKey> batch = rest.subList(0, Math.min(BATCH, rest.size()));
+        if (rest.size() > BATCH) {
+            cursors.put(key, batch.getLast());
+        }
+        List<CompletableFuture<Optional<String>>> writes = batch.stream()
+                .map(each -> write.apply(each)
+                        .handle((_, failure) -> failure == null || WriteFailures.isRace(failure)
+                                ? Optional.<String>empty()
+                                : Optional.of(nameOf(each) + ": " + WriteFailures.message(failure))))
+                .toList();
+        return CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new)).thenApply(_ -> {
+            Optional<String> failure = writes.stream()
+                    .flatMap(each -> each.getNow(Optional.empty()).stream())
+                    .findFirst();
+            context.enqueueAfter(key, failure.isPresent() && rest.size() <= BATCH ? RETRY_MILLIS : 10);
+            return failure;
+        });
+    }
+
+    private static String nameOf(ObjectKey key) {
+        return key.namespace().isEmpty() ? key.name() : key.namespace() + "/" + key.name();
+    }
+}

@@ -1,0 +1,211 @@
+package io.althing.feature.kubernetes.webhook;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.core.JsonPointer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.cel.CelException;
+import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.object.ApiStatusException;
+import io.althing.feature.kubernetes.object.FieldError;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.patch.Patches;
+import io.althing.feature.kubernetes.resource.ObjectWrite;
+import io.althing.feature.kubernetes.resource.Resource;
+import io.althing.platform.program.ProgramException;
+import io.althing.platform.program.Steps;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/// One call of an admission webhook for one write.
+///
+/// @param requested the version of the write
+/// @param wanted the version that the webhook gets
+record AdmissionCall(JsonNode hook, ObjectWrite write, Resource requested, Resource wanted) {
+    private static final ApiResource SCALE = new ApiResource("autoscaling", "v1", "scales", "Scale", true);
+    private static final int TIMEOUT_SECONDS = 10;
+
+    /// Returns the object with the webhook's patch, or unchanged.
+    CompletableFuture<ObjectNode> run(WebhookClient client, ObjectNode object, boolean mayPatch) {
+        List<ObjectNode> both = write.old() == null ? List.of(object) : List.of(object, write.old());
+        return converted(both, wanted).thenCompose(seen -> {
+            ObjectNode request = request(seen);
+            if (!meetsConditions(request)) {
+                return completedFuture(object);
+            }
+            String version = "admission.k8s.io/"
+                    + WebhookClient.reviewVersion(hook.path("admissionReviewVersions"))
+                            .orElse("v1");
+            return client.review(
+                            hook.path("clientConfig"),
+                            version,
+                            "AdmissionReview",
+                            request,
+                            hook.path("timeoutSeconds").asInt(TIMEOUT_SECONDS))
+                    .exceptionally(failure -> afterFailure(WebhookClient.causeOf(failure)))
+                    .thenCompose(response -> {
+                        requireAllowed(response);
+                        return mayPatch && !response.path("patch").asText("").isEmpty()
+                                ? converted(List.of(patched(seen.getFirst(), response)), requested)
+                                        .thenApply(List::getFirst)
+                                : completedFuture(object);
+                    });
+        });
+    }
+
+    private CompletableFuture<List<ObjectNode>> converted(List<ObjectNode> objects, Resource target) {
+        return wanted.type().equals(requested.type())
+                ? completedFuture(objects)
+                : target.convert(objects, target.type()).toCompletableFuture();
+    }
+
+    private String name() {
+        return "\"" + hook.path("name").asText() + "\"";
+    }
+
+    private boolean ignoresFailures() {
+        return hook.path("failurePolicy").asText().equals("Ignore");
+    }
+
+    private JsonNode afterFailure(String cause) {
+        String message = "failed calling webhook " + name() + ": "
+                + (cause.startsWith("Post") ? "failed to call webhook: " : "") + cause;
+        if (!ignoresFailures()) {
+            throw ApiStatusException.internal(message);
+        }
+        return ObjectJson.object().put("allowed", true);
+    }
+
+    private void requireAllowed(JsonNode response) {
+        response.path("warnings").forEach(each -> write.warnings().accept(each.asText()));
+        if (response.path("allowed").asBoolean()) {
+            return;
+        }
+        JsonNode status = response.path("status");
+        String why = status.path("message").asText("").isEmpty()
+                ? status.path("reason").asText("")
+                : status.path("message").asText();
+        List<FieldError> causes = ObjectJson.stream(status.at("/details/causes"))
+                .map(each -> new FieldError(
+                        each.path("reason").asText(),
+                        each.path("field").asText(),
+                        each.path("message").asText()))
+                .toList();
+        int code = status.path("code").asInt();
+        throw new ApiStatusException(
+                        code < 400 || code > 599 ? 400 : code,
+                        status.path("reason").asText(""),
+                        "admission webhook " + name() + " denied the request"
+                                + (why.isEmpty() ? " without explanation" : ": " + why))
+                .causedBy(causes);
+    }
+
+    private boolean meetsConditions(ObjectNode request) {
+        var steps = new Steps("the condition");
+        String failure = "";
+        for (JsonNode each : hook.path("matchConditions")) {
+            String expression = each.path("expression").asText();
+            try {
+                if (!WebhookConfigurations.condition(expression, steps)
+                        .evaluate(Boolean.class, steps, request.path("object"), request.path("oldObject"), request)) {
+                    return false;
+                }
+            } catch (CelException | ProgramException e) {
+                failure = "expression '" + expression + "' resulted in error: " + e.getMessage();
+            }
+        }
+        if (!failure.isEmpty() && !ignoresFailures()) {
+            throw ApiStatusException.forbidden(write.type(), write.key().name(), failure);
+        }
+        return failure.isEmpty();
+    }
+
+    private ObjectNode request(List<ObjectNode> seen) {
+        ObjectNode request = ObjectJson.object();
+        describe(wanted.type(), request.putObject("kind"), request.putObject("resource"));
+        describe(requested.type(), request.putObject("requestKind"), request.putObject("requestResource"));
+        if (!write.subresource().isEmpty()) {
+            request.put("subResource", write.subresource()).put("requestSubResource", write.subresource());
+        }
+        if (write.type().isNamespaced()) {
+            request.put("namespace", write.key().namespace());
+        }
+        String operation = write.operation().name();
+        request.put("name", write.key().name()).put("operation", operation).put("dryRun", write.isDryRun());
+        write.user()
+                .groups()
+                .forEach(request.putObject("userInfo")
+                        .put("username", write.user().name())
+                        .putArray("groups")::add);
+        request.set("object", write.operation() == ObjectWrite.Operation.DELETE ? null : shown(seen.getFirst()));
+        request.set("oldObject", write.operation() == ObjectWrite.Operation.CREATE ? null : shown(seen.getLast()));
+        ObjectNode options = request.putObject("options")
+                .put("apiVersion", "meta.k8s.io/v1")
+                .put("kind", operation.charAt(0) + operation.substring(1).toLowerCase(Locale.ROOT) + "Options");
+        if (write.isDryRun()) {
+            options.putArray("dryRun").add("All");
+        }
+        return request;
+    }
+
+    private void describe(ApiResource type, ObjectNode kind, ObjectNode resource) {
+        ApiResource ofBody = scale().isPresent() ? SCALE : type;
+        kind.put("group", ofBody.group()).put("version", ofBody.version()).put("kind", ofBody.kind());
+        resource.put("group", type.group()).put("version", type.version()).put("resource", type.plural());
+    }
+
+    private Optional<Resource.ScalePaths> scale() {
+        return wanted.scale().filter(_ -> write.subresource().equals("scale"));
+    }
+
+    /// A write to `scale` is checked as one of its object, but a webhook expects the `Scale`.
+    private ObjectNode shown(ObjectNode object) {
+        return scale().map(paths -> {
+                    ObjectNode scale = SCALE.newObject(Metadata.namespace(object), Metadata.name(object));
+                    scale.putObject("spec")
+                            .put("replicas", object.at(paths.specReplicas()).asLong());
+                    scale.putObject("status")
+                            .put("replicas", object.at(paths.statusReplicas()).asLong());
+                    return scale;
+                })
+                .orElse(object);
+    }
+
+    private ObjectNode patched(ObjectNode object, JsonNode response) {
+        try {
+            JsonNode patch = ObjectJson.parse(
+                    Base64.getDecoder().decode(response.path("patch").asText()));
+            if (patch.isEmpty()) {
+                return object;
+            } else if (write.operation() == ObjectWrite.Operation.DELETE) {
+                throw ApiStatusException.badRequest(
+                        "it attempted to modify the object, which is not supported for this operation");
+            }
+            ObjectNode result = Patches.json(shown(object), patch);
+            if (scale().isPresent()) {
+                var replicas = JsonPointer.compile(scale().get().specReplicas());
+                ObjectNode scaled = object.deepCopy();
+                scaled.withObject(replicas.head())
+                        .put(
+                                replicas.last().getMatchingProperty(),
+                                result.at("/spec/replicas").asLong());
+                return scaled;
+            } else if (!wanted.type().keyOf(result).equals(wanted.type().keyOf(object))
+                    || !result.path("apiVersion").equals(object.path("apiVersion"))
+                    || !result.path("kind").equals(object.path("kind"))) {
+                throw ApiStatusException.badRequest("it changes the kind, the namespace or the name");
+            }
+            result = wanted.schema().decode(result, _ -> {});
+            wanted.setDefaults(result);
+            return result;
+        } catch (ApiStatusException | IllegalArgumentException e) {
+            throw ApiStatusException.internal(
+                    "the patch of admission webhook " + name() + " cannot be applied: " + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,279 @@
+package io.althing.feature.kubernetes.webhook;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.althing.platform.OutboundThreads;
+import io.althing.platform.TargetNetworks;
+import io.althing.platform.settings.ProtocolSetting;
+import io.althing.store.data.Limit;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpClientCodec;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.TooLongHttpContentException;
+import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.handler.timeout.IdleStateHandler;
+import io.netty.util.NetUtil;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/// Calls webhooks over HTTPS, and only in the networks that the operator allows. Connections stay open
+/// for the next call.
+public final class HttpsTransport implements WebhookTransport {
+    public static final ProtocolSetting<TargetNetworks> NETWORKS = new ProtocolSetting<>(
+            "webhook-networks",
+            "",
+            "networks in which members may call the webhooks of Kubernetes, such as 10.0.0.0/8; by default none",
+            TargetNetworks::parse);
+
+    @Limit(of = "response of a webhook", unit = Limit.Unit.BYTES, beyond = "the call fails")
+    private static final int RESPONSE_BYTES_MAX = 8 << 20;
+
+    @Limit(of = "calls of webhooks that a member has open", beyond = "the call fails")
+    private static final int CALLS_MAX = 256;
+
+    private static final int IDLE_SECONDS = 40;
+
+    private final OutboundThreads threads;
+    private final TargetNetworks networks;
+    private final Semaphore calls = new Semaphore(CALLS_MAX);
+
+    /// Connections without a call, the oldest first. Only for the event loop.
+    private final List<Link> idle = new ArrayList<>();
+
+    public HttpsTransport(OutboundThreads threads, TargetNetworks networks) {
+        this.threads = threads;
+        this.networks = networks;
+    }
+
+    @Override
+    public CompletableFuture<byte[]> send(Target target, Post request, Duration timeout) {
+        var loop = threads.eventLoop();
+        if (!calls.tryAcquire()) {
+            return CompletableFuture.failedFuture(
+                    new IOException("this member has " + CALLS_MAX + " open calls of webhooks already"));
+        }
+        var response = new CompletableFuture<byte[]>();
+        var deadline = loop.schedule(
+                () -> response.completeExceptionally(new IOException("context deadline exceeded")),
+                timeout.toMillis(),
+                TimeUnit.MILLISECONDS);
+        loop.execute(() -> {
+            Link open = idle.reversed().stream()
+                    .filter(each -> each.target.equals(target))
+                    .findFirst()
+                    .orElse(null);
+            if (open == null) {
+                connect(target, request, response);
+            } else {
+                idle.remove(open);
+                // The webhook may have closed this connection just now.
+                open.send(request, response, () -> connect(target, request, response));
+            }
+        });
+        return response.whenCompleteAsync(
+                (_, _) -> {
+                    deadline.cancel(false);
+                    calls.release();
+                },
+                threads.tasks());
+    }
+
+    private void connect(Target target, Post request, CompletableFuture<byte[]> response) {
+        threads.lookups().execute(() -> {
+            try {
+                if (!response.isDone()) {
+                    connect(
+                            new Link(target),
+                            allowedAddress(target.host()),
+                            trusting(target.caBundle()),
+                            request,
+                            response);
+                }
+            } catch (IOException | RuntimeException e) {
+                response.completeExceptionally(e);
+            }
+        });
+    }
+
+    private InetAddress allowedAddress(String host) throws IOException {
+        try {
+            return networks.resolve(host);
+        } catch (UnknownHostException e) {
+            throw new IOException("lookup " + host + ": no such host", e);
+        } catch (IOException e) {
+            throw new IOException(e.getMessage() + " (--webhook-networks)", e);
+        }
+    }
+
+    private static SslContext trusting(String caBundle) throws IOException {
+        var builder =
+                SslContextBuilder.forClient().sslProvider(SslProvider.JDK).endpointIdentificationAlgorithm("HTTPS");
+        try {
+            return (caBundle.isEmpty()
+                            ? builder
+                            : builder.trustManager(
+                                    new ByteArrayInputStream(Base64.getDecoder().decode(caBundle))))
+                    .build();
+        } catch (IllegalArgumentException e) {
+            throw new IOException("unable to load root certificates: the caBundle has no certificate in PEM", e);
+        }
+    }
+
+    private void connect(
+            Link link, InetAddress address, SslContext tls, Post request, CompletableFuture<byte[]> response) {
+        ChannelFuture connecting = new Bootstrap()
+                .group(threads.eventLoop())
+                .channel(NioSocketChannel.class)
+                .handler(new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        link.channel = channel;
+                        var handshake = tls.newHandler(channel.alloc(), link.target.serverName(), link.target.port());
+                        handshake.setHandshakeTimeoutMillis(0);
+                        channel.pipeline()
+                                .addLast(
+                                        handshake,
+                                        new IdleStateHandler(0, 0, IDLE_SECONDS),
+                                        new HttpClientCodec(),
+                                        new HttpObjectAggregator(RESPONSE_BYTES_MAX),
+                                        link);
+                    }
+                })
+                .connect(address, link.target.port());
+        response.whenComplete((_, _) -> connecting.cancel(true));
+        connecting.addListener(_ -> {
+            if (connecting.isSuccess()) {
+                link.send(request, response, null);
+            } else {
+                String cause = connecting.cause() instanceof ConnectException
+                        ? "connection refused"
+                        : String.valueOf(connecting.cause().getMessage());
+                response.completeExceptionally(new IOException(
+                        "dial tcp " + NetUtil.toSocketAddressString(address.getHostAddress(), link.target.port())
+                                + ": connect: " + cause));
+            }
+        });
+    }
+
+    /// One connection. Only for the event loop.
+    private final class Link extends SimpleChannelInboundHandler<FullHttpResponse> {
+        private final Target target;
+        private @Nullable Channel channel;
+        private CompletableFuture<byte[]> response = completedFuture(new byte[0]);
+        private @Nullable Runnable retry;
+
+        Link(Target target) {
+            this.target = target;
+        }
+
+        void send(Post request, CompletableFuture<byte[]> next, @Nullable Runnable ifClosed) {
+            Channel open = Objects.requireNonNull(channel);
+            response = next;
+            retry = ifClosed;
+            next.whenComplete((_, failure) -> {
+                if (failure != null) {
+                    open.close();
+                }
+            });
+            var http = new DefaultFullHttpRequest(
+                    HttpVersion.HTTP_1_1, HttpMethod.POST, request.path(), Unpooled.wrappedBuffer(request.json()));
+            http.headers()
+                    .set("Host", NetUtil.toSocketAddressString(target.serverName(), target.port()))
+                    .set("Content-Type", "application/json")
+                    .set("Accept", "application/json, */*")
+                    .setInt("Content-Length", request.json().length);
+            open.writeAndFlush(http);
+        }
+
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, FullHttpResponse http) {
+            boolean isSuccess =
+                    http.decoderResult().isSuccess() && http.status().code() / 100 == 2;
+            if (isSuccess && !response.isDone() && HttpUtil.isKeepAlive(http) && idle.size() < CALLS_MAX) {
+                idle.add(this);
+            } else {
+                context.executor().execute(context::close);
+            }
+            if (isSuccess) {
+                response.complete(ByteBufUtil.getBytes(http.content()));
+            } else {
+                // The body is left out: it could be that of a service which the caller cannot reach.
+                response.completeExceptionally(new IOException(
+                        http.decoderResult().isSuccess()
+                                ? "the server responded with the status code "
+                                        + http.status().code()
+                                : "the response is not HTTP"));
+            }
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+            Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
+            if (failure instanceof TooLongHttpContentException) {
+                response.completeExceptionally(
+                        new IOException("the response is larger than " + RESPONSE_BYTES_MAX + " bytes"));
+            } else if (retry == null) {
+                response.completeExceptionally(new IOException(describe(cause)));
+            }
+            context.close();
+        }
+
+        private static String describe(Throwable cause) {
+            String message = String.valueOf(cause.getMessage());
+            if (cause instanceof NotSslRecordException) {
+                return "http: server gave HTTP response to HTTPS client";
+            } else if (message.contains("PKIX path building failed")) {
+                return "tls: failed to verify certificate: x509: certificate signed by unknown authority";
+            }
+            return cause instanceof SSLException ? "tls: " + message : message;
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (event instanceof IdleStateEvent) {
+                idle.remove(this);
+                context.close();
+            }
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            idle.remove(this);
+            if (retry != null && !response.isDone()) {
+                retry.run();
+            } else {
+                response.completeExceptionally(new IOException("EOF"));
+            }
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package io.althing.feature.kubernetes.webhook;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.api.LocalObjects;
+import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.object.ApiStatusException;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// Sends reviews to the webhook of a `clientConfig`. Any thread.
+public final class WebhookClient {
+    private static final int HTTPS_PORT = 443;
+
+    private final WebhookTransport transport;
+    private final LocalObjects objects;
+    private final AtomicInteger turn = new AtomicInteger();
+
+    public WebhookClient(WebhookTransport transport, LocalObjects objects) {
+        this.transport = transport;
+        this.objects = objects;
+    }
+
+    /// Returns the `response` of a review. [#causeOf] describes a failure.
+    ///
+    /// @param kind `AdmissionReview` or `ConversionReview`
+    /// @param request gets a `uid`
+    public CompletableFuture<JsonNode> review(
+            JsonNode config, String apiVersion, String kind, ObjectNode request, int timeoutSeconds) {
+        String uid = UUID.randomUUID().toString();
+        ObjectNode review = ObjectJson.object().put("kind", kind).put("apiVersion", apiVersion);
+        review.set("request", request.put("uid", uid));
+        URI url = urlOf(config, timeoutSeconds);
+        return completedFuture(config)
+                .thenCompose(_ -> transport.send(
+                        target(config, url),
+                        new WebhookTransport.Post(url.getRawPath() + "?" + url.getRawQuery(), ObjectJson.bytes(review)),
+                        Duration.ofSeconds(timeoutSeconds)))
+                .exceptionally(failure -> {
+                    throw failed("Post \"" + url + "\": " + causeOf(failure));
+                })
+                .thenApply(body -> responseOf(body, apiVersion, kind, uid));
+    }
+
+    public static String causeOf(Throwable failure) {
+        return String.valueOf(
+                (failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure)
+                        .getMessage());
+    }
+
+    /// Returns the failure of a call, for [#causeOf].
+    public static CompletionException failed(String cause) {
+        return new CompletionException(new IOException(cause));
+    }
+
+    private static JsonNode responseOf(byte[] body, String apiVersion, String kind, String uid) {
+        JsonNode review;
+        try {
+            review = ObjectJson.parseObject(body);
+        } catch (ApiStatusException e) {
+            throw failed("received invalid webhook response: it is no JSON object");
+        }
+        JsonNode response = review.path("response");
+        boolean isStrict = apiVersion.endsWith("/v1");
+        if (!response.isObject()) {
+            throw failed("received invalid webhook response: webhook response was absent");
+        } else if (isStrict && !response.path("uid").asText().equals(uid)) {
+            throw failed("received invalid webhook response: expected response.uid=\"" + uid + "\"");
+        } else if (isStrict
+                && !(review.path("apiVersion").asText().equals(apiVersion)
+                        && review.path("kind").asText().equals(kind))) {
+            throw failed(
+                    "received invalid webhook response: expected webhook response of " + apiVersion + ", Kind=" + kind);
+        }
+        return response;
+    }
+
+    /// Returns the first of a webhook's review versions that is known here.
+    public static Optional<String> reviewVersion(JsonNode versions) {
+        return ObjectJson.texts(versions).stream()
+                .filter(Set.of("v1", "v1beta1")::contains)
+                .findFirst();
+    }
+
+    /// @throws IllegalArgumentException if the names or the path cannot be part of a URL
+    static URI urlOf(JsonNode config, int timeoutSeconds) {
+        JsonNode service = config.path("service");
+        String url = !service.isObject()
+                ? config.path("url").asText()
+                : "https://" + service.path("name").asText() + "."
+                        + service.path("namespace").asText() + ".svc:"
+                        + service.path("port").asInt(HTTPS_PORT)
+                        + service.path("path").asText("");
+        return URI.create(
+                url + (Objects.toString(URI.create(url).getRawPath(), "").isEmpty() ? "/" : "") + "?timeout="
+                        + timeoutSeconds + "s");
+    }
+
+    private WebhookTransport.Target target(JsonNode config, URI url) {
+        String caBundle = config.path("caBundle").asText("");
+        String host = Objects.toString(url.getHost(), "").replace("[", "").replace("]", "");
+        int port = url.getPort() < 0 ? HTTPS_PORT : url.getPort();
+        if (!config.path("service").isObject()) {
+            return new WebhookTransport.Target(host, port, host, caBundle);
+        }
+        String namespace = config.at("/service/namespace").asText();
+        String name = config.at("/service/name").asText();
+        JsonNode spec = objects.find(ApiResource.SERVICES, namespace, name)
+                .orElseThrow(() -> failed("service \"" + name + "\" not found"))
+                .path("spec");
+        if (spec.path("type").asText().equals("ExternalName")) {
+            return new WebhookTransport.Target(spec.path("externalName").asText(), port, host, caBundle);
+        }
+        String portName = ObjectJson.stream(spec.path("ports"))
+                .filter(each -> each.path("port").asInt() == port)
+                .findFirst()
+                .orElseThrow(() -> failed("no service port " + port + " found for service \"" + name + "\""))
+                .path("name")
+                .asText("");
+        List<WebhookTransport.Target> ready = new ArrayList<>();
+        for (ObjectNode slice : objects.list(ApiResource.ENDPOINT_SLICES, namespace)) {
+            if (name.equals(Metadata.labels(slice).get("kubernetes.io/service-name"))) {
+                ObjectJson.stream(slice.path("ports"))
+                        .filter(each -> each.path("name").asText("").equals(portName))
+                        .forEach(actual -> ObjectJson.stream(slice.path("endpoints"))
+                                .filter(each -> each.at("/conditions/ready").asBoolean(true))
+                                .forEach(each -> ready.add(new WebhookTransport.Target(
+                                        each.at("/addresses/0").asText(),
+                                        actual.path("port").asInt(),
+                                        host,
+                                        caBundle))));
+            }
+        }
+        if (ready.isEmpty()) {
+            throw failed("no endpoints available for service \"" + name + "\"");
+        }
+        return ready.get(Math.floorMod(turn.getAndIncrement(), ready.size()));
+    }
+}
