@@ -1,5 +1,6 @@
 package io.althing.feature.config;
 
+import io.althing.platform.secret.ConfiguredKeys;
 import io.althing.feature.config.service.ConfigAccess;
 import io.althing.feature.config.service.ConfigPeriods;
 import io.althing.feature.config.service.KeyRotation;
@@ -31,7 +32,7 @@ import java.util.stream.Stream;
 /// Configuration with drafts, releases, canaries and secrets.
 public final class ConfigFeature implements Feature {
     private static final ProtocolSetting<String> SECRET_KEYS = ProtocolSetting.text(
-            "secret-keys", "", "master keys for secrets in the configuration: file:PATH or pkcs12:STORE,PASSWORD-FILE");
+            "secret-keys", "", "master keys for secrets of the configuration and of Kubernetes: file:PATH or pkcs12:STORE,PASSWORD-FILE");
 
     @Override
     public String name() {
@@ -72,7 +73,9 @@ public final class ConfigFeature implements Feature {
 
     @Override
     public RunningFeature start(ProtocolContext context, ProtocolSettings settings) throws IOException {
-        context.provide(Secrets.class, Secrets.open(settings.get(SECRET_KEYS)));
+        var secrets = Secrets.open(settings.get(SECRET_KEYS));
+context.provide(Secrets.class, secrets);
+context.provide(ConfiguredKeys.class, new ConfiguredKeys(secrets.isOn() ? secrets.masterKeys() : null));
         context.provide(ConfigPeriods.class, ConfigPeriods.DEFAULT);
         context.provide(SentReleases.class, new SentReleases());
         var access = new ConfigAccess(context);

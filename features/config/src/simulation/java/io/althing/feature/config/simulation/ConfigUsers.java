@@ -1,6 +1,6 @@
 package io.althing.feature.config.simulation;
 
-import io.althing.feature.config.service.secret.MasterKeys;
+import io.althing.platform.secret.MasterKeys;
 import io.althing.feature.config.service.secret.Secrets;
 import io.althing.feature.config.state.ConfigModule;
 import io.althing.feature.config.state.ConfigOperation;

@@ -1,6 +1,6 @@
 package io.althing.feature.config.simulation;
 
-import io.althing.feature.config.service.secret.MasterKeys;
+import io.althing.platform.secret.MasterKeys;
 import io.althing.feature.config.state.model.DataKey;
 import io.althing.store.data.Bytes;
 import java.io.IOException;

@@ -10,11 +10,13 @@ public record StoredKey(String group, String plural, String namespace, String na
         return new StoredKey("", "namespaces", "", namespace);
     }
 
+    /// Returns `deployments.apps`, or `pods` in the core group.
+    public String resource() {
+        return group.isEmpty() ? plural : plural + "." + group;
+    }
+
     /// Returns `deployments.apps/default/web`, or `nodes/a` for a kind without namespaces.
     public String path() {
-        return plural
-                + (group.isEmpty() ? "" : "." + group)
-                + (namespace.isEmpty() ? "/" : "/" + namespace + "/")
-                + name;
+        return resource() + (namespace.isEmpty() ? "/" : "/" + namespace + "/") + name;
     }
 }

@@ -1,5 +1,6 @@
 package io.althing.feature.config.service.secret;
 
+import io.althing.platform.secret.MasterKeys;
 import io.althing.feature.config.state.ConfigRefusal;
 import io.althing.feature.config.state.model.DataKey;
 import io.althing.feature.config.state.model.NamespaceFile;

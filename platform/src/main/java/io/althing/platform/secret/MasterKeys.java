@@ -1,10 +1,10 @@
-package io.althing.feature.config.service.secret;
+package io.althing.platform.secret;
 
 import java.io.IOException;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
 
-/// The keys that encrypt the data keys of all namespaces. The cluster never stores them: each
+/// The keys that encrypt all data keys. The cluster never stores them: each
 /// member gets them from outside. Any thread; all methods may block.
 public interface MasterKeys {
     /// The name of the key that encrypts new data keys. When it becomes another one, the cluster

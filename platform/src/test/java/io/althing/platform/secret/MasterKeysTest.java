@@ -1,4 +1,4 @@
-package io.althing.feature.config.service.secret;
+package io.althing.platform.secret;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;

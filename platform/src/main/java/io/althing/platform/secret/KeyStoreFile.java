@@ -1,4 +1,4 @@
-package io.althing.feature.config.service.secret;
+package io.althing.platform.secret;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,10 +1,10 @@
-package io.althing.feature.config.service.secret;
+package io.althing.platform.secret;
 
 import java.io.IOException;
 
 /// Opens master keys of one kind. A jar on the server's class path adds another kind, such as keys
 /// of a cloud service: list the class in
-/// `META-INF/services/io.althing.feature.config.service.secret.KeyProvider`.
+/// `META-INF/services/io.althing.platform.secret.KeyProvider`.
 public interface KeyProvider {
     /// What `--secret-keys` begins with, before a colon.
     String scheme();

@@ -1,0 +1,76 @@
+package io.althing.feature.kubernetes;
+
+import io.althing.feature.kubernetes.api.ObjectApis;
+import io.althing.feature.kubernetes.service.ObjectService;
+import io.althing.feature.kubernetes.state.ObjectOperation;
+import io.althing.feature.kubernetes.state.ObjectState;
+import io.althing.feature.kubernetes.state.ObjectTables;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.controller.ControllerSpec;
+import io.althing.platform.controller.HistoryLimit;
+import io.althing.platform.feature.Feature;
+import io.althing.platform.feature.RunningFeature;
+import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.search.NameSource;
+import io.althing.platform.settings.ProtocolSetting;
+import io.althing.platform.settings.ProtocolSettings;
+import io.althing.platform.state.Row;
+import io.althing.store.data.Bytes;
+import io.althing.store.module.StateMachineModule;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The objects of the Kubernetes API, their rules and their controllers.
+public final class KubernetesFeature implements Feature {
+    private static final ProtocolSetting<Integer> HISTORY_MEGABYTES = ProtocolSetting.number("kubernetes-history-megabytes", 2048, 0, Integer.MAX_VALUE,
+            "after writes of so many MiB of Kubernetes objects, the store is compacted to the later half of them; 0 for never");
+
+    /// How much the feature writes between two compactions; 0 for no compaction.
+    public record HistorySize(long bytes) {}
+
+    @Override
+    public String name() {
+        return "kubernetes";
+    }
+
+    @Override
+    public List<StateMachineModule> stateMachines() {
+        return List.of(ObjectState.MACHINE);
+    }
+
+    @Override
+    public List<ControllerSpec> controllers() {
+        return List.of(
+                ControllerSpec.whenDue("kubernetes-event-expiry", ObjectState.MACHINE, ObjectTables.EXPIRIES, new ObjectOperation.Expire()),
+                HistoryLimit.of("kubernetes-history", ObjectState.MACHINE, ObjectTables.OBJECTS.all().range(), context -> context.provided(HistorySize.class).bytes()));
+    }
+
+    /// A name is the key of its permission without `kubernetes/`.
+    @Override
+    public List<NameSource> nameSources() {
+        return List.of(NameSource.of("kubernetes", ObjectState.NUMBER,
+                (keys, prefix) -> !prefix.isEmpty() ? Stream.empty() : ObjectTables.OBJECTS.all().scan(keys).map(Row::key)
+                        .map(key -> (key.namespace().isEmpty() ? "_cluster" : key.namespace()) + "/" + key.resource() + "/" + key.name()),
+                name -> Bytes.utf8("kubernetes/" + name)));
+    }
+
+    @Override
+    public List<ProtocolSetting<?>> settings() {
+        return List.of(HISTORY_MEGABYTES);
+    }
+
+    @Override
+    public RunningFeature start(ProtocolContext context, ProtocolSettings settings) {
+        var service = ObjectService.of(context, local -> StandardRules.of(context.member(), local));
+        context.provide(ObjectApis.class, service);
+        context.provide(HistorySize.class, new HistorySize((long) settings.get(HISTORY_MEGABYTES) << 20));
+        return new Running(service);
+    }
+
+    private record Running(ObjectService service) implements RunningFeature {
+        @Override
+        public void writeMetrics(PrometheusText out) {
+            service.writeMetrics(out);
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package io.althing.feature.kubernetes.service;
+
+import io.althing.feature.kubernetes.service.storage.StoreLink;
+import io.althing.feature.kubernetes.state.ObjectOperation;
+import io.althing.feature.kubernetes.state.ObjectState;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.read.ReadPermission;
+import io.althing.platform.read.ReadQueue;
+import io.althing.store.auth.Caller;
+import io.althing.store.command.ModuleResponse;
+import io.althing.store.module.KeyspaceView;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/// The link of a client's requests. Each waits for its turn in a queue, and continues on virtual threads, where it
+/// cannot be refused after its write.
+record ClientLink(ProtocolContext context, ReadQueue queue, Caller caller) implements StoreLink {
+    @Override
+    public <T> CompletableFuture<T> begin(Supplier<CompletableFuture<T>> request) {
+        return queue.submit(caller, 0, request).thenCompose(result -> result);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        context.blockingExecutor().execute(task);
+    }
+
+    @Override
+    public CompletableFuture<?> catchUp() {
+        return await(context.access(ObjectState.MACHINE).read(caller, ReadPermission.ANY_USER, KeyspaceView::revision));
+    }
+
+    @Override
+    public CompletableFuture<ModuleResponse> write(ObjectOperation operation) {
+        return await(context.access(ObjectState.MACHINE).write(caller, operation, ModuleResponse.class));
+    }
+
+    @Override
+    public Executor watchExecutor() {
+        return context.watchExecutor();
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return () -> ThreadLocalRandom.current().nextLong();
+    }
+
+    @Override
+    public long term() {
+        return 0;
+    }
+
+    @Override
+    public boolean isClient() {
+        return true;
+    }
+}

@@ -1,0 +1,48 @@
+package io.althing.feature.kubernetes.service;
+
+import io.althing.feature.kubernetes.service.storage.StoreLink;
+import io.althing.feature.kubernetes.state.ObjectOperation;
+import io.althing.feature.kubernetes.state.ObjectState;
+import io.althing.platform.controller.ControllerContext;
+import io.althing.store.command.ModuleResponse;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/// The link of a controller's requests, which run on its scheduler.
+record ControllerLink(ControllerContext context) implements StoreLink {
+    @Override
+    public <T> CompletableFuture<T> begin(Supplier<CompletableFuture<T>> request) {
+        return CompletableFuture.supplyAsync(request, context).thenCompose(result -> result);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        context.execute(task);
+    }
+
+    @Override
+    public CompletableFuture<?> catchUp() {
+        return context.catchUp();
+    }
+
+    @Override
+    public CompletableFuture<ModuleResponse> write(ObjectOperation operation) {
+        return context.write(ObjectState.MACHINE, operation);
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return context.random();
+    }
+
+    @Override
+    public long term() {
+        return context.term();
+    }
+
+    @Override
+    public boolean isClient() {
+        return false;
+    }
+}

@@ -1,0 +1,138 @@
+package io.althing.feature.kubernetes.service;
+
+import io.althing.platform.secret.ConfiguredKeys;
+import io.althing.feature.kubernetes.api.LocalObjects;
+import io.althing.feature.kubernetes.api.ObjectApi;
+import io.althing.feature.kubernetes.api.ObjectApis;
+import io.althing.feature.kubernetes.api.ObjectFaults;
+import io.althing.feature.kubernetes.object.ObjectKey;
+import io.althing.feature.kubernetes.object.UserInfo;
+import io.althing.feature.kubernetes.service.read.ObjectReader;
+import io.althing.feature.kubernetes.service.read.OpenWatches;
+import io.althing.feature.kubernetes.service.storage.MemberObjects;
+import io.althing.feature.kubernetes.service.storage.ObjectCodec;
+import io.althing.feature.kubernetes.service.storage.ObjectRules;
+import io.althing.feature.kubernetes.service.storage.SecretCipher;
+import io.althing.feature.kubernetes.service.storage.StoreLink;
+import io.althing.feature.kubernetes.service.write.ObjectWriter;
+import io.althing.feature.kubernetes.service.write.WriteCounts;
+import io.althing.feature.kubernetes.state.ObjectTables;
+import io.althing.feature.kubernetes.state.StoredKey;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.controller.ControllerContext;
+import io.althing.platform.metrics.MetricsSource;
+import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.read.ReadQueue;
+import io.althing.store.auth.Caller;
+import io.althing.store.data.Limit;
+import io.althing.store.module.KeyspaceView;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The API at one member. It loads no schema and writes nothing before its first request. Any thread.
+public final class ObjectService implements ObjectApis, ObjectFaults, MetricsSource {
+    @Limit(of = "requests to the Kubernetes API that wait for a thread at one member", beyond = "429 Too Many Requests; the last eighth is for users who have few")
+    private static final int WAITING_MAX = 2_000;
+
+    private static final List<String> MASTERS = List.of("system:masters", "system:authenticated");
+
+    final MemberObjects objects;
+    final OpenWatches watches = new OpenWatches();
+    final WriteCounts writes = new WriteCounts();
+    private final Function<Caller, StoreLink> clientLinks;
+
+    /// Guarded by this.
+    private @Nullable CompletableFuture<?> firstObjects;
+
+    /// @param clientLinks returns the link for a client's requests
+    public ObjectService(MemberObjects objects, Function<Caller, StoreLink> clientLinks) {
+        this.objects = objects;
+        this.clientLinks = clientLinks;
+    }
+
+    /// Returns the service of a real member.
+    public static ObjectService of(ProtocolContext context, Function<LocalObjects, ObjectRules> rules) {
+        // The feature that has the master keys may start later.
+        var codec = new AtomicReference<@Nullable ObjectCodec>();
+        Supplier<ObjectCodec> codecs = () -> Objects.requireNonNull(codec.updateAndGet(known -> known != null ? known
+                : new ObjectCodec(new SecretCipher(context.shared(ConfiguredKeys.class, _ -> new ConfiguredKeys(null)).keys(), new SecureRandom()))));
+        ReadQueue queue = context.newRequestQueue("kubernetes-requests", Math.max(2, Runtime.getRuntime().availableProcessors()), WAITING_MAX);
+        return new ObjectService(new MemberObjects(context.member(), codecs, rules), caller -> new ClientLink(context, queue, caller));
+    }
+
+    @Override
+    public ObjectApi forUser(UserInfo user) {
+        return new ObjectSession(this, clientLinks.apply(user.caller()), user);
+    }
+
+    @Override
+    public ObjectApi forController(ControllerContext context) {
+        return new ObjectSession(this, new ControllerLink(context), new UserInfo(ControllerContext.MEMBER, "system:kube-controller-manager", MASTERS));
+    }
+
+    /// Clients share one attempt. A controller has its own, as its futures end with its term.
+    synchronized CompletableFuture<?> createFirstObjects(StoreLink sender) {
+        if (!sender.isClient()) {
+            return FirstObjects.create(writerOfServer(sender));
+        }
+        if (firstObjects == null || firstObjects.isDone()) {
+            firstObjects = FirstObjects.create(writerOfServer(clientLinks.apply(ControllerContext.MEMBER)));
+        }
+        return firstObjects;
+    }
+
+    private ObjectWriter writerOfServer(StoreLink link) {
+        return new ObjectWriter(new ObjectReader(objects, link), writes, new UserInfo(ControllerContext.MEMBER, "system:apiserver", MASTERS));
+    }
+
+    @Override
+    public LocalObjects local() {
+        return objects;
+    }
+
+    @Override
+    public ObjectFaults faults() {
+        return this;
+    }
+
+    @Override
+    public int expireWatches() {
+        return watches.expireAll();
+    }
+
+    @Override
+    public void conflictOnNextWrite(Predicate<ObjectKey> keys) {
+        writes.injectConflict(keys);
+    }
+
+    @Override
+    public void writeMetrics(PrometheusText out) {
+        Map<String, Integer> counts = objects.read(ObjectService::countByResource);
+        out.gauge("althing_kubernetes_objects", "Objects of the Kubernetes API, by resource.");
+        counts.forEach((resource, count) -> out.sample(count, "resource", resource));
+        out.gauge("althing_kubernetes_watches", "Clients' watches of Kubernetes objects at this member.").sample(watches.count());
+        out.counter("althing_kubernetes_writes_total", "Changes of Kubernetes objects that this member has proposed.").sample(writes.applied());
+        out.counter("althing_kubernetes_repeated_writes_total", "Writes that were computed again because the state had changed.").sample(writes.repeated());
+        out.counter("althing_kubernetes_unencrypted_secrets_total", "Writes of Secrets at this member without a master key.").sample(counts.isEmpty() ? 0 : objects.codec().clearSecrets());
+    }
+
+    private static Map<String, Integer> countByResource(KeyspaceView keys) {
+        var counts = new TreeMap<String, Integer>();
+        for (var row = ObjectTables.OBJECTS.all().first(keys); row != null; ) {
+            StoredKey key = row.key();
+            var slice = ObjectTables.OBJECTS.where(key.group(), key.plural());
+            counts.put(key.resource(), slice.count(keys));
+            row = ObjectTables.OBJECTS.all().beyond(slice).first(keys);
+        }
+        return counts;
+    }
+}

@@ -1,0 +1,5 @@
+/// Gets, lists, watches and history.
+@NullMarked
+package io.althing.feature.kubernetes.service.read;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,172 @@
+package io.althing.feature.kubernetes.service.storage;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.api.LocalObjects;
+import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.object.ObjectKey;
+import io.althing.feature.kubernetes.resource.Resource;
+import io.althing.feature.kubernetes.state.ObjectMark;
+import io.althing.feature.kubernetes.state.ObjectScope;
+import io.althing.feature.kubernetes.state.ObjectState;
+import io.althing.feature.kubernetes.state.ObjectTables;
+import io.althing.feature.kubernetes.state.ObjectVersion;
+import io.althing.feature.kubernetes.state.PastObjects;
+import io.althing.feature.kubernetes.state.StoredKey;
+import io.althing.feature.kubernetes.state.StoredObject;
+import io.althing.node.Member;
+import io.althing.platform.read.OwnState;
+import io.althing.platform.state.Row;
+import io.althing.store.data.WorkBudget;
+import io.althing.store.module.KeyspaceView;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// One member's own state as objects, and the resources that it defines. Nothing is loaded before its first use.
+/// Any thread.
+///
+/// What is kept parsed is compared with an [ObjectMark] at each use, so it is never older than the state.
+public final class MemberObjects implements LocalObjects {
+    private record Parsed(long mark, NavigableMap<ObjectKey, ObjectNode> byKey, List<ObjectNode> all) {}
+
+    private record Defined(ObjectNode definition, List<Resource> resources) {}
+
+    private record Served(List<ObjectNode> definitions, Map<String, Defined> defined, List<Resource> all, Map<List<String>, Resource> byPath) {}
+
+    private final Member member;
+    private final Supplier<ObjectCodec> codecs;
+    private final Function<LocalObjects, ObjectRules> ruleSource;
+    private final Map<ApiResource, Parsed> parsed = new ConcurrentHashMap<>();
+    private volatile @Nullable ObjectRules rules;
+    private volatile @Nullable Served served;
+
+    /// @param codecs always returns the same
+    /// @param ruleSource is called once
+    public MemberObjects(Member member, Supplier<ObjectCodec> codecs, Function<LocalObjects, ObjectRules> ruleSource) {
+        this.member = member;
+        this.codecs = codecs;
+        this.ruleSource = ruleSource;
+    }
+
+    public Member member() {
+        return member;
+    }
+
+    public ObjectCodec codec() {
+        return codecs.get();
+    }
+
+    public ObjectRules rules() {
+        ObjectRules known = rules;
+        return known == null ? loadRules() : known;
+    }
+
+    private synchronized ObjectRules loadRules() {
+        ObjectRules known = rules;
+        if (known == null) {
+            known = ruleSource.apply(this);
+            rules = known;
+        }
+        return known;
+    }
+
+    public <T> T read(Function<KeyspaceView, T> read) {
+        return OwnState.read(member, ObjectState.NUMBER, read);
+    }
+
+    public <T> T readPast(Function<PastObjects, T> read) {
+        return read(keys -> read.apply(new PastObjects(keys.charging(WorkBudget.forRead()), member.store().compactedRevision())));
+    }
+
+    @Override
+    public List<ObjectNode> list(ApiResource type, String namespace) {
+        String within = type.isNamespaced() && !namespace.isEmpty() ? namespace : null;
+        if (parsed(type) instanceof Parsed known) {
+            return within == null ? known.all : List.copyOf(known.byKey.subMap(type.key(within, ""), type.key(within + '\0', "")).values());
+        }
+        var scope = new ObjectScope(type.group(), type.plural(), within, null);
+        return read(keys -> scope.in(ObjectTables.OBJECTS, null).scan(keys).map(this::parse).toList());
+    }
+
+    @Override
+    public Optional<ObjectNode> find(ApiResource type, String namespace, String name) {
+        return parsed(type) instanceof Parsed known
+                ? Optional.ofNullable(known.byKey.get(type.key(namespace, name)))
+                : read(keys -> Optional.ofNullable(ObjectTables.OBJECTS.row(keys, ObjectCodec.keyOf(type, namespace, name))).map(this::parse));
+    }
+
+    private ObjectNode parse(Row<StoredKey, StoredObject> row) {
+        return ObjectJson.parseObject(codec().json(new ObjectVersion(row.key(), row.modRevision(), row.value()), row.modRevision()));
+    }
+
+    /// Returns null for a kind that is not kept parsed.
+    private @Nullable Parsed parsed(ApiResource type) {
+        ObjectMark mark = ObjectMark.ofGroup(type.group());
+        return mark == null ? null : read(keys -> {
+            long revision = mark.revision(keys);
+            Parsed known = parsed.get(type);
+            if (known != null && known.mark >= revision) {
+                return known;
+            }
+            var byKey = new TreeMap<ObjectKey, ObjectNode>();
+            ObjectTables.OBJECTS.where(type.group(), type.plural()).scan(keys).forEach(row -> {
+                ObjectKey key = type.key(row.key().namespace(), row.key().name());
+                ObjectNode old = known == null ? null : known.byKey.get(key);
+                byKey.put(key, old != null && Metadata.revision(old) == row.modRevision() ? old : parse(row));
+            });
+            List<ObjectNode> all = List.copyOf(byKey.values());
+            var next = new Parsed(revision, byKey, known != null && known.all.equals(all) ? known.all : all);
+            return parsed.merge(type, next, (one, other) -> one.mark >= other.mark ? one : other);
+        });
+    }
+
+    @Override
+    public List<Resource> resources() {
+        return served().all;
+    }
+
+    /// Returns null if this member does not serve it.
+    public @Nullable Resource resource(String group, String version, String plural) {
+        return served().byPath.get(List.of(group, version, plural));
+    }
+
+    /// @throws ApiStatusException with the code 404 if this member does not serve it
+    public Resource require(ApiResource type) {
+        if (resource(type.group(), type.version(), type.plural()) instanceof Resource resource) {
+            return resource;
+        }
+        throw ApiErrors.unknownResource();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // What has not changed stays the same instance.
+    private Served served() {
+        List<ObjectNode> definitions = list(ApiResource.DEFINITIONS, "");
+        Served known = served;
+        if (known != null && known.definitions == definitions) {
+            return known;
+        }
+        var defined = new TreeMap<String, Defined>();
+        var all = new ArrayList<>(rules().builtIn());
+        for (ObjectNode each : definitions) {
+            Defined old = known == null ? null : known.defined.get(Metadata.name(each));
+            Defined next = old != null && old.definition == each ? old : new Defined(each, rules().definedBy().apply(each));
+            defined.put(Metadata.name(each), next);
+            all.addAll(next.resources);
+        }
+        var byPath = new HashMap<List<String>, Resource>();
+        all.removeIf(each -> byPath.putIfAbsent(List.of(each.type().group(), each.type().version(), each.type().plural()), each) != null);
+        var next = new Served(definitions, defined, List.copyOf(all), byPath);
+        served = next;
+        return next;
+    }
+}

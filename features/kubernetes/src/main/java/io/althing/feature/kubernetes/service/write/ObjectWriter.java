@@ -1,0 +1,210 @@
+package io.althing.feature.kubernetes.service.write;
+
+import io.althing.feature.kubernetes.api.ObjectApi.Deleted;
+import io.althing.feature.kubernetes.api.ObjectApi.PatchType;
+import io.althing.feature.kubernetes.api.ObjectApi.Written;
+import io.althing.feature.kubernetes.resource.ObjectWrite.Operation;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.api.WriteOptions;
+import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.object.ApiStatusException;
+import io.althing.feature.kubernetes.object.FieldError;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.object.UserInfo;
+import io.althing.feature.kubernetes.resource.ObjectWrite;
+import io.althing.feature.kubernetes.resource.Resource;
+import io.althing.feature.kubernetes.schema.TypeSchema;
+import io.althing.feature.kubernetes.service.read.ObjectReader;
+import io.althing.feature.kubernetes.service.storage.ApiErrors;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/// The writing verbs for one sender: see [io.althing.feature.kubernetes.api.ObjectApi]. Methods run on the executor
+/// of the reader's link.
+public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo user) {
+    private static final int GENERATED_NAMES_MAX = 8;
+
+    private CompletableFuture<PlannedWrite> run(ApiResource type, String namespace, String name, WriteOptions options, Function<WriteSteps, CompletableFuture<PlannedWrite>> compute) {
+        // Each attempt finds the same warnings.
+        Set<String> warned = ConcurrentHashMap.newKeySet();
+        var once = new WriteOptions(options.subresource(), options.fieldManager(), options.fieldValidation(), options.isDryRun(), options.isForced(), text -> {
+            if (warned.add(text)) {
+                options.warnings().accept(text);
+            }
+        });
+        return new WriteLoop(reader, counts, type, namespace, name, target -> compute.apply(new WriteSteps(reader.objects(), reader.link(), user, once, target))).run();
+    }
+
+    private static Written written(PlannedWrite plan) {
+        return new Written(plan.object(), plan.isCreated());
+    }
+
+    public CompletableFuture<Written> create(ApiResource type, ObjectNode sent, WriteOptions options) {
+        if (!sent.path("metadata").path("resourceVersion").asText("").isEmpty()) {
+            throw ApiStatusException.badRequest("resourceVersion should not be set on objects to be created");
+        }
+        return create(type, sent, options, 1).thenApply(ObjectWriter::written);
+    }
+
+    private CompletableFuture<PlannedWrite> create(ApiResource type, ObjectNode sent, WriteOptions options, int number) {
+        String prefix = sent.path("metadata").path("generateName").asText("");
+        boolean isGenerated = Metadata.name(sent).isEmpty() && !prefix.isEmpty();
+        String name = isGenerated ? MetadataRules.generateName(prefix, reader.link().random()) : Metadata.name(sent);
+        CompletableFuture<PlannedWrite> created = run(type, Metadata.namespace(sent), name, options, steps -> {
+            ObjectNode named = sent;
+            if (isGenerated) {
+                named = sent.deepCopy();
+                Metadata.of(named).put("name", name);
+            }
+            ObjectNode object = steps.decode(named);
+            if (steps.target().old() != null) {
+                throw ApiStatusException.alreadyExists(type, name);
+            }
+            return steps.manage(object);
+        });
+        return !isGenerated || number == GENERATED_NAMES_MAX ? created
+                : created.exceptionallyCompose(failure -> ApiErrors.hasCode(failure, 409) ? create(type, sent, options, number + 1) : created);
+    }
+
+    public CompletableFuture<Written> update(ApiResource type, ObjectNode sent, WriteOptions options) {
+        return change(type, Metadata.namespace(sent), Metadata.name(sent), options, steps -> {
+            WriteTarget target = steps.target();
+            JsonNode metadata = sent.path("metadata");
+            if (target.old() == null && target.resource().isCreatedByUpdate() && options.subresource().isEmpty()) {
+                // An update of an object that was deleted meanwhile must not bring it back.
+                target.checkPrecondition("UID", metadata.path("uid"), ObjectJson.object().path("uid"));
+                return steps.manage(steps.decode(sent));
+            }
+            target.checkPrecondition("UID", metadata.path("uid"), target.existing().path("metadata").path("uid"));
+            boolean needsVersion = target.resource().isCustom() && !options.subresource().equals(Scales.NAME);
+            if (needsVersion && metadata.path("resourceVersion").asText("").isEmpty()) {
+                throw ApiStatusException.invalid(type, Metadata.name(sent), List.of(FieldError.invalid("metadata.resourceVersion", 0, "must be specified for an update")));
+            }
+            return replace(steps, sent);
+        });
+    }
+
+    public CompletableFuture<Written> patch(ApiResource type, String namespace, String name, PatchType patchType, JsonNode patch, WriteOptions options) {
+        return change(type, namespace, name, options, steps -> {
+            Resource resource = steps.target().resource();
+            if (patchType == PatchType.APPLY) {
+                return apply(steps, patch);
+            }
+            boolean isScale = options.subresource().equals(Scales.NAME);
+            if (patchType == PatchType.STRATEGIC && resource.isCustom() && !isScale) {
+                throw new ApiStatusException(415, "UnsupportedMediaType", "the body of the request was in an unknown format - accepted media types include: application/json-patch+json, application/merge-patch+json, application/apply-patch+yaml");
+            }
+            ObjectNode old = isScale ? Scales.of(resource, steps.target().existing()) : steps.target().existing();
+            return replace(steps, patchType == PatchType.JSON ? Patches.json(old, patch)
+                    : patchType == PatchType.MERGE ? Patches.merge(old, patch)
+                    : Patches.strategic(old, patch, isScale ? schemaOf(Scales.TYPE) : resource.schema()));
+        });
+    }
+
+    private static CompletableFuture<PlannedWrite> apply(WriteSteps steps, JsonNode config) {
+        WriteTarget target = steps.target();
+        ObjectNode live = steps.options().subresource().isEmpty() ? target.old() : target.existing();
+        if (live == null) {
+            target.checkPrecondition("UID", config.at("/metadata/uid"), ObjectJson.object().path("uid"));
+        } else if (config.at("/metadata/resourceVersion") instanceof JsonNode version && !version.asText("").isEmpty() && version.asLong() != target.state().revision()) {
+            throw target.conflict(WriteTarget.MODIFIED);
+        }
+        return steps.link().await(steps.fieldManager().apply(live, config, steps.options().isForced())).thenCompose(object -> {
+            if (Metadata.name(object).isEmpty()) {
+                Metadata.of(object).put("name", target.key().name());
+            }
+            return steps.admit(object);
+        });
+    }
+
+    private static CompletableFuture<PlannedWrite> replace(WriteSteps steps, ObjectNode sent) {
+        if (!steps.options().subresource().equals(Scales.NAME)) {
+            return steps.manage(steps.decode(sent));
+        }
+        ObjectNode scale = steps.decode(schemaOf(Scales.TYPE), Scales.TYPE, sent);
+        steps.identify(scale);
+        return steps.manage(Scales.apply(steps.target().resource(), steps.target().existing(), scale));
+    }
+
+    private static TypeSchema schemaOf(ApiResource type) {
+        return TypeSchema.published(type.apiVersion(), type.kind());
+    }
+
+    private CompletableFuture<Written> change(ApiResource type, String namespace, String name, WriteOptions options, Function<WriteSteps, CompletableFuture<PlannedWrite>> compute) {
+        return run(type, namespace, name, options, steps -> {
+                    requireSubresource(steps.target().resource(), options.subresource());
+                    return compute.apply(steps);
+                })
+                .thenApply(plan -> options.subresource().equals(Scales.NAME) ? new Written(Scales.of(reader.objects().require(type), plan.object()), false) : written(plan));
+    }
+
+    /// @throws ApiStatusException with the code 404 unless the subresource shows or changes a part of the object
+    public static void requireSubresource(Resource resource, String subresource) {
+        boolean isServed = switch (subresource) {
+            case "" -> true;
+            case "status" -> resource.hasStatus();
+            case Scales.NAME -> resource.scale().isPresent();
+            case "finalize" -> resource.type().equals(ApiResource.NAMESPACES);
+            default -> false;
+        };
+        if (!isServed) {
+            throw ApiErrors.unknownResource();
+        }
+    }
+
+    public CompletableFuture<Deleted> delete(ApiResource type, String namespace, String name, JsonNode deleteOptions, WriteOptions options) {
+        boolean isDryRun = options.isDryRun() || !deleteOptions.path("dryRun").isEmpty();
+        var own = new WriteOptions("", options.fieldManager(), options.fieldValidation(), isDryRun, false, options.warnings());
+        return run(type, namespace, name, own, steps -> {
+                    DeletionRules.check(steps.target(), deleteOptions);
+                    ObjectNode old = steps.target().existing();
+                    return admitOnly(steps, steps.write(Operation.DELETE, old), old).thenCompose(_ -> steps.store(DeletionRules.mark(steps.target(), deleteOptions)));
+                })
+                .thenApply(plan -> new Deleted(plan.object(), plan.isGone()));
+    }
+
+    private static CompletableFuture<ObjectNode> admitOnly(WriteSteps steps, ObjectWrite write, ObjectNode object) {
+        return steps.mutate(write, object).thenCompose(mutated -> steps.validate(write, mutated).thenApply(_ -> mutated));
+    }
+
+    /// Assigns a pod to a node, and returns the pod.
+    public CompletableFuture<ObjectNode> bind(ObjectNode sent, WriteOptions options) {
+        return run(ApiResource.PODS, Metadata.namespace(sent), Metadata.name(sent), options, steps -> admitOnly(steps, steps.write(Operation.CREATE, null), sent)
+                        .thenCompose(binding -> steps.store(PodBindings.bind(steps.target(), binding))))
+                .thenApply(PlannedWrite::object);
+    }
+
+    /// Deletes a pod, unless admission refuses its `Eviction`.
+    public CompletableFuture<Deleted> evict(ObjectNode sent, WriteOptions options) {
+        JsonNode deleteOptions = sent.path("deleteOptions");
+        boolean isDryRun = options.isDryRun() || !deleteOptions.path("dryRun").isEmpty();
+        var own = new WriteOptions(options.subresource(), options.fieldManager(), options.fieldValidation(), isDryRun, false, options.warnings());
+        return run(ApiResource.PODS, Metadata.namespace(sent), Metadata.name(sent), own, steps -> {
+                    DeletionRules.check(steps.target(), deleteOptions);
+                    DisruptionBudgets.check(reader.objects(), steps.target().existing());
+                    return admitOnly(steps, steps.write(Operation.CREATE, null), sent).thenCompose(_ -> steps.store(DeletionRules.mark(steps.target(), deleteOptions)));
+                })
+                .thenApply(plan -> new Deleted(plan.object(), plan.isGone()));
+    }
+
+    /// An object that exists keeps its finalizers and owners, which belong to controllers.
+    public CompletableFuture<Written> restore(ApiResource type, String namespace, String name, long revision, WriteOptions options) {
+        if (revision <= 0) {
+            throw ApiStatusException.badRequest("a restore needs a revision from the object's history, such as {\"revision\": 42}");
+        }
+        return reader.getAt(type, namespace, name, revision).thenCompose(earlier -> change(type, namespace, name, options.of(""), steps -> {
+            ObjectNode object = earlier.deepCopy();
+            ObjectNode metadata = Metadata.of(object).remove(MetadataRules.SYSTEM_FIELDS);
+            metadata.remove("managedFields");
+            if (steps.target().old() instanceof ObjectNode old) {
+                List.of("finalizers", "ownerReferences").forEach(field -> MetadataRules.copy(old.path("metadata"), field, metadata));
+            }
+            return steps.manage(steps.decode(object));
+        }));
+    }
+}

@@ -1,0 +1,33 @@
+package io.althing.feature.kubernetes.service.write;
+
+import java.util.concurrent.ConcurrentLinkedQueue;
+import io.althing.feature.kubernetes.object.ObjectKey;
+import java.util.Queue;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
+
+/// What the writes of one member share. Any thread.
+public final class WriteCounts {
+    final LongAdder applied = new LongAdder();
+    final LongAdder repeated = new LongAdder();
+    private final Queue<Predicate<ObjectKey>> conflicts = new ConcurrentLinkedQueue<>();
+
+    /// Returns how many writes have changed an object.
+    public long applied() {
+        return applied.sum();
+    }
+
+    /// Returns how often a write was computed again because the state had changed.
+    public long repeated() {
+        return repeated.sum();
+    }
+
+    /// See [io.althing.feature.kubernetes.api.ObjectFaults#conflictOnNextWrite].
+    public void injectConflict(Predicate<ObjectKey> objects) {
+        conflicts.add(objects);
+    }
+
+    boolean takeConflict(ObjectKey key) {
+        return !conflicts.isEmpty() && conflicts.stream().anyMatch(each -> each.test(key) && conflicts.remove(each));
+    }
+}
