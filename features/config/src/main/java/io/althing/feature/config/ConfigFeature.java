@@ -1,6 +1,5 @@
 package io.althing.feature.config;
 
-import io.althing.platform.secret.ConfiguredKeys;
 import io.althing.feature.config.service.ConfigAccess;
 import io.althing.feature.config.service.ConfigPeriods;
 import io.althing.feature.config.service.KeyRotation;
@@ -21,6 +20,7 @@ import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.search.NameSource;
+import io.althing.platform.secret.ConfiguredKeys;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.module.StateMachineModule;
@@ -32,7 +32,9 @@ import java.util.stream.Stream;
 /// Configuration with drafts, releases, canaries and secrets.
 public final class ConfigFeature implements Feature {
     private static final ProtocolSetting<String> SECRET_KEYS = ProtocolSetting.text(
-            "secret-keys", "", "master keys for secrets of the configuration and of Kubernetes: file:PATH or pkcs12:STORE,PASSWORD-FILE");
+            "secret-keys",
+            "",
+            "master keys for secrets of the configuration and of Kubernetes: file:PATH or pkcs12:STORE,PASSWORD-FILE");
 
     @Override
     public String name() {
@@ -74,8 +76,8 @@ public final class ConfigFeature implements Feature {
     @Override
     public RunningFeature start(ProtocolContext context, ProtocolSettings settings) throws IOException {
         var secrets = Secrets.open(settings.get(SECRET_KEYS));
-context.provide(Secrets.class, secrets);
-context.provide(ConfiguredKeys.class, new ConfiguredKeys(secrets.isOn() ? secrets.masterKeys() : null));
+        context.provide(Secrets.class, secrets);
+        context.provide(ConfiguredKeys.class, new ConfiguredKeys(secrets.isOn() ? secrets.masterKeys() : null));
         context.provide(ConfigPeriods.class, ConfigPeriods.DEFAULT);
         context.provide(SentReleases.class, new SentReleases());
         var access = new ConfigAccess(context);

@@ -1,6 +1,10 @@
 package io.althing.feature.kubernetes;
 
 import io.althing.feature.kubernetes.api.ObjectApis;
+import io.althing.feature.kubernetes.controller.ControllerSettings;
+import io.althing.feature.kubernetes.controller.ReconcilerMetrics;
+import io.althing.feature.kubernetes.controller.RootCertificate;
+import io.althing.feature.kubernetes.controller.all.KubernetesControllers;
 import io.althing.feature.kubernetes.service.ObjectService;
 import io.althing.feature.kubernetes.state.ObjectOperation;
 import io.althing.feature.kubernetes.state.ObjectState;
@@ -17,12 +21,17 @@ import io.althing.platform.settings.ProtocolSettings;
 import io.althing.platform.state.Row;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.StateMachineModule;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
 /// The objects of the Kubernetes API, their rules and their controllers.
 public final class KubernetesFeature implements Feature {
-    private static final ProtocolSetting<Integer> HISTORY_MEGABYTES = ProtocolSetting.number("kubernetes-history-megabytes", 2048, 0, Integer.MAX_VALUE,
+    private static final ProtocolSetting<Integer> HISTORY_MEGABYTES = ProtocolSetting.number(
+            "kubernetes-history-megabytes",
+            2048,
+            0,
+            Integer.MAX_VALUE,
             "after writes of so many MiB of Kubernetes objects, the store is compacted to the later half of them; 0 for never");
 
     /// How much the feature writes between two compactions; 0 for no compaction.
@@ -41,22 +50,41 @@ public final class KubernetesFeature implements Feature {
     @Override
     public List<ControllerSpec> controllers() {
         return List.of(
-                ControllerSpec.whenDue("kubernetes-event-expiry", ObjectState.MACHINE, ObjectTables.EXPIRIES, new ObjectOperation.Expire()),
-                HistoryLimit.of("kubernetes-history", ObjectState.MACHINE, ObjectTables.OBJECTS.all().range(), context -> context.provided(HistorySize.class).bytes()));
+                KubernetesControllers.SPEC,
+                ControllerSpec.whenDue(
+                        "kubernetes-event-expiry",
+                        ObjectState.MACHINE,
+                        ObjectTables.EXPIRIES,
+                        new ObjectOperation.Expire()),
+                HistoryLimit.of(
+                        "kubernetes-history",
+                        ObjectState.MACHINE,
+                        ObjectTables.OBJECTS.all().range(),
+                        context -> context.provided(HistorySize.class).bytes()));
     }
 
     /// A name is the key of its permission without `kubernetes/`.
     @Override
     public List<NameSource> nameSources() {
-        return List.of(NameSource.of("kubernetes", ObjectState.NUMBER,
-                (keys, prefix) -> !prefix.isEmpty() ? Stream.empty() : ObjectTables.OBJECTS.all().scan(keys).map(Row::key)
-                        .map(key -> (key.namespace().isEmpty() ? "_cluster" : key.namespace()) + "/" + key.resource() + "/" + key.name()),
+        return List.of(NameSource.of(
+                "kubernetes",
+                ObjectState.NUMBER,
+                (keys, prefix) -> !prefix.isEmpty()
+                        ? Stream.empty()
+                        : ObjectTables.OBJECTS
+                                .all()
+                                .scan(keys)
+                                .map(Row::key)
+                                .map(key -> (key.namespace().isEmpty() ? "_cluster" : key.namespace()) + "/"
+                                        + key.resource() + "/" + key.name()),
                 name -> Bytes.utf8("kubernetes/" + name)));
     }
 
     @Override
     public List<ProtocolSetting<?>> settings() {
-        return List.of(HISTORY_MEGABYTES);
+        var all = new ArrayList<ProtocolSetting<?>>(ControllerSettings.SETTINGS);
+        all.add(HISTORY_MEGABYTES);
+        return all;
     }
 
     @Override
@@ -64,13 +92,18 @@ public final class KubernetesFeature implements Feature {
         var service = ObjectService.of(context, local -> StandardRules.of(context.member(), local));
         context.provide(ObjectApis.class, service);
         context.provide(HistorySize.class, new HistorySize((long) settings.get(HISTORY_MEGABYTES) << 20));
-        return new Running(service);
+        var reconcilers = new ReconcilerMetrics();
+        context.provide(ReconcilerMetrics.class, reconcilers);
+        context.provide(ControllerSettings.class, ControllerSettings.of(settings));
+        context.provide(RootCertificate.class, new RootCertificate());
+        return new Running(service, reconcilers);
     }
 
-    private record Running(ObjectService service) implements RunningFeature {
+    private record Running(ObjectService service, ReconcilerMetrics reconcilers) implements RunningFeature {
         @Override
         public void writeMetrics(PrometheusText out) {
             service.writeMetrics(out);
+            reconcilers.writeMetrics(out);
         }
     }
 }

@@ -42,6 +42,12 @@ public final class SimMember {
 
     /// Supplies simulated I/O to the production code of a member.
     public interface Provider {
+        /// Returns whether this run does without the controllers of a feature. Even idle ones shift all events,
+        /// so a new feature leaves them out of the runs that do not use it.
+        default boolean leavesOut(String feature) {
+            return false;
+        }
+
         /// Returns its implementation of a type for the current run of a member's process, or null.
         <T> @Nullable T provide(Class<T> type, SimMember member);
     }
@@ -172,7 +178,7 @@ public final class SimMember {
     /// Runs the background work of all features, on a scheduler for each feature as in a real member.
     private void startControllers(SimProcess process) {
         for (Feature feature : Features.installed()) {
-            if (!feature.controllers().isEmpty()) {
+            if (!feature.controllers().isEmpty() && providers.stream().noneMatch(each -> each.leavesOut(feature.name()))) {
                 var environment = new ControllerEnvironment(
                         member(),
                         process.executor(20_000),

@@ -23,6 +23,7 @@ public final class ScriptText {
             "transactionClients",
             "messagingClients",
             "consulClients",
+"kubernetesClients",
             "limitedClients");
 
     private ScriptText() {}

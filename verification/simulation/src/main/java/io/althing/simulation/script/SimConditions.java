@@ -26,6 +26,7 @@ import java.util.random.RandomGenerator;
 ///     their other conditions
 /// @param limitedClients how many clients exceed limits. Only scripts have them: they turn
 ///     authentication on, which refuses all other clients
+/// @param kubernetesClients how many clients use the Kubernetes API
 public record SimConditions(
         int members,
         int clients,
@@ -52,7 +53,8 @@ public record SimConditions(
         int transactionClients,
         int messagingClients,
         int consulClients,
-        int limitedClients) {
+        int limitedClients,
+ int kubernetesClients) {
     private static final long MILLI = 1_000_000;
 
     static SimConditions draw(RandomGenerator random) {
@@ -89,7 +91,8 @@ public record SimConditions(
                 random.nextInt(6) == 0 ? 2 : 0,
                 random.nextInt(6) == 0 ? 2 : 0,
                 random.nextInt(5) == 0 ? 3 : 0,
-                0);
+                0,
+0);
     }
 
     private static double some(RandomGenerator random, double max) {

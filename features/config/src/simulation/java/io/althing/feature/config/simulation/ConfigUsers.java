@@ -1,6 +1,5 @@
 package io.althing.feature.config.simulation;
 
-import io.althing.platform.secret.MasterKeys;
 import io.althing.feature.config.service.secret.Secrets;
 import io.althing.feature.config.state.ConfigModule;
 import io.althing.feature.config.state.ConfigOperation;
@@ -14,6 +13,7 @@ import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.NamespaceSettings;
 import io.althing.feature.config.state.model.ReportStatus;
+import io.althing.platform.secret.MasterKeys;
 import io.althing.simulation.workload.ModuleWorkload;
 import io.althing.store.StoreView;
 import io.althing.store.command.Command;

@@ -1,7 +1,7 @@
 package io.althing.feature.config.simulation;
 
-import io.althing.platform.secret.MasterKeys;
 import io.althing.feature.config.state.model.DataKey;
+import io.althing.platform.secret.MasterKeys;
 import io.althing.store.data.Bytes;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;

@@ -29,27 +29,37 @@ final class FirstObjects {
     /// Several members may do this at the same time.
     static CompletableFuture<?> create(ObjectWriter writer) {
         ObjectReader reader = writer.reader();
-        return reader.link().catchUp().thenCompose(_ -> exist(reader.objects())
-                ? CompletableFuture.<Void>completedFuture(null)
-                : createAll(writer, namespaces(NAMESPACES))
-                        .thenCompose(_ -> createAll(writer, reader.objects().rules().firstObjects().get()))
-                        .thenCompose(_ -> createAll(writer, namespaces(List.of(LAST)))));
+        return reader.link()
+                .catchUp()
+                .thenCompose(_ -> exist(reader.objects())
+                        ? CompletableFuture.<Void>completedFuture(null)
+                        : createAll(writer, namespaces(NAMESPACES))
+                                .thenCompose(_ -> createAll(
+                                        writer,
+                                        reader.objects().rules().firstObjects().get()))
+                                .thenCompose(_ -> createAll(writer, namespaces(List.of(LAST)))));
     }
 
     private static List<ObjectNode> namespaces(List<String> names) {
-        return names.stream().map(name -> ApiResource.NAMESPACES.newObject("", name)).toList();
+        return names.stream()
+                .map(name -> ApiResource.NAMESPACES.newObject("", name))
+                .toList();
     }
 
     private static CompletableFuture<Void> createAll(ObjectWriter writer, List<ObjectNode> objects) {
         return CompletableFuture.allOf(objects.stream()
-                .map(object -> writer.create(typeOf(writer.reader().objects(), object), object, WriteOptions.by("kube-apiserver")))
-                .map(created -> created.exceptionallyCompose(failure -> ApiErrors.hasCode(failure, 409) ? CompletableFuture.completedFuture(null) : created))
+                .map(object -> writer.create(
+                        typeOf(writer.reader().objects(), object), object, WriteOptions.by("kube-apiserver")))
+                .map(created -> created.exceptionallyCompose(
+                        failure -> ApiErrors.hasCode(failure, 409) ? CompletableFuture.completedFuture(null) : created))
                 .toArray(CompletableFuture[]::new));
     }
 
     private static ApiResource typeOf(MemberObjects objects, ObjectNode object) {
-        return objects.rules().builtIn().stream().map(Resource::type)
-                .filter(type -> type.kind().equals(object.path("kind").asText()) && type.apiVersion().equals(object.path("apiVersion").asText()))
+        return objects.rules().builtIn().stream()
+                .map(Resource::type)
+                .filter(type -> type.kind().equals(object.path("kind").asText())
+                        && type.apiVersion().equals(object.path("apiVersion").asText()))
                 .findFirst()
                 .orElseThrow();
     }

@@ -1,6 +1,5 @@
 package io.althing.feature.kubernetes.service;
 
-import io.althing.platform.secret.ConfiguredKeys;
 import io.althing.feature.kubernetes.api.LocalObjects;
 import io.althing.feature.kubernetes.api.ObjectApi;
 import io.althing.feature.kubernetes.api.ObjectApis;
@@ -23,6 +22,7 @@ import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.read.ReadQueue;
+import io.althing.platform.secret.ConfiguredKeys;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Limit;
 import io.althing.store.module.KeyspaceView;
@@ -40,7 +40,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The API at one member. It loads no schema and writes nothing before its first request. Any thread.
 public final class ObjectService implements ObjectApis, ObjectFaults, MetricsSource {
-    @Limit(of = "requests to the Kubernetes API that wait for a thread at one member", beyond = "429 Too Many Requests; the last eighth is for users who have few")
+    @Limit(
+            of = "requests to the Kubernetes API that wait for a thread at one member",
+            beyond = "429 Too Many Requests; the last eighth is for users who have few")
     private static final int WAITING_MAX = 2_000;
 
     private static final List<String> MASTERS = List.of("system:masters", "system:authenticated");
@@ -63,10 +65,16 @@ public final class ObjectService implements ObjectApis, ObjectFaults, MetricsSou
     public static ObjectService of(ProtocolContext context, Function<LocalObjects, ObjectRules> rules) {
         // The feature that has the master keys may start later.
         var codec = new AtomicReference<@Nullable ObjectCodec>();
-        Supplier<ObjectCodec> codecs = () -> Objects.requireNonNull(codec.updateAndGet(known -> known != null ? known
-                : new ObjectCodec(new SecretCipher(context.shared(ConfiguredKeys.class, _ -> new ConfiguredKeys(null)).keys(), new SecureRandom()))));
-        ReadQueue queue = context.newRequestQueue("kubernetes-requests", Math.max(2, Runtime.getRuntime().availableProcessors()), WAITING_MAX);
-        return new ObjectService(new MemberObjects(context.member(), codecs, rules), caller -> new ClientLink(context, queue, caller));
+        Supplier<ObjectCodec> codecs = () -> Objects.requireNonNull(codec.updateAndGet(known -> known != null
+                ? known
+                : new ObjectCodec(new SecretCipher(
+                        context.shared(ConfiguredKeys.class, _ -> new ConfiguredKeys(null))
+                                .keys(),
+                        new SecureRandom()))));
+        ReadQueue queue = context.newRequestQueue(
+                "kubernetes-requests", Math.max(2, Runtime.getRuntime().availableProcessors()), WAITING_MAX);
+        return new ObjectService(
+                new MemberObjects(context.member(), codecs, rules), caller -> new ClientLink(context, queue, caller));
     }
 
     @Override
@@ -76,7 +84,10 @@ public final class ObjectService implements ObjectApis, ObjectFaults, MetricsSou
 
     @Override
     public ObjectApi forController(ControllerContext context) {
-        return new ObjectSession(this, new ControllerLink(context), new UserInfo(ControllerContext.MEMBER, "system:kube-controller-manager", MASTERS));
+        return new ObjectSession(
+                this,
+                new ControllerLink(context),
+                new UserInfo(ControllerContext.MEMBER, "system:kube-controller-manager", MASTERS));
     }
 
     /// Clients share one attempt. A controller has its own, as its futures end with its term.
@@ -91,7 +102,10 @@ public final class ObjectService implements ObjectApis, ObjectFaults, MetricsSou
     }
 
     private ObjectWriter writerOfServer(StoreLink link) {
-        return new ObjectWriter(new ObjectReader(objects, link), writes, new UserInfo(ControllerContext.MEMBER, "system:apiserver", MASTERS));
+        return new ObjectWriter(
+                new ObjectReader(objects, link),
+                writes,
+                new UserInfo(ControllerContext.MEMBER, "system:apiserver", MASTERS));
     }
 
     @Override
@@ -119,10 +133,18 @@ public final class ObjectService implements ObjectApis, ObjectFaults, MetricsSou
         Map<String, Integer> counts = objects.read(ObjectService::countByResource);
         out.gauge("althing_kubernetes_objects", "Objects of the Kubernetes API, by resource.");
         counts.forEach((resource, count) -> out.sample(count, "resource", resource));
-        out.gauge("althing_kubernetes_watches", "Clients' watches of Kubernetes objects at this member.").sample(watches.count());
-        out.counter("althing_kubernetes_writes_total", "Changes of Kubernetes objects that this member has proposed.").sample(writes.applied());
-        out.counter("althing_kubernetes_repeated_writes_total", "Writes that were computed again because the state had changed.").sample(writes.repeated());
-        out.counter("althing_kubernetes_unencrypted_secrets_total", "Writes of Secrets at this member without a master key.").sample(counts.isEmpty() ? 0 : objects.codec().clearSecrets());
+        out.gauge("althing_kubernetes_watches", "Clients' watches of Kubernetes objects at this member.")
+                .sample(watches.count());
+        out.counter("althing_kubernetes_writes_total", "Changes of Kubernetes objects that this member has proposed.")
+                .sample(writes.applied());
+        out.counter(
+                        "althing_kubernetes_repeated_writes_total",
+                        "Writes that were computed again because the state had changed.")
+                .sample(writes.repeated());
+        out.counter(
+                        "althing_kubernetes_unencrypted_secrets_total",
+                        "Writes of Secrets at this member without a master key.")
+                .sample(counts.isEmpty() ? 0 : objects.codec().clearSecrets());
     }
 
     private static Map<String, Integer> countByResource(KeyspaceView keys) {

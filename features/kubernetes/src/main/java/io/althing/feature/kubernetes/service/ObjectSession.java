@@ -44,7 +44,11 @@ final class ObjectSession implements ObjectApi {
     }
 
     private <T> CompletableFuture<T> request(Supplier<CompletableFuture<T>> work) {
-        return ApiErrors.spelled(link, link.begin(() -> FirstObjects.exist(service.objects) ? work.get() : link.await(service.createFirstObjects(link)).thenCompose(_ -> work.get())));
+        return ApiErrors.spelled(
+                link,
+                link.begin(() -> FirstObjects.exist(service.objects)
+                        ? work.get()
+                        : link.await(service.createFirstObjects(link)).thenCompose(_ -> work.get())));
     }
 
     @Override
@@ -59,9 +63,13 @@ final class ObjectSession implements ObjectApi {
 
     @Override
     public CompletableFuture<Resource> resolve(String group, String version, String plural) {
-        return ApiErrors.spelled(link, link.begin(() -> service.objects.resource(group, version, plural) instanceof Resource known
-                ? CompletableFuture.completedFuture(known)
-                : link.catchUp().thenApply(_ -> service.objects.require(new ApiResource(group, version, plural, "", false)))));
+        return ApiErrors.spelled(
+                link,
+                link.begin(() -> service.objects.resource(group, version, plural) instanceof Resource known
+                        ? CompletableFuture.completedFuture(known)
+                        : link.catchUp()
+                                .thenApply(_ ->
+                                        service.objects.require(new ApiResource(group, version, plural, "", false)))));
     }
 
     @Override
@@ -77,10 +85,15 @@ final class ObjectSession implements ObjectApi {
     }
 
     private static ObjectNode historyOf(List<ObjectChange> changes) {
-        ObjectNode history = ObjectJson.object().put("apiVersion", "althing.io/v1").put("kind", "History");
+        ObjectNode history =
+                ObjectJson.object().put("apiVersion", "althing.io/v1").put("kind", "History");
         ArrayNode items = history.putArray("changes");
-        changes.forEach(each -> items.addObject().put("revision", each.revision()).put("type", each.type().name())
-                .put("time", Timestamps.seconds(each.timeMillis())).put("user", each.user()).set("object", each.object()));
+        changes.forEach(each -> items.addObject()
+                .put("revision", each.revision())
+                .put("type", each.type().name())
+                .put("time", Timestamps.seconds(each.timeMillis()))
+                .put("user", each.user())
+                .set("object", each.object()));
         return history;
     }
 
@@ -89,9 +102,19 @@ final class ObjectSession implements ObjectApi {
         boolean isPod = type.equals(ApiResource.PODS);
         return switch (options.subresource()) {
             case "" -> request(() -> writer.create(type, object, options));
-            case "restore" -> restore(type, Metadata.namespace(object), Metadata.name(object), object.path("revision").asLong(), options);
-            case String name when isPod && name.equals("binding") -> request(() -> writer.bind(object, options).thenApply(ObjectSession::success));
-            case String name when isPod && name.equals("eviction") -> request(() -> writer.evict(object, options).thenApply(deleted -> success(deleted.object())));
+            case "restore" ->
+                restore(
+                        type,
+                        Metadata.namespace(object),
+                        Metadata.name(object),
+                        object.path("revision").asLong(),
+                        options);
+            case String name
+            when isPod && name.equals("binding") ->
+                request(() -> writer.bind(object, options).thenApply(ObjectSession::success));
+            case String name
+            when isPod && name.equals("eviction") ->
+                request(() -> writer.evict(object, options).thenApply(deleted -> success(deleted.object())));
             default -> CompletableFuture.failedFuture(ApiErrors.unknownResource());
         };
     }
@@ -109,32 +132,49 @@ final class ObjectSession implements ObjectApi {
     }
 
     @Override
-    public CompletableFuture<Written> patch(ApiResource type, String namespace, String name, PatchType patchType, JsonNode patch, WriteOptions options) {
+    public CompletableFuture<Written> patch(
+            ApiResource type,
+            String namespace,
+            String name,
+            PatchType patchType,
+            JsonNode patch,
+            WriteOptions options) {
         return request(() -> writer.patch(type, namespace, name, patchType, patch, options));
     }
 
     @Override
-    public CompletableFuture<Deleted> delete(ApiResource type, String namespace, String name, JsonNode deleteOptions, WriteOptions options) {
+    public CompletableFuture<Deleted> delete(
+            ApiResource type, String namespace, String name, JsonNode deleteOptions, WriteOptions options) {
         return request(() -> writer.delete(type, namespace, name, deleteOptions, options));
     }
 
     @Override
-    public CompletableFuture<Integer> deleteCollection(ApiResource type, String namespace, ListOptions selection, JsonNode deleteOptions, WriteOptions options) {
+    public CompletableFuture<Integer> deleteCollection(
+            ApiResource type, String namespace, ListOptions selection, JsonNode deleteOptions, WriteOptions options) {
         Function<ObjectNode, CompletableFuture<?>> delete = object -> {
-            var deleted = writer.delete(type, Metadata.namespace(object), Metadata.name(object), deleteOptions, options);
-            return deleted.exceptionallyCompose(failure -> ApiErrors.hasCode(failure, 404) ? CompletableFuture.completedFuture(null) : deleted);
+            var deleted =
+                    writer.delete(type, Metadata.namespace(object), Metadata.name(object), deleteOptions, options);
+            return deleted.exceptionallyCompose(
+                    failure -> ApiErrors.hasCode(failure, 404) ? CompletableFuture.completedFuture(null) : deleted);
         };
-        return request(() -> reader.list(type, namespace, selection).thenCompose(part -> deleteFrom(part, 0, delete, 0)));
+        return request(
+                () -> reader.list(type, namespace, selection).thenCompose(part -> deleteFrom(part, 0, delete, 0)));
     }
 
-    private static CompletableFuture<Integer> deleteFrom(ListPart part, int from, Function<ObjectNode, CompletableFuture<?>> delete, int earlier) {
+    private static CompletableFuture<Integer> deleteFrom(
+            ListPart part, int from, Function<ObjectNode, CompletableFuture<?>> delete, int earlier) {
         int to = Math.min(part.items().size(), from + DELETIONS_AT_ONCE);
         if (from < to) {
-            return CompletableFuture.allOf(part.items().subList(from, to).stream().map(EncodedObject::tree).map(delete).toArray(CompletableFuture[]::new))
+            return CompletableFuture.allOf(part.items().subList(from, to).stream()
+                            .map(EncodedObject::tree)
+                            .map(delete)
+                            .toArray(CompletableFuture[]::new))
                     .thenCompose(_ -> deleteFrom(part, to, delete, earlier));
         }
         var next = part.next();
-        return next == null ? CompletableFuture.completedFuture(earlier + to) : next.get().thenCompose(following -> deleteFrom(following, 0, delete, earlier + to));
+        return next == null
+                ? CompletableFuture.completedFuture(earlier + to)
+                : next.get().thenCompose(following -> deleteFrom(following, 0, delete, earlier + to));
     }
 
     @Override
@@ -148,12 +188,14 @@ final class ObjectSession implements ObjectApi {
     }
 
     @Override
-    public CompletableFuture<List<ObjectChange>> history(ApiResource type, String namespace, String name, long before, int limit) {
+    public CompletableFuture<List<ObjectChange>> history(
+            ApiResource type, String namespace, String name, long before, int limit) {
         return request(() -> reader.history(type, namespace, name, before, limit));
     }
 
     @Override
-    public CompletableFuture<Written> restore(ApiResource type, String namespace, String name, long revision, WriteOptions options) {
+    public CompletableFuture<Written> restore(
+            ApiResource type, String namespace, String name, long revision, WriteOptions options) {
         return request(() -> writer.restore(type, namespace, name, revision, options));
     }
 }

@@ -1,12 +1,12 @@
 package io.althing.feature.config.service.secret;
 
-import io.althing.platform.secret.MasterKeys;
 import io.althing.feature.config.state.ConfigRefusal;
 import io.althing.feature.config.state.model.DataKey;
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.secret.MasterKeys;
 import io.althing.store.data.Bytes;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;

@@ -12,7 +12,8 @@ final class ListRules {
     static final String EXACT = "Exact";
     private static final String NOT_OLDER_THAN = "NotOlderThan";
     private static final String MATCH = "resourceVersionMatch";
-    private static final ApiResource OPTIONS = new ApiResource("meta.k8s.io", "v1", "listoptions", "ListOptions", false);
+    private static final ApiResource OPTIONS =
+            new ApiResource("meta.k8s.io", "v1", "listoptions", "ListOptions", false);
 
     private ListRules() {}
 
@@ -20,7 +21,8 @@ final class ListRules {
     static long revision(ListOptions options) {
         String text = options.resourceVersion();
         if (!text.matches("[0-9]{0,18}")) {
-            throw ApiStatusException.badRequest("invalid resource version: it must be a number that this server has sent");
+            throw ApiStatusException.badRequest(
+                    "invalid resource version: it must be a number that this server has sent");
         }
         return text.isEmpty() ? 0 : Long.parseLong(text);
     }
@@ -29,7 +31,8 @@ final class ListRules {
         String match = options.resourceVersionMatch();
         var errors = new ArrayList<FieldError>();
         if (!match.isEmpty() && options.resourceVersion().isEmpty()) {
-            errors.add(FieldError.forbidden(MATCH, "resourceVersionMatch is forbidden unless resourceVersion is provided"));
+            errors.add(FieldError.forbidden(
+                    MATCH, "resourceVersionMatch is forbidden unless resourceVersion is provided"));
         }
         if (!match.isEmpty() && !options.continueToken().isEmpty()) {
             errors.add(FieldError.forbidden(MATCH, "resourceVersionMatch is forbidden when continue is provided"));
@@ -38,7 +41,8 @@ final class ListRules {
             errors.add(FieldError.unsupported(MATCH, match, List.of(EXACT, NOT_OLDER_THAN, "")));
         }
         if (match.equals(EXACT) && options.resourceVersion().equals("0")) {
-            errors.add(FieldError.forbidden(MATCH, "resourceVersionMatch \"exact\" is forbidden for resourceVersion \"0\""));
+            errors.add(FieldError.forbidden(
+                    MATCH, "resourceVersionMatch \"exact\" is forbidden for resourceVersion \"0\""));
         }
         if (options.sendInitialEvents() != null) {
             errors.add(FieldError.forbidden("sendInitialEvents", "sendInitialEvents is forbidden for list"));
@@ -53,10 +57,12 @@ final class ListRules {
         String match = options.resourceVersionMatch();
         var errors = new ArrayList<FieldError>();
         if (options.sendInitialEvents() != null && !match.equals(NOT_OLDER_THAN)) {
-            errors.add(FieldError.forbidden(MATCH, "sendInitialEvents requires setting resourceVersionMatch to NotOlderThan"));
+            errors.add(FieldError.forbidden(
+                    MATCH, "sendInitialEvents requires setting resourceVersionMatch to NotOlderThan"));
         }
         if (options.sendInitialEvents() == null && !match.isEmpty()) {
-            errors.add(FieldError.forbidden(MATCH, "resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided"));
+            errors.add(FieldError.forbidden(
+                    MATCH, "resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided"));
         }
         refuse(errors);
     }

@@ -43,7 +43,8 @@ public record ObjectReader(MemberObjects objects, StoreLink link) {
     public CompletableFuture<ObjectNode> get(ApiResource type, String namespace, String name) {
         return link.catchUp().thenCompose(_ -> {
             Resource resource = objects.require(type);
-            var version = objects.read(keys -> ObjectVersion.latest(keys, ObjectCodec.keyOf(resource.storedType(), namespace, name)));
+            var version = objects.read(
+                    keys -> ObjectVersion.latest(keys, ObjectCodec.keyOf(resource.storedType(), namespace, name)));
             if (version == null) {
                 throw ApiStatusException.notFound(type, name);
             }
@@ -55,40 +56,62 @@ public record ObjectReader(MemberObjects objects, StoreLink link) {
     public CompletableFuture<ObjectNode> getAt(ApiResource type, String namespace, String name, long revision) {
         return reach(revision).thenCompose(_ -> {
             Resource resource = objects.require(type);
-            var version = objects.readPast(past -> past.at(ObjectCodec.keyOf(resource.storedType(), namespace, name), revision));
+            var version = objects.readPast(
+                    past -> past.at(ObjectCodec.keyOf(resource.storedType(), namespace, name), revision));
             if (version == null) {
-                throw new ApiStatusException(404, "NotFound", type.qualifiedPlural() + " \"" + name + "\" has no version at revision " + revision + ": choose one from its history");
+                throw new ApiStatusException(
+                        404,
+                        "NotFound",
+                        type.qualifiedPlural() + " \"" + name + "\" has no version at revision " + revision
+                                + ": choose one from its history");
             }
             return serve(resource, version);
         });
     }
 
     public CompletableFuture<ObjectNode> serve(Resource resource, ObjectVersion version) {
-        return link.await(objects.codec().serve(resource, List.of(version))).thenApply(served -> served.getFirst().tree());
+        return link.await(objects.codec().serve(resource, List.of(version)))
+                .thenApply(served -> served.getFirst().tree());
     }
 
     /// See [io.althing.feature.kubernetes.api.ObjectApi#history].
-    public CompletableFuture<List<ObjectChange>> history(ApiResource type, String namespace, String name, long before, int limit) {
+    public CompletableFuture<List<ObjectChange>> history(
+            ApiResource type, String namespace, String name, long before, int limit) {
         return link.catchUp().thenCompose(_ -> {
             Resource resource = objects.require(type);
             StoredKey key = ObjectCodec.keyOf(resource.storedType(), namespace, name);
             long newest = before > 0 ? before - 1 : Long.MAX_VALUE;
-            var changes = objects.readPast(past -> past.history(key, newest, Math.clamp(limit, 1, HISTORY_MAX), HISTORY_BYTES));
+            var changes = objects.readPast(
+                    past -> past.history(key, newest, Math.clamp(limit, 1, HISTORY_MAX), HISTORY_BYTES));
             if (changes.isEmpty() && before <= 0) {
                 throw ApiStatusException.notFound(type, name);
             }
-            return link.await(objects.codec().serve(resource, changes.stream().map(PastObjects.Change::version).toList()))
-                    .thenApply(served -> IntStream.range(0, changes.size()).mapToObj(i -> describe(changes.get(i), served.get(i).tree())).toList());
+            return link.await(objects.codec()
+                            .serve(
+                                    resource,
+                                    changes.stream()
+                                            .map(PastObjects.Change::version)
+                                            .toList()))
+                    .thenApply(served -> IntStream.range(0, changes.size())
+                            .mapToObj(
+                                    i -> describe(changes.get(i), served.get(i).tree()))
+                            .toList());
         });
     }
 
     private static ObjectChange describe(PastObjects.Change change, ObjectNode object) {
         if (change.deletion() instanceof ObjectDeletion deletion) {
-            return new ObjectChange(deletion.revision(), ObjectWatch.EventType.DELETED, deletion.timeMillis(), deletion.user(), object);
+            return new ObjectChange(
+                    deletion.revision(), ObjectWatch.EventType.DELETED, deletion.timeMillis(), deletion.user(), object);
         }
         StoredObject stored = change.version().object();
         boolean isNew = stored.previousRevision() == 0 || stored.previousDeletion() != null;
-        return new ObjectChange(change.revision(), isNew ? ObjectWatch.EventType.ADDED : ObjectWatch.EventType.MODIFIED, stored.timeMillis(), stored.user(), object);
+        return new ObjectChange(
+                change.revision(),
+                isNew ? ObjectWatch.EventType.ADDED : ObjectWatch.EventType.MODIFIED,
+                stored.timeMillis(),
+                stored.user(),
+                object);
     }
 
     public CompletableFuture<ListPart> list(ApiResource type, String namespace, ListOptions options) {
@@ -96,16 +119,22 @@ public record ObjectReader(MemberObjects objects, StoreLink link) {
         long limit = options.limit() > 0 ? options.limit() : Long.MAX_VALUE;
         if (!options.continueToken().isEmpty()) {
             var token = ContinueToken.parse(options.continueToken());
-            return (token.revision() == 0 ? latest() : reach(token.revision()).thenApply(_ -> token.revision())).thenCompose(revision -> {
-                var selection = new ObjectSelection(objects.require(type), namespace, options);
-                var after = ObjectCodec.keyOf(selection.resource.storedType(), token.namespace(), token.name());
-                return part(selection, after, revision, limit);
-            });
+            return (token.revision() == 0 ? latest() : reach(token.revision()).thenApply(_ -> token.revision()))
+                    .thenCompose(revision -> {
+                        var selection = new ObjectSelection(objects.require(type), namespace, options);
+                        var after = ObjectCodec.keyOf(selection.resource.storedType(), token.namespace(), token.name());
+                        return part(selection, after, revision, limit);
+                    });
         }
         long asked = ListRules.revision(options);
         String match = options.resourceVersionMatch();
         boolean isExact = asked > 0 && (match.equals(ListRules.EXACT) || match.isEmpty() && options.limit() > 0);
-        return notOlderThan(options).thenCompose(revision -> part(new ObjectSelection(objects.require(type), namespace, options), null, isExact ? asked : revision, limit));
+        return notOlderThan(options)
+                .thenCompose(revision -> part(
+                        new ObjectSelection(objects.require(type), namespace, options),
+                        null,
+                        isExact ? asked : revision,
+                        limit));
     }
 
     /// Returns this member's revision as soon as it is as new as the `resourceVersion` demands.
@@ -125,7 +154,10 @@ public record ObjectReader(MemberObjects objects, StoreLink link) {
         }
         return latest().thenApply(current -> {
             if (current < revision) {
-                throw new ApiStatusException(504, "Timeout", "Timeout: Too large resource version: " + revision + ", current: " + current)
+                throw new ApiStatusException(
+                                504,
+                                "Timeout",
+                                "Timeout: Too large resource version: " + revision + ", current: " + current)
                         .causedBy(List.of(new FieldError("ResourceVersionTooLarge", "", "Too large resource version")))
                         .retryAfter(1);
             }
@@ -142,7 +174,9 @@ public record ObjectReader(MemberObjects objects, StoreLink link) {
         } catch (RefusalException _) {
             throw expired(after, revision);
         }
-        List<ObjectVersion> versions = batch.objects().stream().filter(each -> selection.selects(each.key())).toList();
+        List<ObjectVersion> versions = batch.objects().stream()
+                .filter(each -> selection.selects(each.key()))
+                .toList();
         return link.await(objects.codec().serve(selection.resource, versions)).thenApply(served -> {
             var items = new ArrayList<EncodedObject>();
             for (int i = 0; i < served.size(); i++) {
@@ -154,22 +188,35 @@ public record ObjectReader(MemberObjects objects, StoreLink link) {
                 }
             }
             StoredKey last = batch.last();
-            return new ListPart(revision, items, "", 0, last == null ? null : () -> ApiErrors.spelled(link,
-                    CompletableFuture.supplyAsync(() -> part(selection, last, revision, limit - items.size()), link).thenCompose(next -> next)));
+            return new ListPart(
+                    revision,
+                    items,
+                    "",
+                    0,
+                    last == null
+                            ? null
+                            : () -> ApiErrors.spelled(
+                                    link,
+                                    CompletableFuture.supplyAsync(
+                                                    () -> part(selection, last, revision, limit - items.size()), link)
+                                            .thenCompose(next -> next)));
         });
     }
 
     private ListPart cut(ObjectSelection selection, List<EncodedObject> items, StoredKey last, long revision) {
-        int remaining = selection.selectsAll() ? objects.read(selection.scope.in(ObjectTables.OBJECTS, last)::count) : 0;
+        int remaining =
+                selection.selectsAll() ? objects.read(selection.scope.in(ObjectTables.OBJECTS, last)::count) : 0;
         return new ListPart(revision, items, ContinueToken.after(last, revision), remaining, null);
     }
 
     private ApiStatusException expired(@Nullable StoredKey after, long revision) {
         if (after == null) {
-            return ApiStatusException.expired("too old resource version: " + revision + " (" + objects.readPast(PastObjects::oldestRevision) + ")");
+            return ApiStatusException.expired("too old resource version: " + revision + " ("
+                    + objects.readPast(PastObjects::oldestRevision) + ")");
         }
-        return ApiStatusException.expired("The provided continue parameter is too old to display a consistent list result. You can start a new list without the continue parameter,"
-                        + " or use the continue token in this response to retrieve the remainder of the results, which may be inconsistent with the earlier pages.")
+        return ApiStatusException.expired(
+                        "The provided continue parameter is too old to display a consistent list result. You can start a new list without the continue parameter,"
+                                + " or use the continue token in this response to retrieve the remainder of the results, which may be inconsistent with the earlier pages.")
                 .continuedBy(ContinueToken.after(after, 0));
     }
 }

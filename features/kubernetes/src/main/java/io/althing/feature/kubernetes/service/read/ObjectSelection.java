@@ -44,7 +44,9 @@ final class ObjectSelection {
         if (options.fieldSelector().length() > TEXT_MAX) {
             throw ApiStatusException.badRequest("the field selector is longer than " + TEXT_MAX + " characters");
         }
-        COMMA.splitAsStream(options.fieldSelector()).filter(text -> !text.isEmpty()).forEach(this::addTerm);
+        COMMA.splitAsStream(options.fieldSelector())
+                .filter(text -> !text.isEmpty())
+                .forEach(this::addTerm);
         ApiResource stored = resource.storedType();
         String within = !stored.isNamespaced() ? "" : namespace.isEmpty() ? required(NAMESPACE) : namespace;
         this.scope = new ObjectScope(stored.group(), stored.plural(), within, required(NAME));
@@ -69,7 +71,11 @@ final class ObjectSelection {
     }
 
     private @Nullable String required(String field) {
-        return ofKey.stream().filter(term -> term.isEqual && term.field.equals(field)).map(Term::value).findFirst().orElse(null);
+        return ofKey.stream()
+                .filter(term -> term.isEqual && term.field.equals(field))
+                .map(Term::value)
+                .findFirst()
+                .orElse(null);
     }
 
     boolean selectsAll() {
@@ -86,12 +92,16 @@ final class ObjectSelection {
     }
 
     boolean selects(EncodedObject object) {
-        return !readsContent() || labels.selects(object.tree()) && ofContent.stream().allMatch(term -> holds(term, object.tree().at(term.field)));
+        return !readsContent()
+                || labels.selects(object.tree())
+                        && ofContent.stream()
+                                .allMatch(term -> holds(term, object.tree().at(term.field)));
     }
 
     /// Built-in kinds leave out `false` and 0.
     private boolean holds(Term term, JsonNode value) {
-        boolean isOmitted = value.isMissingNode() && !resource.isCustom() && (term.value.equals("false") || term.value.equals("0"));
+        boolean isOmitted =
+                value.isMissingNode() && !resource.isCustom() && (term.value.equals("false") || term.value.equals("0"));
         return term.holdsFor(isOmitted ? term.value : value.asText(""));
     }
 }

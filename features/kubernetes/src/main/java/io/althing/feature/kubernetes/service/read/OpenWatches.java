@@ -42,14 +42,17 @@ public final class OpenWatches {
     private final AtomicReferenceArray<@Nullable Recent> recent = new AtomicReferenceArray<>(RECENT_MAX);
 
     /// Runs on the executor of the reader's link.
-    public CompletableFuture<ObjectWatch> open(ObjectReader reader, ApiResource type, String namespace, ListOptions options) {
+    public CompletableFuture<ObjectWatch> open(
+            ObjectReader reader, ApiResource type, String namespace, ListOptions options) {
         ListRules.checkWatch(options);
         long from = ListRules.revision(options);
         boolean isInitial = Objects.requireNonNullElse(options.sendInitialEvents(), from == 0);
-        CompletableFuture<Long> start = isInitial || from == 0 ? reader.notOlderThan(options) : CompletableFuture.completedFuture(from);
+        CompletableFuture<Long> start =
+                isInitial || from == 0 ? reader.notOlderThan(options) : CompletableFuture.completedFuture(from);
         return start.thenApply(revision -> {
             var selection = new ObjectSelection(reader.objects().require(type), namespace, options);
-            var watch = new RangeWatch(this, reader, selection, revision, isInitial, options.sendInitialEvents() != null);
+            var watch =
+                    new RangeWatch(this, reader, selection, revision, isInitial, options.sendInitialEvents() != null);
             if (reader.link().isClient()) {
                 ofClients.add(watch);
             }
@@ -76,7 +79,10 @@ public final class OpenWatches {
         for (int i = 0; i < objects.length; i++) {
             Shown each = wanted.get(i);
             Recent known = recent.get(each.slot());
-            boolean isSame = known != null && known.revision == each.revision && known.resource.equals(resource) && known.key.equals(each.pair.key());
+            boolean isSame = known != null
+                    && known.revision == each.revision
+                    && known.resource.equals(resource)
+                    && known.key.equals(each.pair.key());
             if (known != null && isSame && known.object.get() instanceof EncodedObject object) {
                 objects[i] = object;
             } else {
@@ -86,14 +92,22 @@ public final class OpenWatches {
         if (missing.isEmpty()) {
             return CompletableFuture.completedFuture(Arrays.asList(objects));
         }
-        List<ObjectVersion> versions = missing.stream().map(i -> ObjectVersion.of(wanted.get(i).pair)).toList();
-        return codec.serve(resource, versions, missing.stream().map(i -> wanted.get(i).revision).toList()).thenApply(served -> {
-            for (int i = 0; i < served.size(); i++) {
-                Shown each = wanted.get(missing.get(i));
-                objects[missing.get(i)] = served.get(i);
-                recent.set(each.slot(), new Recent(resource, each.pair.key(), each.revision, new WeakReference<>(served.get(i))));
-            }
-            return Arrays.asList(objects);
-        });
+        List<ObjectVersion> versions =
+                missing.stream().map(i -> ObjectVersion.of(wanted.get(i).pair)).toList();
+        return codec.serve(
+                        resource,
+                        versions,
+                        missing.stream().map(i -> wanted.get(i).revision).toList())
+                .thenApply(served -> {
+                    for (int i = 0; i < served.size(); i++) {
+                        Shown each = wanted.get(missing.get(i));
+                        objects[missing.get(i)] = served.get(i);
+                        recent.set(
+                                each.slot(),
+                                new Recent(
+                                        resource, each.pair.key(), each.revision, new WeakReference<>(served.get(i))));
+                    }
+                    return Arrays.asList(objects);
+                });
     }
 }

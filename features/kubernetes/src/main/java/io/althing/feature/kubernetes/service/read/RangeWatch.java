@@ -1,7 +1,5 @@
 package io.althing.feature.kubernetes.service.read;
 
-import io.althing.feature.kubernetes.service.read.OpenWatches.Shown;
-import io.althing.store.watch.StoreWatcher.PollResult;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.api.EncodedObject;
 import io.althing.feature.kubernetes.api.ListPart;
@@ -11,12 +9,14 @@ import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.resource.Resource;
+import io.althing.feature.kubernetes.service.read.OpenWatches.Shown;
 import io.althing.feature.kubernetes.service.storage.ApiErrors;
 import io.althing.feature.kubernetes.state.ObjectState;
 import io.althing.feature.kubernetes.state.ObjectTables;
 import io.althing.platform.read.ChangeCursor;
 import io.althing.store.data.KeyValue;
 import io.althing.store.watch.KeyEvent;
+import io.althing.store.watch.StoreWatcher.PollResult;
 import io.althing.store.watch.WatchHub;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,17 +40,29 @@ final class RangeWatch implements ObjectWatch {
     private volatile long revision;
     private volatile boolean isExpired;
 
-    RangeWatch(OpenWatches watches, ObjectReader reader, ObjectSelection selection, long revision, boolean hasInitial, boolean marksInitialEnd) {
+    RangeWatch(
+            OpenWatches watches,
+            ObjectReader reader,
+            ObjectSelection selection,
+            long revision,
+            boolean hasInitial,
+            boolean marksInitialEnd) {
         this.watches = watches;
         this.reader = reader;
         this.selection = selection;
         this.revision = revision;
         this.marksInitialEnd = marksInitialEnd;
         if (hasInitial) {
-            initial = () -> CompletableFuture.supplyAsync(() -> reader.part(selection, null, revision, Long.MAX_VALUE), reader.link()).thenCompose(part -> part);
+            initial = () -> CompletableFuture.supplyAsync(
+                            () -> reader.part(selection, null, revision, Long.MAX_VALUE), reader.link())
+                    .thenCompose(part -> part);
         }
         WatchHub hub = reader.objects().member().store().watches(ObjectState.NUMBER);
-        this.cursor = new ChangeCursor(hub, reader.link().watchExecutor(), selection.scope.in(ObjectTables.OBJECTS, null).range(), revision + 1);
+        this.cursor = new ChangeCursor(
+                hub,
+                reader.link().watchExecutor(),
+                selection.scope.in(ObjectTables.OBJECTS, null).range(),
+                revision + 1);
     }
 
     @Override
@@ -63,7 +75,9 @@ final class RangeWatch implements ObjectWatch {
     /// Composed futures would pile up while a selector lets nothing through.
     private void fill(CompletableFuture<List<Event>> result) {
         var part = initial;
-        CompletableFuture<List<Event>> batch = part != null ? part.get().thenApply(this::initialEvents) : cursor.next().thenCompose(this::eventsOf);
+        CompletableFuture<List<Event>> batch = part != null
+                ? part.get().thenApply(this::initialEvents)
+                : cursor.next().thenCompose(this::eventsOf);
         if (isExpired) {
             result.completeExceptionally(tooOld());
             return;
@@ -93,7 +107,8 @@ final class RangeWatch implements ObjectWatch {
 
     private ObjectNode bookmark() {
         ApiResource type = selection.resource.type();
-        ObjectNode object = ObjectJson.object().put("apiVersion", type.apiVersion()).put("kind", type.kind());
+        ObjectNode object =
+                ObjectJson.object().put("apiVersion", type.apiVersion()).put("kind", type.kind());
         Metadata.of(object).put("resourceVersion", Long.toString(revision));
         return object;
     }
@@ -104,7 +119,8 @@ final class RangeWatch implements ObjectWatch {
             case PollResult.Compacted _ -> throw tooOld();
             case PollResult.NoEvents(long reached) -> {
                 revision = Math.max(revision, reached);
-                yield CompletableFuture.completedFuture(List.of(new Event(EventType.BOOKMARK, new EncodedObject(bookmark()))));
+                yield CompletableFuture.completedFuture(
+                        List.of(new Event(EventType.BOOKMARK, new EncodedObject(bookmark()))));
             }
         };
     }
@@ -120,27 +136,34 @@ final class RangeWatch implements ObjectWatch {
             boolean isCreation = !change.isDelete() && pair.version() == 1;
             boolean needsBefore = change.isDelete() || !isCreation && selection.readsContent();
             int before = needsBefore ? add(wanted, change.previous(), pair.modRevision()) : -1;
-            transitions.add(new Transition(before, change.isDelete() ? -1 : add(wanted, pair, pair.modRevision()), isCreation));
+            transitions.add(
+                    new Transition(before, change.isDelete() ? -1 : add(wanted, pair, pair.modRevision()), isCreation));
         }
-        return reader.link().await(watches.serve(reader.objects().codec(), currentResource(), wanted)).thenApply(objects -> {
-            revision = changes.getLast().pair().modRevision();
-            var events = new ArrayList<Event>(transitions.size());
-            for (Transition each : transitions) {
-                boolean wasIn = each.before < 0 ? !each.isCreation : selection.selects(objects.get(each.before));
-                if (each.after >= 0 && selection.selects(objects.get(each.after))) {
-                    events.add(new Event(wasIn ? EventType.MODIFIED : EventType.ADDED, objects.get(each.after)));
-                } else if (wasIn && each.before >= 0) {
-                    events.add(new Event(EventType.DELETED, objects.get(each.before)));
-                }
-            }
-            return events;
-        });
+        return reader.link()
+                .await(watches.serve(reader.objects().codec(), currentResource(), wanted))
+                .thenApply(objects -> {
+                    revision = changes.getLast().pair().modRevision();
+                    var events = new ArrayList<Event>(transitions.size());
+                    for (Transition each : transitions) {
+                        boolean wasIn =
+                                each.before < 0 ? !each.isCreation : selection.selects(objects.get(each.before));
+                        if (each.after >= 0 && selection.selects(objects.get(each.after))) {
+                            events.add(
+                                    new Event(wasIn ? EventType.MODIFIED : EventType.ADDED, objects.get(each.after)));
+                        } else if (wasIn && each.before >= 0) {
+                            events.add(new Event(EventType.DELETED, objects.get(each.before)));
+                        }
+                    }
+                    return events;
+                });
     }
 
     /// A definition may have got other defaults or another conversion since the watch began.
     private Resource currentResource() {
         ApiResource type = selection.resource.type();
-        Resource current = selection.resource.isCustom() ? reader.objects().resource(type.group(), type.version(), type.plural()) : null;
+        Resource current = selection.resource.isCustom()
+                ? reader.objects().resource(type.group(), type.version(), type.plural())
+                : null;
         return current == null ? selection.resource : current;
     }
 

@@ -34,14 +34,17 @@ public final class ApiErrors {
         if (causeOf(failure) instanceof ApiStatusException known) {
             return known;
         }
-        StatusRuntimeException error = causeOf(failure) instanceof RejectedExecutionException ? GrpcErrors.serverStopped() : GrpcErrors.of(failure);
+        StatusRuntimeException error = causeOf(failure) instanceof RejectedExecutionException
+                ? GrpcErrors.serverStopped()
+                : GrpcErrors.of(failure);
         String text = GrpcErrors.plainText(error).replaceFirst("^althing: ", "");
         if (GrpcErrors.isOverloaded(error)) {
             return new ApiStatusException(429, "TooManyRequests", text).retryAfter(1);
         }
         return switch (error.getStatus().getCode()) {
             // Clients repeat any request that has a time for it, so only one without an effect gets one.
-            case UNAVAILABLE -> GrpcErrors.isNotExecuted(error) ? unavailable(text).retryAfter(1) : unavailable(text);
+            case UNAVAILABLE ->
+                GrpcErrors.isNotExecuted(error) ? unavailable(text).retryAfter(1) : unavailable(text);
             case FAILED_PRECONDITION -> unavailable(text);
             case RESOURCE_EXHAUSTED -> new ApiStatusException(403, "Forbidden", "exceeded quota: " + text);
             case PERMISSION_DENIED -> new ApiStatusException(403, "Forbidden", text);

@@ -41,7 +41,11 @@ public final class MemberObjects implements LocalObjects {
 
     private record Defined(ObjectNode definition, List<Resource> resources) {}
 
-    private record Served(List<ObjectNode> definitions, Map<String, Defined> defined, List<Resource> all, Map<List<String>, Resource> byPath) {}
+    private record Served(
+            List<ObjectNode> definitions,
+            Map<String, Defined> defined,
+            List<Resource> all,
+            Map<List<String>, Resource> byPath) {}
 
     private final Member member;
     private final Supplier<ObjectCodec> codecs;
@@ -85,49 +89,66 @@ public final class MemberObjects implements LocalObjects {
     }
 
     public <T> T readPast(Function<PastObjects, T> read) {
-        return read(keys -> read.apply(new PastObjects(keys.charging(WorkBudget.forRead()), member.store().compactedRevision())));
+        return read(keys -> read.apply(new PastObjects(
+                keys.charging(WorkBudget.forRead()), member.store().compactedRevision())));
     }
 
     @Override
     public List<ObjectNode> list(ApiResource type, String namespace) {
         String within = type.isNamespaced() && !namespace.isEmpty() ? namespace : null;
         if (parsed(type) instanceof Parsed known) {
-            return within == null ? known.all : List.copyOf(known.byKey.subMap(type.key(within, ""), type.key(within + '\0', "")).values());
+            return within == null
+                    ? known.all
+                    : List.copyOf(known.byKey
+                            .subMap(type.key(within, ""), type.key(within + '\0', ""))
+                            .values());
         }
         var scope = new ObjectScope(type.group(), type.plural(), within, null);
-        return read(keys -> scope.in(ObjectTables.OBJECTS, null).scan(keys).map(this::parse).toList());
+        return read(keys ->
+                scope.in(ObjectTables.OBJECTS, null).scan(keys).map(this::parse).toList());
     }
 
     @Override
     public Optional<ObjectNode> find(ApiResource type, String namespace, String name) {
         return parsed(type) instanceof Parsed known
                 ? Optional.ofNullable(known.byKey.get(type.key(namespace, name)))
-                : read(keys -> Optional.ofNullable(ObjectTables.OBJECTS.row(keys, ObjectCodec.keyOf(type, namespace, name))).map(this::parse));
+                : read(keys -> Optional.ofNullable(
+                                ObjectTables.OBJECTS.row(keys, ObjectCodec.keyOf(type, namespace, name)))
+                        .map(this::parse));
     }
 
     private ObjectNode parse(Row<StoredKey, StoredObject> row) {
-        return ObjectJson.parseObject(codec().json(new ObjectVersion(row.key(), row.modRevision(), row.value()), row.modRevision()));
+        return ObjectJson.parseObject(
+                codec().json(new ObjectVersion(row.key(), row.modRevision(), row.value()), row.modRevision()));
     }
 
     /// Returns null for a kind that is not kept parsed.
     private @Nullable Parsed parsed(ApiResource type) {
         ObjectMark mark = ObjectMark.ofGroup(type.group());
-        return mark == null ? null : read(keys -> {
-            long revision = mark.revision(keys);
-            Parsed known = parsed.get(type);
-            if (known != null && known.mark >= revision) {
-                return known;
-            }
-            var byKey = new TreeMap<ObjectKey, ObjectNode>();
-            ObjectTables.OBJECTS.where(type.group(), type.plural()).scan(keys).forEach(row -> {
-                ObjectKey key = type.key(row.key().namespace(), row.key().name());
-                ObjectNode old = known == null ? null : known.byKey.get(key);
-                byKey.put(key, old != null && Metadata.revision(old) == row.modRevision() ? old : parse(row));
-            });
-            List<ObjectNode> all = List.copyOf(byKey.values());
-            var next = new Parsed(revision, byKey, known != null && known.all.equals(all) ? known.all : all);
-            return parsed.merge(type, next, (one, other) -> one.mark >= other.mark ? one : other);
-        });
+        return mark == null
+                ? null
+                : read(keys -> {
+                    long revision = mark.revision(keys);
+                    Parsed known = parsed.get(type);
+                    if (known != null && known.mark >= revision) {
+                        return known;
+                    }
+                    var byKey = new TreeMap<ObjectKey, ObjectNode>();
+                    ObjectTables.OBJECTS
+                            .where(type.group(), type.plural())
+                            .scan(keys)
+                            .forEach(row -> {
+                                ObjectKey key = type.key(
+                                        row.key().namespace(), row.key().name());
+                                ObjectNode old = known == null ? null : known.byKey.get(key);
+                                byKey.put(
+                                        key,
+                                        old != null && Metadata.revision(old) == row.modRevision() ? old : parse(row));
+                            });
+                    List<ObjectNode> all = List.copyOf(byKey.values());
+                    var next = new Parsed(revision, byKey, known != null && known.all.equals(all) ? known.all : all);
+                    return parsed.merge(type, next, (one, other) -> one.mark >= other.mark ? one : other);
+                });
     }
 
     @Override
@@ -159,12 +180,20 @@ public final class MemberObjects implements LocalObjects {
         var all = new ArrayList<>(rules().builtIn());
         for (ObjectNode each : definitions) {
             Defined old = known == null ? null : known.defined.get(Metadata.name(each));
-            Defined next = old != null && old.definition == each ? old : new Defined(each, rules().definedBy().apply(each));
+            Defined next = old != null && old.definition == each
+                    ? old
+                    : new Defined(each, rules().definedBy().apply(each));
             defined.put(Metadata.name(each), next);
             all.addAll(next.resources);
         }
         var byPath = new HashMap<List<String>, Resource>();
-        all.removeIf(each -> byPath.putIfAbsent(List.of(each.type().group(), each.type().version(), each.type().plural()), each) != null);
+        all.removeIf(each -> byPath.putIfAbsent(
+                        List.of(
+                                each.type().group(),
+                                each.type().version(),
+                                each.type().plural()),
+                        each)
+                != null);
         var next = new Served(definitions, defined, List.copyOf(all), byPath);
         served = next;
         return next;

@@ -29,7 +29,8 @@ public final class ObjectCodec {
 
     private static final System.Logger LOG = System.getLogger(ObjectCodec.class.getName());
     private static final byte[] METADATA = "\"metadata\":{".getBytes(StandardCharsets.UTF_8);
-    private static final String IN_THE_CLEAR = "the Secret is stored without encryption: start each member with --secret-keys, and then write it again";
+    private static final String IN_THE_CLEAR =
+            "the Secret is stored without encryption: start each member with --secret-keys, and then write it again";
 
     private final SecretCipher cipher;
     private final AtomicLong clearSecrets = new AtomicLong();
@@ -55,7 +56,10 @@ public final class ObjectCodec {
         object.properties().forEach(field -> ordered.putIfAbsent(field.getKey(), field.getValue()));
         byte[] json = ObjectJson.bytes(ordered);
         if (json.length > OBJECT_BYTES_MAX) {
-            throw new ApiStatusException(413, "RequestEntityTooLarge", "the object has " + json.length + " bytes as JSON, and the limit is " + OBJECT_BYTES_MAX);
+            throw new ApiStatusException(
+                    413,
+                    "RequestEntityTooLarge",
+                    "the object has " + json.length + " bytes as JSON, and the limit is " + OBJECT_BYTES_MAX);
         }
         ObjectContent.Sealed sealed = null;
         if (isSecret(key) && cipher.isOn()) {
@@ -65,14 +69,21 @@ public final class ObjectCodec {
         } else if (isSecret(key)) {
             warnings.accept(IN_THE_CLEAR);
             if (clearSecrets.getAndIncrement() == 0) {
-                LOG.log(System.Logger.Level.WARNING, "event=kubernetes_secret_not_encrypted reason=\"{0}\"", IN_THE_CLEAR);
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "event=kubernetes_secret_not_encrypted reason=\"{0}\"",
+                        IN_THE_CLEAR);
             }
         }
-        return new ObjectContent(object.path("apiVersion").asText(), Bytes.wrap(json), sealed, Metadata.isDeleting(object), claims);
+        return new ObjectContent(
+                object.path("apiVersion").asText(), Bytes.wrap(json), sealed, Metadata.isDeleting(object), claims);
     }
 
     private static ObjectNode begin(ObjectNode object, ObjectNode metadata) {
-        return ObjectJson.object().put("apiVersion", object.path("apiVersion").asText()).put("kind", object.path("kind").asText()).set("metadata", metadata);
+        return ObjectJson.object()
+                .put("apiVersion", object.path("apiVersion").asText())
+                .put("kind", object.path("kind").asText())
+                .set("metadata", metadata);
     }
 
     private static boolean isSecret(StoredKey key) {
@@ -82,7 +93,8 @@ public final class ObjectCodec {
     /// Returns whether an update without a change must be written: for another stored version or master key.
     public boolean isOutdated(Resource resource, ObjectVersion version) {
         return !version.content().apiVersion().equals(resource.storedType().apiVersion())
-                || isSecret(version.key()) && cipher.isOutdated(version.content().sealed());
+                || isSecret(version.key())
+                        && cipher.isOutdated(version.content().sealed());
     }
 
     /// Returns the JSON of a version, with a revision as its `resourceVersion`.
@@ -102,11 +114,15 @@ public final class ObjectCodec {
 
     /// Returns versions as a resource serves them.
     public CompletionStage<List<EncodedObject>> serve(Resource resource, List<ObjectVersion> versions) {
-        return serve(resource, versions, versions.stream().map(ObjectVersion::revision).toList());
+        return serve(
+                resource,
+                versions,
+                versions.stream().map(ObjectVersion::revision).toList());
     }
 
     /// @param revisions the `resourceVersion` to show for each
-    public CompletionStage<List<EncodedObject>> serve(Resource resource, List<ObjectVersion> versions, List<Long> revisions) {
+    public CompletionStage<List<EncodedObject>> serve(
+            Resource resource, List<ObjectVersion> versions, List<Long> revisions) {
         var objects = new ArrayList<EncodedObject>(versions.size());
         String apiVersion = resource.type().apiVersion();
         boolean isAsStored = resource.isServedAsStored();
@@ -117,6 +133,7 @@ public final class ObjectCodec {
         return isAsStored || objects.isEmpty()
                 ? CompletableFuture.completedFuture(objects)
                 : resource.convert(objects.stream().map(EncodedObject::tree).toList(), resource.type())
-                        .thenApply(converted -> converted.stream().map(EncodedObject::new).toList());
+                        .thenApply(converted ->
+                                converted.stream().map(EncodedObject::new).toList());
     }
 }

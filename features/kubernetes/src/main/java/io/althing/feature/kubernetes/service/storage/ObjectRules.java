@@ -12,4 +12,8 @@ import java.util.function.Supplier;
 /// @param definedBy returns the served resources of a CustomResourceDefinition
 /// @param admissions in the order in which they run
 /// @param firstObjects returns what the first request creates besides the namespaces
-public record ObjectRules(List<Resource> builtIn, Function<ObjectNode, List<Resource>> definedBy, List<Admission> admissions, Supplier<List<ObjectNode>> firstObjects) {}
+public record ObjectRules(
+        List<Resource> builtIn,
+        Function<ObjectNode, List<Resource>> definedBy,
+        List<Admission> admissions,
+        Supplier<List<ObjectNode>> firstObjects) {}

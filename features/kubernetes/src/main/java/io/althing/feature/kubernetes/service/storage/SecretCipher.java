@@ -1,9 +1,9 @@
 package io.althing.feature.kubernetes.service.storage;
 
-import io.althing.feature.kubernetes.state.ObjectContent.Sealed;
-import io.althing.platform.secret.MasterKeys;
 import io.althing.feature.kubernetes.object.ApiStatusException;
+import io.althing.feature.kubernetes.state.ObjectContent.Sealed;
 import io.althing.feature.kubernetes.state.StoredKey;
+import io.althing.platform.secret.MasterKeys;
 import io.althing.store.data.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -74,7 +74,8 @@ public final class SecretCipher {
         try {
             SecretKey key = knownKeys.get(sealed.dataKey());
             if (key == null) {
-                key = new SecretKeySpec(masterKeys().unwrap(sealed.masterKey(), sealed.dataKey().array()), "AES");
+                key = new SecretKeySpec(
+                        masterKeys().unwrap(sealed.masterKey(), sealed.dataKey().array()), "AES");
                 if (knownKeys.size() >= KNOWN_KEYS_MAX) {
                     knownKeys.clear();
                 }
@@ -92,7 +93,11 @@ public final class SecretCipher {
         OwnKey key = own;
         if (key == null || !key.masterKey.equals(masterKey) || key.uses.incrementAndGet() > USES_PER_KEY) {
             byte[] clear = randomBytes(KEY_BYTES);
-            key = new OwnKey(masterKey, Bytes.wrap(masterKeys().wrap(masterKey, clear)), new SecretKeySpec(clear, "AES"), new AtomicInteger());
+            key = new OwnKey(
+                    masterKey,
+                    Bytes.wrap(masterKeys().wrap(masterKey, clear)),
+                    new SecretKeySpec(clear, "AES"),
+                    new AtomicInteger());
             own = key;
         }
         return key;

@@ -18,7 +18,8 @@ final class DeletionRules {
     private static final String GRACE = "deletionGracePeriodSeconds";
     private static final List<String> POLICIES = List.of("Foreground", "Background", "Orphan");
     private static final List<String> PERMANENT_NAMESPACES = List.of("default", "kube-system", "kube-public");
-    private static final ApiResource OPTIONS = new ApiResource("meta.k8s.io", "v1", "deleteoptions", "DeleteOptions", false);
+    private static final ApiResource OPTIONS =
+            new ApiResource("meta.k8s.io", "v1", "deleteoptions", "DeleteOptions", false);
 
     private DeletionRules() {}
 
@@ -26,16 +27,25 @@ final class DeletionRules {
     static void check(WriteTarget target, JsonNode options) {
         String policy = options.path("propagationPolicy").asText("");
         if (!policy.isEmpty() && !POLICIES.contains(policy)) {
-            throw ApiStatusException.invalid(OPTIONS, "", List.of(FieldError.unsupported("propagationPolicy", policy, POLICIES)));
+            throw ApiStatusException.invalid(
+                    OPTIONS, "", List.of(FieldError.unsupported("propagationPolicy", policy, POLICIES)));
         } else if (!policy.isEmpty() && options.hasNonNull("orphanDependents")) {
-            throw ApiStatusException.invalid(OPTIONS, "", List.of(FieldError.invalid("propagationPolicy", policy, "orphanDependents and deletionPropagation cannot be both set")));
+            throw ApiStatusException.invalid(
+                    OPTIONS,
+                    "",
+                    List.of(FieldError.invalid(
+                            "propagationPolicy",
+                            policy,
+                            "orphanDependents and deletionPropagation cannot be both set")));
         }
         JsonNode metadata = target.existing().path("metadata");
-        if (target.type().equals(ApiResource.NAMESPACES) && PERMANENT_NAMESPACES.contains(target.key().name())) {
+        if (target.type().equals(ApiResource.NAMESPACES)
+                && PERMANENT_NAMESPACES.contains(target.key().name())) {
             throw ApiStatusException.forbidden(target.type(), target.key().name(), "this namespace may not be deleted");
         }
         target.checkPrecondition("UID", options.at("/preconditions/uid"), metadata.path("uid"));
-        target.checkPrecondition("ResourceVersion", options.at("/preconditions/resourceVersion"), metadata.path("resourceVersion"));
+        target.checkPrecondition(
+                "ResourceVersion", options.at("/preconditions/resourceVersion"), metadata.path("resourceVersion"));
     }
 
     /// Returns a copy of the object with the marks of its deletion. A later deletion can only shorten the grace period.
@@ -43,7 +53,9 @@ final class DeletionRules {
         ObjectNode old = target.existing();
         ObjectNode object = old.deepCopy();
         ObjectNode metadata = Metadata.of(object);
-        Long requested = options.hasNonNull("gracePeriodSeconds") ? bounded(options.get("gracePeriodSeconds").asLong()) : null;
+        Long requested = options.hasNonNull("gracePeriodSeconds")
+                ? bounded(options.get("gracePeriodSeconds").asLong())
+                : null;
         long startMillis = target.nowMillis();
         long graceSeconds;
         if (Metadata.isDeleting(old)) {
@@ -56,7 +68,8 @@ final class DeletionRules {
                 metadata.put("generation", Metadata.generation(old) + 1);
             }
         }
-        metadata.put("deletionTimestamp", Timestamps.seconds(startMillis + graceSeconds * 1000)).put(GRACE, graceSeconds);
+        metadata.put("deletionTimestamp", Timestamps.seconds(startMillis + graceSeconds * 1000))
+                .put(GRACE, graceSeconds);
         List<String> finalizers = finalizers(target.type(), old, options);
         metadata.remove("finalizers");
         finalizers.forEach(each -> metadata.withArrayProperty("finalizers").add(each));
@@ -76,7 +89,8 @@ final class DeletionRules {
                 ? options.get("orphanDependents").asBoolean() ? "Orphan" : "Background"
                 : options.path("propagationPolicy").asText("");
         // For compatibility, Kubernetes leaves the pods of these two kinds unless the deletion says otherwise.
-        boolean orphansByDefault = type.equals(ApiResource.JOBS) || type.qualifiedPlural().equals("replicationcontrollers");
+        boolean orphansByDefault =
+                type.equals(ApiResource.JOBS) || type.qualifiedPlural().equals("replicationcontrollers");
         if (policy.isEmpty() && orphansByDefault && !Metadata.isDeleting(old) && !finalizers.contains(FOREGROUND)) {
             policy = "Orphan";
         }
@@ -100,6 +114,7 @@ final class DeletionRules {
         return Metadata.isDeleting(object)
                 && Metadata.finalizers(object).isEmpty()
                 && object.path("metadata").path(GRACE).asLong() == 0
-                && (!type.equals(ApiResource.NAMESPACES) || object.at("/spec/finalizers").isEmpty());
+                && (!type.equals(ApiResource.NAMESPACES)
+                        || object.at("/spec/finalizers").isEmpty());
     }
 }

@@ -1,5 +1,6 @@
 package io.althing.feature.kubernetes.service.write;
 
+import io.althing.feature.kubernetes.object.NameFormat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -25,7 +26,14 @@ final class MetadataRules {
     private static final int ANNOTATIONS_BYTES_MAX = 256 << 10;
 
     /// Only the server sets these.
-    static final List<String> SYSTEM_FIELDS = List.of("uid", "resourceVersion", "generation", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds", "selfLink");
+    static final List<String> SYSTEM_FIELDS = List.of(
+            "uid",
+            "resourceVersion",
+            "generation",
+            "creationTimestamp",
+            "deletionTimestamp",
+            "deletionGracePeriodSeconds",
+            "selfLink");
 
     private static final String IMMUTABLE = "field is immutable";
 
@@ -38,7 +46,8 @@ final class MetadataRules {
     private MetadataRules() {}
 
     static String generateName(String prefix, RandomGenerator random) {
-        var name = new StringBuilder(prefix.substring(0, Math.min(prefix.length(), GENERATED_NAME_MAX - RANDOM_LETTERS)));
+        var name =
+                new StringBuilder(prefix.substring(0, Math.min(prefix.length(), GENERATED_NAME_MAX - RANDOM_LETTERS)));
         for (int i = 0; i < RANDOM_LETTERS; i++) {
             name.append(NAME_LETTERS.charAt(random.nextInt(NAME_LETTERS.length())));
         }
@@ -117,11 +126,19 @@ final class MetadataRules {
         }
         for (Map.Entry<String, JsonNode> label : metadata.path("labels").properties()) {
             add(errors, "metadata.labels", label.getKey(), NameFormat.QUALIFIED_NAME.errors(label.getKey()));
-            add(errors, "metadata.labels", label.getValue().asText(), NameFormat.LABEL_VALUE.errors(label.getValue().asText()));
+            add(
+                    errors,
+                    "metadata.labels",
+                    label.getValue().asText(),
+                    NameFormat.LABEL_VALUE.errors(label.getValue().asText()));
         }
         long bytes = 0;
         for (Map.Entry<String, JsonNode> each : metadata.path("annotations").properties()) {
-            add(errors, "metadata.annotations", each.getKey(), NameFormat.QUALIFIED_NAME.errors(each.getKey().toLowerCase(Locale.ROOT)));
+            add(
+                    errors,
+                    "metadata.annotations",
+                    each.getKey(),
+                    NameFormat.QUALIFIED_NAME.errors(each.getKey().toLowerCase(Locale.ROOT)));
             bytes += each.getKey().length() + each.getValue().asText().getBytes(StandardCharsets.UTF_8).length;
         }
         if (bytes > ANNOTATIONS_BYTES_MAX) {
@@ -141,11 +158,16 @@ final class MetadataRules {
                 }
             }
             if (owner.path("controller").asBoolean()) {
-                controllers.add(owner.path("kind").asText() + "/" + owner.path("name").asText());
+                controllers.add(
+                        owner.path("kind").asText() + "/" + owner.path("name").asText());
             }
         }
         if (controllers.size() > 1) {
-            errors.add(FieldError.invalid("metadata.ownerReferences", owners, "Only one reference can have Controller set to true. Found \"true\" in references for " + controllers.get(0) + " and " + controllers.get(1)));
+            errors.add(FieldError.invalid(
+                    "metadata.ownerReferences",
+                    owners,
+                    "Only one reference can have Controller set to true. Found \"true\" in references for "
+                            + controllers.get(0) + " and " + controllers.get(1)));
         }
     }
 
@@ -153,13 +175,17 @@ final class MetadataRules {
         String field = "metadata.finalizers";
         finalizers.forEach(each -> add(errors, field, each, NameFormat.QUALIFIED_NAME.errors(each)));
         if (finalizers.contains(DeletionRules.ORPHAN) && finalizers.contains(DeletionRules.FOREGROUND)) {
-            errors.add(FieldError.invalid(field, finalizers, "finalizer orphan and foregroundDeletion cannot be both set"));
+            errors.add(FieldError.invalid(
+                    field, finalizers, "finalizer orphan and foregroundDeletion cannot be both set"));
         }
         if (old != null && Metadata.isDeleting(old)) {
             var added = new TreeSet<>(finalizers);
             Metadata.finalizers(old).forEach(added::remove);
             if (!added.isEmpty()) {
-                errors.add(FieldError.forbidden(field, "no new finalizers can be added if the object is being deleted, found new finalizers " + added));
+                errors.add(FieldError.forbidden(
+                        field,
+                        "no new finalizers can be added if the object is being deleted, found new finalizers "
+                                + added));
             }
         }
     }

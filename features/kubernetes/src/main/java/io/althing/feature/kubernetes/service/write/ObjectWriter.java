@@ -1,11 +1,11 @@
 package io.althing.feature.kubernetes.service.write;
 
+import io.althing.feature.kubernetes.patch.Patches;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.api.ObjectApi.Deleted;
 import io.althing.feature.kubernetes.api.ObjectApi.PatchType;
 import io.althing.feature.kubernetes.api.ObjectApi.Written;
-import io.althing.feature.kubernetes.resource.ObjectWrite.Operation;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.api.WriteOptions;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.ApiStatusException;
@@ -14,6 +14,7 @@ import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.UserInfo;
 import io.althing.feature.kubernetes.resource.ObjectWrite;
+import io.althing.feature.kubernetes.resource.ObjectWrite.Operation;
 import io.althing.feature.kubernetes.resource.Resource;
 import io.althing.feature.kubernetes.schema.TypeSchema;
 import io.althing.feature.kubernetes.service.read.ObjectReader;
@@ -29,15 +30,33 @@ import java.util.function.Function;
 public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo user) {
     private static final int GENERATED_NAMES_MAX = 8;
 
-    private CompletableFuture<PlannedWrite> run(ApiResource type, String namespace, String name, WriteOptions options, Function<WriteSteps, CompletableFuture<PlannedWrite>> compute) {
+    private CompletableFuture<PlannedWrite> run(
+            ApiResource type,
+            String namespace,
+            String name,
+            WriteOptions options,
+            Function<WriteSteps, CompletableFuture<PlannedWrite>> compute) {
         // Each attempt finds the same warnings.
         Set<String> warned = ConcurrentHashMap.newKeySet();
-        var once = new WriteOptions(options.subresource(), options.fieldManager(), options.fieldValidation(), options.isDryRun(), options.isForced(), text -> {
-            if (warned.add(text)) {
-                options.warnings().accept(text);
-            }
-        });
-        return new WriteLoop(reader, counts, type, namespace, name, target -> compute.apply(new WriteSteps(reader.objects(), reader.link(), user, once, target))).run();
+        var once = new WriteOptions(
+                options.subresource(),
+                options.fieldManager(),
+                options.fieldValidation(),
+                options.isDryRun(),
+                options.isForced(),
+                text -> {
+                    if (warned.add(text)) {
+                        options.warnings().accept(text);
+                    }
+                });
+        return new WriteLoop(
+                        reader,
+                        counts,
+                        type,
+                        namespace,
+                        name,
+                        target -> compute.apply(new WriteSteps(reader.objects(), reader.link(), user, once, target)))
+                .run();
     }
 
     private static Written written(PlannedWrite plan) {
@@ -51,10 +70,12 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
         return create(type, sent, options, 1).thenApply(ObjectWriter::written);
     }
 
-    private CompletableFuture<PlannedWrite> create(ApiResource type, ObjectNode sent, WriteOptions options, int number) {
+    private CompletableFuture<PlannedWrite> create(
+            ApiResource type, ObjectNode sent, WriteOptions options, int number) {
         String prefix = sent.path("metadata").path("generateName").asText("");
         boolean isGenerated = Metadata.name(sent).isEmpty() && !prefix.isEmpty();
-        String name = isGenerated ? MetadataRules.generateName(prefix, reader.link().random()) : Metadata.name(sent);
+        String name =
+                isGenerated ? MetadataRules.generateName(prefix, reader.link().random()) : Metadata.name(sent);
         CompletableFuture<PlannedWrite> created = run(type, Metadata.namespace(sent), name, options, steps -> {
             ObjectNode named = sent;
             if (isGenerated) {
@@ -67,29 +88,47 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
             }
             return steps.manage(object);
         });
-        return !isGenerated || number == GENERATED_NAMES_MAX ? created
-                : created.exceptionallyCompose(failure -> ApiErrors.hasCode(failure, 409) ? create(type, sent, options, number + 1) : created);
+        return !isGenerated || number == GENERATED_NAMES_MAX
+                ? created
+                : created.exceptionallyCompose(
+                        failure -> ApiErrors.hasCode(failure, 409) ? create(type, sent, options, number + 1) : created);
     }
 
     public CompletableFuture<Written> update(ApiResource type, ObjectNode sent, WriteOptions options) {
         return change(type, Metadata.namespace(sent), Metadata.name(sent), options, steps -> {
             WriteTarget target = steps.target();
             JsonNode metadata = sent.path("metadata");
-            if (target.old() == null && target.resource().isCreatedByUpdate() && options.subresource().isEmpty()) {
+            if (target.old() == null
+                    && target.resource().isCreatedByUpdate()
+                    && options.subresource().isEmpty()) {
                 // An update of an object that was deleted meanwhile must not bring it back.
-                target.checkPrecondition("UID", metadata.path("uid"), ObjectJson.object().path("uid"));
+                target.checkPrecondition(
+                        "UID", metadata.path("uid"), ObjectJson.object().path("uid"));
                 return steps.manage(steps.decode(sent));
             }
-            target.checkPrecondition("UID", metadata.path("uid"), target.existing().path("metadata").path("uid"));
-            boolean needsVersion = target.resource().isCustom() && !options.subresource().equals(Scales.NAME);
+            target.checkPrecondition(
+                    "UID",
+                    metadata.path("uid"),
+                    target.existing().path("metadata").path("uid"));
+            boolean needsVersion =
+                    target.resource().isCustom() && !options.subresource().equals(Scales.NAME);
             if (needsVersion && metadata.path("resourceVersion").asText("").isEmpty()) {
-                throw ApiStatusException.invalid(type, Metadata.name(sent), List.of(FieldError.invalid("metadata.resourceVersion", 0, "must be specified for an update")));
+                throw ApiStatusException.invalid(
+                        type,
+                        Metadata.name(sent),
+                        List.of(FieldError.invalid("metadata.resourceVersion", 0, "must be specified for an update")));
             }
             return replace(steps, sent);
         });
     }
 
-    public CompletableFuture<Written> patch(ApiResource type, String namespace, String name, PatchType patchType, JsonNode patch, WriteOptions options) {
+    public CompletableFuture<Written> patch(
+            ApiResource type,
+            String namespace,
+            String name,
+            PatchType patchType,
+            JsonNode patch,
+            WriteOptions options) {
         return change(type, namespace, name, options, steps -> {
             Resource resource = steps.target().resource();
             if (patchType == PatchType.APPLY) {
@@ -97,12 +136,22 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
             }
             boolean isScale = options.subresource().equals(Scales.NAME);
             if (patchType == PatchType.STRATEGIC && resource.isCustom() && !isScale) {
-                throw new ApiStatusException(415, "UnsupportedMediaType", "the body of the request was in an unknown format - accepted media types include: application/json-patch+json, application/merge-patch+json, application/apply-patch+yaml");
+                throw new ApiStatusException(
+                        415,
+                        "UnsupportedMediaType",
+                        "the body of the request was in an unknown format - accepted media types include: application/json-patch+json, application/merge-patch+json, application/apply-patch+yaml");
             }
-            ObjectNode old = isScale ? Scales.of(resource, steps.target().existing()) : steps.target().existing();
-            return replace(steps, patchType == PatchType.JSON ? Patches.json(old, patch)
-                    : patchType == PatchType.MERGE ? Patches.merge(old, patch)
-                    : Patches.strategic(old, patch, isScale ? schemaOf(Scales.TYPE) : resource.schema()));
+            ObjectNode old = isScale
+                    ? Scales.of(resource, steps.target().existing())
+                    : steps.target().existing();
+            return replace(
+                    steps,
+                    patchType == PatchType.JSON
+                            ? Patches.json(old, patch)
+                            : patchType == PatchType.MERGE
+                                    ? Patches.merge(old, patch)
+                                    : Patches.strategic(
+                                            old, patch, isScale ? schemaOf(Scales.TYPE) : resource.schema()));
         });
     }
 
@@ -110,16 +159,21 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
         WriteTarget target = steps.target();
         ObjectNode live = steps.options().subresource().isEmpty() ? target.old() : target.existing();
         if (live == null) {
-            target.checkPrecondition("UID", config.at("/metadata/uid"), ObjectJson.object().path("uid"));
-        } else if (config.at("/metadata/resourceVersion") instanceof JsonNode version && !version.asText("").isEmpty() && version.asLong() != target.state().revision()) {
+            target.checkPrecondition(
+                    "UID", config.at("/metadata/uid"), ObjectJson.object().path("uid"));
+        } else if (config.at("/metadata/resourceVersion") instanceof JsonNode version
+                && !version.asText("").isEmpty()
+                && version.asLong() != target.state().revision()) {
             throw target.conflict(WriteTarget.MODIFIED);
         }
-        return steps.link().await(steps.fieldManager().apply(live, config, steps.options().isForced())).thenCompose(object -> {
-            if (Metadata.name(object).isEmpty()) {
-                Metadata.of(object).put("name", target.key().name());
-            }
-            return steps.admit(object);
-        });
+        return steps.link()
+                .await(steps.fieldManager().apply(live, config, steps.options().isForced()))
+                .thenCompose(object -> {
+                    if (Metadata.name(object).isEmpty()) {
+                        Metadata.of(object).put("name", target.key().name());
+                    }
+                    return steps.admit(object);
+                });
     }
 
     private static CompletableFuture<PlannedWrite> replace(WriteSteps steps, ObjectNode sent) {
@@ -128,19 +182,27 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
         }
         ObjectNode scale = steps.decode(schemaOf(Scales.TYPE), Scales.TYPE, sent);
         steps.identify(scale);
-        return steps.manage(Scales.apply(steps.target().resource(), steps.target().existing(), scale));
+        return steps.manage(
+                Scales.apply(steps.target().resource(), steps.target().existing(), scale));
     }
 
     private static TypeSchema schemaOf(ApiResource type) {
         return TypeSchema.published(type.apiVersion(), type.kind());
     }
 
-    private CompletableFuture<Written> change(ApiResource type, String namespace, String name, WriteOptions options, Function<WriteSteps, CompletableFuture<PlannedWrite>> compute) {
+    private CompletableFuture<Written> change(
+            ApiResource type,
+            String namespace,
+            String name,
+            WriteOptions options,
+            Function<WriteSteps, CompletableFuture<PlannedWrite>> compute) {
         return run(type, namespace, name, options, steps -> {
                     requireSubresource(steps.target().resource(), options.subresource());
                     return compute.apply(steps);
                 })
-                .thenApply(plan -> options.subresource().equals(Scales.NAME) ? new Written(Scales.of(reader.objects().require(type), plan.object()), false) : written(plan));
+                .thenApply(plan -> options.subresource().equals(Scales.NAME)
+                        ? new Written(Scales.of(reader.objects().require(type), plan.object()), false)
+                        : written(plan));
     }
 
     /// @throws ApiStatusException with the code 404 unless the subresource shows or changes a part of the object
@@ -157,25 +219,34 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
         }
     }
 
-    public CompletableFuture<Deleted> delete(ApiResource type, String namespace, String name, JsonNode deleteOptions, WriteOptions options) {
+    public CompletableFuture<Deleted> delete(
+            ApiResource type, String namespace, String name, JsonNode deleteOptions, WriteOptions options) {
         boolean isDryRun = options.isDryRun() || !deleteOptions.path("dryRun").isEmpty();
-        var own = new WriteOptions("", options.fieldManager(), options.fieldValidation(), isDryRun, false, options.warnings());
+        var own = new WriteOptions(
+                "", options.fieldManager(), options.fieldValidation(), isDryRun, false, options.warnings());
         return run(type, namespace, name, own, steps -> {
                     DeletionRules.check(steps.target(), deleteOptions);
                     ObjectNode old = steps.target().existing();
-                    return admitOnly(steps, steps.write(Operation.DELETE, old), old).thenCompose(_ -> steps.store(DeletionRules.mark(steps.target(), deleteOptions)));
+                    return admitOnly(steps, steps.write(Operation.DELETE, old), old)
+                            .thenCompose(_ -> steps.store(DeletionRules.mark(steps.target(), deleteOptions)));
                 })
                 .thenApply(plan -> new Deleted(plan.object(), plan.isGone()));
     }
 
     private static CompletableFuture<ObjectNode> admitOnly(WriteSteps steps, ObjectWrite write, ObjectNode object) {
-        return steps.mutate(write, object).thenCompose(mutated -> steps.validate(write, mutated).thenApply(_ -> mutated));
+        return steps.mutate(write, object)
+                .thenCompose(mutated -> steps.validate(write, mutated).thenApply(_ -> mutated));
     }
 
     /// Assigns a pod to a node, and returns the pod.
     public CompletableFuture<ObjectNode> bind(ObjectNode sent, WriteOptions options) {
-        return run(ApiResource.PODS, Metadata.namespace(sent), Metadata.name(sent), options, steps -> admitOnly(steps, steps.write(Operation.CREATE, null), sent)
-                        .thenCompose(binding -> steps.store(PodBindings.bind(steps.target(), binding))))
+        return run(
+                        ApiResource.PODS,
+                        Metadata.namespace(sent),
+                        Metadata.name(sent),
+                        options,
+                        steps -> admitOnly(steps, steps.write(Operation.CREATE, null), sent)
+                                .thenCompose(binding -> steps.store(PodBindings.bind(steps.target(), binding))))
                 .thenApply(PlannedWrite::object);
     }
 
@@ -183,28 +254,39 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
     public CompletableFuture<Deleted> evict(ObjectNode sent, WriteOptions options) {
         JsonNode deleteOptions = sent.path("deleteOptions");
         boolean isDryRun = options.isDryRun() || !deleteOptions.path("dryRun").isEmpty();
-        var own = new WriteOptions(options.subresource(), options.fieldManager(), options.fieldValidation(), isDryRun, false, options.warnings());
+        var own = new WriteOptions(
+                options.subresource(),
+                options.fieldManager(),
+                options.fieldValidation(),
+                isDryRun,
+                false,
+                options.warnings());
         return run(ApiResource.PODS, Metadata.namespace(sent), Metadata.name(sent), own, steps -> {
                     DeletionRules.check(steps.target(), deleteOptions);
                     DisruptionBudgets.check(reader.objects(), steps.target().existing());
-                    return admitOnly(steps, steps.write(Operation.CREATE, null), sent).thenCompose(_ -> steps.store(DeletionRules.mark(steps.target(), deleteOptions)));
+                    return admitOnly(steps, steps.write(Operation.CREATE, null), sent)
+                            .thenCompose(_ -> steps.store(DeletionRules.mark(steps.target(), deleteOptions)));
                 })
                 .thenApply(plan -> new Deleted(plan.object(), plan.isGone()));
     }
 
     /// An object that exists keeps its finalizers and owners, which belong to controllers.
-    public CompletableFuture<Written> restore(ApiResource type, String namespace, String name, long revision, WriteOptions options) {
+    public CompletableFuture<Written> restore(
+            ApiResource type, String namespace, String name, long revision, WriteOptions options) {
         if (revision <= 0) {
-            throw ApiStatusException.badRequest("a restore needs a revision from the object's history, such as {\"revision\": 42}");
+            throw ApiStatusException.badRequest(
+                    "a restore needs a revision from the object's history, such as {\"revision\": 42}");
         }
-        return reader.getAt(type, namespace, name, revision).thenCompose(earlier -> change(type, namespace, name, options.of(""), steps -> {
-            ObjectNode object = earlier.deepCopy();
-            ObjectNode metadata = Metadata.of(object).remove(MetadataRules.SYSTEM_FIELDS);
-            metadata.remove("managedFields");
-            if (steps.target().old() instanceof ObjectNode old) {
-                List.of("finalizers", "ownerReferences").forEach(field -> MetadataRules.copy(old.path("metadata"), field, metadata));
-            }
-            return steps.manage(steps.decode(object));
-        }));
+        return reader.getAt(type, namespace, name, revision)
+                .thenCompose(earlier -> change(type, namespace, name, options.of(""), steps -> {
+                    ObjectNode object = earlier.deepCopy();
+                    ObjectNode metadata = Metadata.of(object).remove(MetadataRules.SYSTEM_FIELDS);
+                    metadata.remove("managedFields");
+                    if (steps.target().old() instanceof ObjectNode old) {
+                        List.of("finalizers", "ownerReferences")
+                                .forEach(field -> MetadataRules.copy(old.path("metadata"), field, metadata));
+                    }
+                    return steps.manage(steps.decode(object));
+                }));
     }
 }

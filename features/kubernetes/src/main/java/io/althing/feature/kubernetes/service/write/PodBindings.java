@@ -1,5 +1,7 @@
 package io.althing.feature.kubernetes.service.write;
 
+import io.althing.feature.kubernetes.object.NameFormat;
+import io.althing.feature.kubernetes.object.ObjectJson;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.ApiStatusException;
@@ -20,13 +22,16 @@ final class PodBindings {
         String node = binding.at("/target/name").asText("");
         String kind = binding.at("/target/kind").asText("");
         if (!kind.isEmpty() && !kind.equals("Node")) {
-            throw ApiStatusException.invalid(TYPE, name, List.of(FieldError.unsupported("target.kind", kind, List.of("Node", "<empty>"))));
+            throw ApiStatusException.invalid(
+                    TYPE, name, List.of(FieldError.unsupported("target.kind", kind, List.of("Node", "<empty>"))));
         } else if (!NameFormat.DNS_SUBDOMAIN.errors(node).isEmpty()) {
-            throw ApiStatusException.invalid(TYPE, name, List.of(FieldError.invalid("target.name", node, "must be the name of a node")));
+            throw ApiStatusException.invalid(
+                    TYPE, name, List.of(FieldError.invalid("target.name", node, "must be the name of a node")));
         }
         ObjectNode pod = target.existing().deepCopy();
         target.checkPrecondition("UID", binding.at("/metadata/uid"), pod.at("/metadata/uid"));
-        target.checkPrecondition("ResourceVersion", binding.at("/metadata/resourceVersion"), pod.at("/metadata/resourceVersion"));
+        target.checkPrecondition(
+                "ResourceVersion", binding.at("/metadata/resourceVersion"), pod.at("/metadata/resourceVersion"));
         String assigned = pod.at("/spec/nodeName").asText("");
         if (Metadata.isDeleting(pod)) {
             throw target.conflict("pod " + name + " is being deleted, cannot be assigned to a host");
@@ -38,8 +43,8 @@ final class PodBindings {
         pod.withObjectProperty("spec").put("nodeName", node);
         ObjectNode status = pod.withObjectProperty("status");
         status.remove("nominatedNodeName");
-        status.withArrayProperty("conditions")
-                .removeIf(each -> each.path("type").asText().equals("PodScheduled"))
+        var others = ObjectJson.stream(status.path("conditions")).filter(each -> !each.path("type").asText().equals("PodScheduled")).toList();
+status.putArray("conditions").addAll(others)
                 .addObject()
                 .put("type", "PodScheduled")
                 .put("status", "True")

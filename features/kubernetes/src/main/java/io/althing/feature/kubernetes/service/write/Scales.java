@@ -31,7 +31,8 @@ public final class Scales {
         if (replicas != 0) {
             spec.put("replicas", replicas);
         }
-        ObjectNode status = scale.putObject("status").put("replicas", object.at(paths.statusReplicas()).asLong());
+        ObjectNode status = scale.putObject("status")
+                .put("replicas", object.at(paths.statusReplicas()).asLong());
         String selector = paths.selector().isEmpty() ? "" : textOf(object.at(paths.selector()));
         if (!selector.isEmpty()) {
             status.put("selector", selector);
@@ -43,7 +44,7 @@ public final class Scales {
         if (!selector.isObject()) {
             return selector.asText("");
         }
-        boolean isPlain = selector.valueStream().allMatch(JsonNode::isTextual);
+        boolean isPlain = ObjectJson.stream(selector).allMatch(JsonNode::isTextual);
         return (isPlain ? LabelSelector.ofLabels(selector) : LabelSelector.of(selector)).toString();
     }
 
@@ -51,9 +52,13 @@ public final class Scales {
     static ObjectNode apply(Resource resource, ObjectNode object, ObjectNode scale) {
         long replicas = scale.at("/spec/replicas").asLong();
         if (replicas < 0) {
-            throw ApiStatusException.invalid(TYPE, Metadata.name(object), List.of(FieldError.invalid("spec.replicas", replicas, "must be greater than or equal to 0")));
+            throw ApiStatusException.invalid(
+                    TYPE,
+                    Metadata.name(object),
+                    List.of(FieldError.invalid("spec.replicas", replicas, "must be greater than or equal to 0")));
         }
-        String pointer = resource.scale().orElseThrow(ApiErrors::unknownResource).specReplicas();
+        String pointer =
+                resource.scale().orElseThrow(ApiErrors::unknownResource).specReplicas();
         int last = pointer.lastIndexOf('/');
         ObjectNode copy = object.deepCopy();
         copy.withObject(pointer.substring(0, last)).put(pointer.substring(last + 1), replicas);

@@ -1,8 +1,8 @@
 package io.althing.feature.kubernetes.service.write;
 
-import java.util.concurrent.ConcurrentLinkedQueue;
 import io.althing.feature.kubernetes.object.ObjectKey;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 

@@ -1,6 +1,5 @@
 package io.althing.feature.kubernetes.service.write;
 
-import io.althing.feature.kubernetes.service.write.WriteTarget.NamespaceState;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.Metadata;
@@ -9,6 +8,7 @@ import io.althing.feature.kubernetes.service.read.ObjectReader;
 import io.althing.feature.kubernetes.service.storage.ApiErrors;
 import io.althing.feature.kubernetes.service.storage.MemberObjects;
 import io.althing.feature.kubernetes.service.storage.ObjectCodec;
+import io.althing.feature.kubernetes.service.write.WriteTarget.NamespaceState;
 import io.althing.feature.kubernetes.state.ObjectMark;
 import io.althing.feature.kubernetes.state.ObjectOperation;
 import io.althing.feature.kubernetes.state.ObjectOutcome;
@@ -24,12 +24,22 @@ import org.jspecify.annotations.Nullable;
 ///
 /// So a successful write needs no read barrier. An outcome without a log entry, such as a refusal, counts only if the
 /// state is still the same after a barrier.
-record WriteLoop(ObjectReader reader, WriteCounts counts, ApiResource type, String namespace, String name, Function<WriteTarget, CompletableFuture<PlannedWrite>> compute) {
+record WriteLoop(
+        ObjectReader reader,
+        WriteCounts counts,
+        ApiResource type,
+        String namespace,
+        String name,
+        Function<WriteTarget, CompletableFuture<PlannedWrite>> compute) {
     @Limit(of = "attempts of a write to a Kubernetes object that other writes keep changing", beyond = "409 Conflict")
     private static final int ATTEMPTS_MAX = 200;
 
     /// @param resource null if it is not served
-    private record Seen(@Nullable Resource resource, StoredKey key, WriteTarget.State state, @Nullable ObjectVersion version) {}
+    private record Seen(
+            @Nullable Resource resource,
+            StoredKey key,
+            WriteTarget.State state,
+            @Nullable ObjectVersion version) {}
 
     CompletableFuture<PlannedWrite> run() {
         return attempt(read(), 1);
@@ -42,28 +52,41 @@ record WriteLoop(ObjectReader reader, WriteCounts counts, ApiResource type, Stri
             Resource resource = objects.resource(type.group(), type.version(), type.plural());
             StoredKey key = ObjectCodec.keyOf(resource == null ? type : resource.storedType(), namespace, name);
             ObjectVersion version = ObjectVersion.latest(keys, key);
-            NamespaceState within = version != null || !type.isNamespaced() ? NamespaceState.ACTIVE : stateOf(ObjectVersion.latest(keys, key.ofNamespace()));
+            NamespaceState within = version != null || !type.isNamespaced()
+                    ? NamespaceState.ACTIVE
+                    : stateOf(ObjectVersion.latest(keys, key.ofNamespace()));
             long revision = version == null ? 0 : version.revision();
-            return new Seen(resource, key, new WriteTarget.State(revision, ObjectMark.RULES.revision(keys), ObjectMark.CLAIMS.revision(keys), within), version);
+            return new Seen(
+                    resource,
+                    key,
+                    new WriteTarget.State(
+                            revision, ObjectMark.RULES.revision(keys), ObjectMark.CLAIMS.revision(keys), within),
+                    version);
         });
     }
 
     private static NamespaceState stateOf(@Nullable ObjectVersion namespace) {
-        return namespace == null ? NamespaceState.ABSENT : namespace.content().isDeleting() ? NamespaceState.TERMINATING : NamespaceState.ACTIVE;
+        return namespace == null
+                ? NamespaceState.ABSENT
+                : namespace.content().isDeleting() ? NamespaceState.TERMINATING : NamespaceState.ACTIVE;
     }
 
     /// @param number from 1. Each later attempt has read a state that is newer than the request
     private CompletableFuture<PlannedWrite> attempt(Seen seen, int number) {
-        CompletableFuture<PlannedWrite> planned = CompletableFuture.completedFuture(seen).thenCompose(this::plan);
+        CompletableFuture<PlannedWrite> planned =
+                CompletableFuture.completedFuture(seen).thenCompose(this::plan);
         return planned.handle((plan, failure) -> {
-            if (failure == null && plan.operation() instanceof ObjectOperation operation) {
-                return propose(plan, operation, number);
-            }
-            return number > 1 ? planned : reader.link().catchUp().thenCompose(_ -> {
-                Seen latest = read();
-                return latest.state.equals(seen.state) ? planned : again(latest, number);
-            });
-        }).thenCompose(result -> result);
+                    if (failure == null && plan.operation() instanceof ObjectOperation operation) {
+                        return propose(plan, operation, number);
+                    }
+                    return number > 1
+                            ? planned
+                            : reader.link().catchUp().thenCompose(_ -> {
+                                Seen latest = read();
+                                return latest.state.equals(seen.state) ? planned : again(latest, number);
+                            });
+                })
+                .thenCompose(result -> result);
     }
 
     private CompletableFuture<PlannedWrite> plan(Seen seen) {
@@ -75,7 +98,9 @@ record WriteLoop(ObjectReader reader, WriteCounts counts, ApiResource type, Stri
         if (seen.version == null) {
             return compute.apply(new WriteTarget(resource, seen.key, seen.state, null, null, nowMillis));
         }
-        return reader.serve(resource, seen.version).thenCompose(old -> compute.apply(new WriteTarget(resource, seen.key, seen.state, seen.version, old, nowMillis)));
+        return reader.serve(resource, seen.version)
+                .thenCompose(old ->
+                        compute.apply(new WriteTarget(resource, seen.key, seen.state, seen.version, old, nowMillis)));
     }
 
     private CompletableFuture<PlannedWrite> propose(PlannedWrite plan, ObjectOperation operation, int number) {

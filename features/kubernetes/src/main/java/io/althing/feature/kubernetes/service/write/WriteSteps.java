@@ -1,6 +1,6 @@
 package io.althing.feature.kubernetes.service.write;
 
-import io.althing.feature.kubernetes.resource.ObjectWrite.Operation;
+import io.althing.feature.kubernetes.apply.FieldManager;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.api.WriteOptions;
@@ -12,6 +12,7 @@ import io.althing.feature.kubernetes.object.ObjectKey;
 import io.althing.feature.kubernetes.object.UserInfo;
 import io.althing.feature.kubernetes.resource.Admission;
 import io.althing.feature.kubernetes.resource.ObjectWrite;
+import io.althing.feature.kubernetes.resource.ObjectWrite.Operation;
 import io.althing.feature.kubernetes.resource.Resource;
 import io.althing.feature.kubernetes.schema.TypeSchema;
 import io.althing.feature.kubernetes.service.storage.MemberObjects;
@@ -28,7 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The steps from the object that a client wants to the operation that stores it, for one attempt.
@@ -49,12 +49,16 @@ record WriteSteps(MemberObjects objects, StoreLink link, UserInfo user, WriteOpt
     ObjectNode decode(TypeSchema schema, ApiResource type, ObjectNode sent) {
         checkType(type, sent);
         var problems = new ArrayList<String>();
-        ObjectNode object = schema.decode(sent, problems::add).put("apiVersion", type.apiVersion()).put("kind", type.kind());
+        ObjectNode object = schema.decode(sent, problems::add)
+                .put("apiVersion", type.apiVersion())
+                .put("kind", type.kind());
         List<String> shown = problems.subList(0, Math.min(problems.size(), CAUSES_MAX));
         if (options.fieldValidation() == WriteOptions.FieldValidation.WARN) {
             shown.forEach(options.warnings());
         } else if (options.fieldValidation() == WriteOptions.FieldValidation.STRICT && !shown.isEmpty()) {
-            throw ApiStatusException.badRequest(type.kind() + " in version \"" + type.version() + "\" cannot be handled as a " + type.kind() + ": strict decoding error: " + String.join(", ", shown));
+            throw ApiStatusException.badRequest(
+                    type.kind() + " in version \"" + type.version() + "\" cannot be handled as a " + type.kind()
+                            + ": strict decoding error: " + String.join(", ", shown));
         }
         return object;
     }
@@ -63,14 +67,21 @@ record WriteSteps(MemberObjects objects, StoreLink link, UserInfo user, WriteOpt
         String apiVersion = sent.path("apiVersion").asText("");
         String kind = sent.path("kind").asText("");
         if (!apiVersion.isEmpty() && !apiVersion.equals(type.apiVersion())) {
-            throw ApiStatusException.badRequest("the API version in the data (" + apiVersion + ") does not match the expected API version (" + type.apiVersion() + ")");
+            throw ApiStatusException.badRequest("the API version in the data (" + apiVersion
+                    + ") does not match the expected API version (" + type.apiVersion() + ")");
         } else if (!kind.isEmpty() && !kind.equals(type.kind())) {
-            throw ApiStatusException.badRequest("the kind in the data (" + kind + ") does not match the expected kind (" + type.kind() + ")");
+            throw ApiStatusException.badRequest(
+                    "the kind in the data (" + kind + ") does not match the expected kind (" + type.kind() + ")");
         }
     }
 
     FieldManager fieldManager() {
-        return new FieldManager(target.resource(), options.subresource(), options.fieldManager(), target.nowMillis(), objects.resources());
+        return new FieldManager(
+                target.resource(),
+                options.subresource(),
+                options.fieldManager(),
+                target.nowMillis(),
+                objects.resources());
     }
 
     /// Records who has changed which fields of a decoded object, and then checks and stores it.
@@ -104,7 +115,11 @@ record WriteSteps(MemberObjects objects, StoreLink link, UserInfo user, WriteOpt
 
     private ObjectNode decodeAgain(ObjectNode changed) {
         checkType(target.type(), changed);
-        ObjectNode object = target.resource().schema().decode(changed, _ -> {}).put("apiVersion", target.type().apiVersion()).put("kind", target.type().kind());
+        ObjectNode object = target.resource()
+                .schema()
+                .decode(changed, _ -> {})
+                .put("apiVersion", target.type().apiVersion())
+                .put("kind", target.type().kind());
         target.resource().setDefaults(object);
         identify(object);
         return object;
@@ -114,16 +129,19 @@ record WriteSteps(MemberObjects objects, StoreLink link, UserInfo user, WriteOpt
     void identify(ObjectNode object) {
         StoredKey key = target.key();
         if (!Metadata.name(object).equals(key.name())) {
-            throw ApiStatusException.badRequest("the name of the object (" + Metadata.name(object) + ") does not match the name on the URL (" + key.name() + ")");
+            throw ApiStatusException.badRequest("the name of the object (" + Metadata.name(object)
+                    + ") does not match the name on the URL (" + key.name() + ")");
         } else if (!target.type().isNamespaced()) {
             Metadata.of(object).remove("namespace");
         } else if (Metadata.namespace(object).isEmpty()) {
             Metadata.of(object).put("namespace", key.namespace());
         } else if (!Metadata.namespace(object).equals(key.namespace())) {
-            throw ApiStatusException.badRequest("the namespace of the provided object does not match the namespace sent on the request");
+            throw ApiStatusException.badRequest(
+                    "the namespace of the provided object does not match the namespace sent on the request");
         }
         String version = object.path("metadata").path("resourceVersion").asText("");
-        if (target.old() != null && !List.of("", "0", Long.toString(target.state().revision())).contains(version)) {
+        if (target.old() != null
+                && !List.of("", "0", Long.toString(target.state().revision())).contains(version)) {
             throw target.conflict(WriteTarget.MODIFIED);
         }
     }
@@ -135,16 +153,36 @@ record WriteSteps(MemberObjects objects, StoreLink link, UserInfo user, WriteOpt
         if (target.state().namespace() == WriteTarget.NamespaceState.ABSENT) {
             throw ApiStatusException.notFound(ApiResource.NAMESPACES, key.namespace());
         } else if (target.state().namespace() == WriteTarget.NamespaceState.TERMINATING) {
-            throw ApiStatusException.forbidden(type, key.name(), "unable to create new content in namespace " + key.namespace() + " because it is being terminated")
-                    .causedBy(List.of(new FieldError("NamespaceTerminating", "metadata.namespace", "namespace " + key.namespace() + " is being terminated")));
-        } else if (target.resource().isCustom() && objects.find(ApiResource.DEFINITIONS, "", type.qualifiedPlural()).filter(Metadata::isDeleting).isPresent()) {
-            throw ApiStatusException.forbidden(type, key.name(), "create not allowed while custom resource definition is terminating");
+            throw ApiStatusException.forbidden(
+                            type,
+                            key.name(),
+                            "unable to create new content in namespace " + key.namespace()
+                                    + " because it is being terminated")
+                    .causedBy(List.of(new FieldError(
+                            "NamespaceTerminating",
+                            "metadata.namespace",
+                            "namespace " + key.namespace() + " is being terminated")));
+        } else if (target.resource().isCustom()
+                && objects.find(ApiResource.DEFINITIONS, "", type.qualifiedPlural())
+                        .filter(Metadata::isDeleting)
+                        .isPresent()) {
+            throw ApiStatusException.forbidden(
+                    type, key.name(), "create not allowed while custom resource definition is terminating");
         }
     }
 
     ObjectWrite write(Operation operation, @Nullable ObjectNode old) {
         ObjectKey key = target.type().key(target.key().namespace(), target.key().name());
-        return new ObjectWrite(operation, target.type(), key, options.subresource(), old, user, options.isDryRun(), target.nowMillis(), options.warnings());
+        return new ObjectWrite(
+                operation,
+                target.type(),
+                key,
+                options.subresource(),
+                old,
+                user,
+                options.isDryRun(),
+                target.nowMillis(),
+                options.warnings());
     }
 
     CompletableFuture<ObjectNode> mutate(ObjectWrite write, ObjectNode object) {
@@ -181,15 +219,19 @@ record WriteSteps(MemberObjects objects, StoreLink link, UserInfo user, WriteOpt
         }
         errors.addAll(MetadataRules.validate(resource, old, object));
         errors.addAll(resource.validate(write, object));
-        resource.claims(object).stream().filter(claim -> isTaken(claim.name())).forEach(claim -> errors.add(claim.ifTaken()));
+        resource.claims(object).stream()
+                .filter(claim -> isTaken(claim.name()))
+                .forEach(claim -> errors.add(claim.ifTaken()));
         if (!errors.isEmpty()) {
-            throw ApiStatusException.invalid(target.type(), target.key().name(), errors.subList(0, Math.min(errors.size(), CAUSES_MAX)));
+            throw ApiStatusException.invalid(
+                    target.type(), target.key().name(), errors.subList(0, Math.min(errors.size(), CAUSES_MAX)));
         }
         return object;
     }
 
     private boolean isTaken(String claim) {
-        boolean isOwn = target.version() instanceof ObjectVersion version && version.content().claims().contains(claim);
+        boolean isOwn = target.version() instanceof ObjectVersion version
+                && version.content().claims().contains(claim);
         return !isOwn && objects.read(keys -> ObjectTables.CLAIMS.contains(keys, claim));
     }
 
@@ -219,7 +261,9 @@ record WriteSteps(MemberObjects objects, StoreLink link, UserInfo user, WriteOpt
             MetadataRules.copy(sent.path("spec"), "finalizers", object.withObjectProperty("spec"));
         }
         // Kubernetes' controllers set annotations together with the status.
-        List<String> fields = target.resource().isCustom() ? List.of("managedFields") : List.of("managedFields", "annotations", "labels");
+        List<String> fields = target.resource().isCustom()
+                ? List.of("managedFields")
+                : List.of("managedFields", "annotations", "labels");
         fields.forEach(field -> MetadataRules.copy(sent.path("metadata"), field, Metadata.of(object)));
         return object;
     }
@@ -227,21 +271,36 @@ record WriteSteps(MemberObjects objects, StoreLink link, UserInfo user, WriteOpt
     /// Returns the write that leaves an object so; for one whose deletion is over, its removal.
     CompletableFuture<PlannedWrite> store(ObjectNode object) {
         Resource resource = target.resource();
-        var condition = new ObjectOperation.Condition(target.state().revision(), target.state().rulesRevision(), link.term());
+        var condition = new ObjectOperation.Condition(
+                target.state().revision(), target.state().rulesRevision(), link.term());
         ObjectNode old = target.old();
         if (DeletionRules.isOver(target.type(), object)) {
             var remove = new ObjectOperation.Remove(target.key(), condition, user.name());
-            return CompletableFuture.completedFuture(new PlannedWrite(options.isDryRun() ? null : remove, object, false, true));
-        } else if (old != null && MetadataRules.isSame(old, object) && !objects.codec().isOutdated(resource, Objects.requireNonNull(target.version()))) {
+            return CompletableFuture.completedFuture(
+                    new PlannedWrite(options.isDryRun() ? null : remove, object, false, true));
+        } else if (old != null
+                && MetadataRules.isSame(old, object)
+                && !objects.codec().isOutdated(resource, Objects.requireNonNull(target.version()))) {
             return CompletableFuture.completedFuture(new PlannedWrite(null, old, false, false));
         }
         ApiResource storedType = resource.storedType();
-        var converted = storedType.equals(target.type()) ? CompletableFuture.completedFuture(List.of(object)) : link.await(resource.convert(List.of(object), storedType));
+        var converted = storedType.equals(target.type())
+                ? CompletableFuture.completedFuture(List.of(object))
+                : link.await(resource.convert(List.of(object), storedType));
         return converted.thenApply(stored -> {
-            List<String> claims = resource.claims(object).stream().map(Resource.Claim::name).distinct().toList();
+            List<String> claims = resource.claims(object).stream()
+                    .map(Resource.Claim::name)
+                    .distinct()
+                    .toList();
             ObjectContent content = objects.codec().encode(target.key(), stored.getFirst(), claims, options.warnings());
             long lifeMillis = storedType.equals(ApiResource.EVENTS) ? EVENT_LIFE.toMillis() : 0;
-            var put = new ObjectOperation.Put(target.key(), condition, user.name(), content, lifeMillis, old == null && link.term() != 0 ? ownerOf(object) : null);
+            var put = new ObjectOperation.Put(
+                    target.key(),
+                    condition,
+                    user.name(),
+                    content,
+                    lifeMillis,
+                    old == null && link.term() != 0 ? ownerOf(object) : null);
             return new PlannedWrite(options.isDryRun() ? null : put, object, old == null, false);
         });
     }
@@ -249,8 +308,14 @@ record WriteSteps(MemberObjects objects, StoreLink link, UserInfo user, WriteOpt
     private @Nullable StoredKey ownerOf(ObjectNode object) {
         JsonNode owner = Metadata.ownerReferences(object).path(0);
         return objects.resources().stream()
-                .filter(each -> each.type().kind().equals(owner.path("kind").asText()) && each.type().apiVersion().equals(owner.path("apiVersion").asText()))
-                .map(each -> ObjectCodec.keyOf(each.storedType(), target.key().namespace(), owner.path("name").asText()))
+                .filter(each -> each.type().kind().equals(owner.path("kind").asText())
+                        && each.type()
+                                .apiVersion()
+                                .equals(owner.path("apiVersion").asText()))
+                .map(each -> ObjectCodec.keyOf(
+                        each.storedType(),
+                        target.key().namespace(),
+                        owner.path("name").asText()))
                 .findFirst()
                 .orElse(null);
     }

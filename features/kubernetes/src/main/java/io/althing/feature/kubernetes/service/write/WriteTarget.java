@@ -13,10 +13,21 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param version null if the object is absent
 /// @param old that version as the resource serves it; not to be changed
-record WriteTarget(Resource resource, StoredKey key, State state, @Nullable ObjectVersion version, @Nullable ObjectNode old, long nowMillis) {
-    static final String MODIFIED = "the object has been modified; please apply your changes to the latest version and try again";
+record WriteTarget(
+        Resource resource,
+        StoredKey key,
+        State state,
+        @Nullable ObjectVersion version,
+        @Nullable ObjectNode old,
+        long nowMillis) {
+    static final String MODIFIED =
+            "the object has been modified; please apply your changes to the latest version and try again";
 
-    enum NamespaceState { ABSENT, TERMINATING, ACTIVE }
+    enum NamespaceState {
+        ABSENT,
+        TERMINATING,
+        ACTIVE
+    }
 
     /// All of the state that decides whether a write is refused.
     record State(long revision, long rulesRevision, long claimsRevision, NamespaceState namespace) {}
@@ -40,7 +51,8 @@ record WriteTarget(Resource resource, StoredKey key, State state, @Nullable Obje
     /// @param expected absent or empty for no condition
     void checkPrecondition(String name, JsonNode expected, JsonNode actual) {
         if (!expected.asText("").isEmpty() && !expected.asText().equals(actual.asText())) {
-            throw conflict("Precondition failed: " + name + " in precondition: " + expected.asText() + ", " + name + " in object meta: " + actual.asText());
+            throw conflict("Precondition failed: " + name + " in precondition: " + expected.asText() + ", " + name
+                    + " in object meta: " + actual.asText());
         }
     }
 }
