@@ -1,7 +1,7 @@
 package io.althing.feature.kubernetes;
 
-import io.althing.feature.kubernetes.builtin.BuiltinResources;
 import io.althing.feature.kubernetes.api.LocalObjects;
+import io.althing.feature.kubernetes.builtin.BuiltinResources;
 import io.althing.feature.kubernetes.service.storage.ObjectRules;
 import io.althing.node.Member;
 import java.util.List;

@@ -178,7 +178,8 @@ public final class SimMember {
     /// Runs the background work of all features, on a scheduler for each feature as in a real member.
     private void startControllers(SimProcess process) {
         for (Feature feature : Features.installed()) {
-            if (!feature.controllers().isEmpty() && providers.stream().noneMatch(each -> each.leavesOut(feature.name()))) {
+            if (!feature.controllers().isEmpty()
+                    && providers.stream().noneMatch(each -> each.leavesOut(feature.name()))) {
                 var environment = new ControllerEnvironment(
                         member(),
                         process.executor(20_000),

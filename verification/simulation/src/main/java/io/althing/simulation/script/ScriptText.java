@@ -23,7 +23,7 @@ public final class ScriptText {
             "transactionClients",
             "messagingClients",
             "consulClients",
-"kubernetesClients",
+            "kubernetesClients",
             "limitedClients");
 
     private ScriptText() {}

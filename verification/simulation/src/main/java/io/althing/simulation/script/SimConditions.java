@@ -54,7 +54,7 @@ public record SimConditions(
         int messagingClients,
         int consulClients,
         int limitedClients,
- int kubernetesClients) {
+        int kubernetesClients) {
     private static final long MILLI = 1_000_000;
 
     static SimConditions draw(RandomGenerator random) {
@@ -92,7 +92,7 @@ public record SimConditions(
                 random.nextInt(6) == 0 ? 2 : 0,
                 random.nextInt(5) == 0 ? 3 : 0,
                 0,
-0);
+                0);
     }
 
     private static double some(RandomGenerator random, double max) {

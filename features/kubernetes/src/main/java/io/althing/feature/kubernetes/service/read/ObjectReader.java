@@ -1,5 +1,6 @@
 package io.althing.feature.kubernetes.service.read;
 
+import java.util.Optional;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.api.EncodedObject;
 import io.althing.feature.kubernetes.api.ListOptions;
@@ -44,10 +45,7 @@ public record ObjectReader(MemberObjects objects, StoreLink link) {
         return link.catchUp().thenCompose(_ -> {
             Resource resource = objects.require(type);
             var version = objects.read(
-                    keys -> ObjectVersion.latest(keys, ObjectCodec.keyOf(resource.storedType(), namespace, name)));
-            if (version == null) {
-                throw ApiStatusException.notFound(type, name);
-            }
+                    keys -> Optional.ofNullable(ObjectVersion.latest(keys, ObjectCodec.keyOf(resource.storedType(), namespace, name)))).orElseThrow(() -> ApiStatusException.notFound(type, name));
             return serve(resource, version);
         });
     }
@@ -57,14 +55,11 @@ public record ObjectReader(MemberObjects objects, StoreLink link) {
         return reach(revision).thenCompose(_ -> {
             Resource resource = objects.require(type);
             var version = objects.readPast(
-                    past -> past.at(ObjectCodec.keyOf(resource.storedType(), namespace, name), revision));
-            if (version == null) {
-                throw new ApiStatusException(
+                    past -> Optional.ofNullable(past.at(ObjectCodec.keyOf(resource.storedType(), namespace, name), revision))).orElseThrow(() -> new ApiStatusException(
                         404,
                         "NotFound",
                         type.qualifiedPlural() + " \"" + name + "\" has no version at revision " + revision
-                                + ": choose one from its history");
-            }
+                                + ": choose one from its history"));
             return serve(resource, version);
         });
     }

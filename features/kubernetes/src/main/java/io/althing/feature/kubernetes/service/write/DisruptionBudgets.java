@@ -1,6 +1,5 @@
 package io.althing.feature.kubernetes.service.write;
 
-import io.althing.feature.kubernetes.object.ObjectJson;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.api.LocalObjects;
@@ -9,6 +8,7 @@ import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.FieldError;
 import io.althing.feature.kubernetes.object.LabelSelector;
 import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
 import java.util.List;
 
 /// Holds an eviction against the PodDisruptionBudgets of its pod. Their status is not used: the pods are counted, and

@@ -1,11 +1,11 @@
 package io.althing.feature.kubernetes.service.write;
 
-import io.althing.feature.kubernetes.object.NameFormat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.object.FieldError;
 import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.NameFormat;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.Timestamps;
 import io.althing.feature.kubernetes.resource.Resource;

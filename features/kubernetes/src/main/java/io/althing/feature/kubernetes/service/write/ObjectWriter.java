@@ -1,6 +1,5 @@
 package io.althing.feature.kubernetes.service.write;
 
-import io.althing.feature.kubernetes.patch.Patches;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.api.ObjectApi.Deleted;
@@ -13,6 +12,7 @@ import io.althing.feature.kubernetes.object.FieldError;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.UserInfo;
+import io.althing.feature.kubernetes.patch.Patches;
 import io.althing.feature.kubernetes.resource.ObjectWrite;
 import io.althing.feature.kubernetes.resource.ObjectWrite.Operation;
 import io.althing.feature.kubernetes.resource.Resource;

@@ -1,12 +1,12 @@
 package io.althing.feature.kubernetes.service.write;
 
-import io.althing.feature.kubernetes.object.NameFormat;
-import io.althing.feature.kubernetes.object.ObjectJson;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.FieldError;
 import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.NameFormat;
+import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.Timestamps;
 import java.util.List;
 
@@ -43,8 +43,11 @@ final class PodBindings {
         pod.withObjectProperty("spec").put("nodeName", node);
         ObjectNode status = pod.withObjectProperty("status");
         status.remove("nominatedNodeName");
-        var others = ObjectJson.stream(status.path("conditions")).filter(each -> !each.path("type").asText().equals("PodScheduled")).toList();
-status.putArray("conditions").addAll(others)
+        var others = ObjectJson.stream(status.path("conditions"))
+                .filter(each -> !each.path("type").asText().equals("PodScheduled"))
+                .toList();
+        status.putArray("conditions")
+                .addAll(others)
                 .addObject()
                 .put("type", "PodScheduled")
                 .put("status", "True")

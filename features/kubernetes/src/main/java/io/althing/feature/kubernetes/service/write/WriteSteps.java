@@ -1,9 +1,9 @@
 package io.althing.feature.kubernetes.service.write;
 
-import io.althing.feature.kubernetes.apply.FieldManager;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.api.WriteOptions;
+import io.althing.feature.kubernetes.apply.FieldManager;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.FieldError;
