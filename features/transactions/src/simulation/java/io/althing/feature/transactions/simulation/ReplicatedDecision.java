@@ -75,7 +75,8 @@ public final class ReplicatedDecision {
                 0,
                 0,
                 0,
-                0, 0);
+                0,
+                0);
         this.cluster = new SimCluster(scheduler, conditions, List.of());
         var recorder = new RequestRecorder(scheduler, cluster, 0);
         this.members = new ClusterTransactions(scheduler, cluster, recorder, 0);

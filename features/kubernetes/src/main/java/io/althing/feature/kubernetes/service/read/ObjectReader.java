@@ -1,6 +1,5 @@
 package io.althing.feature.kubernetes.service.read;
 
-import java.util.Optional;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.api.EncodedObject;
 import io.althing.feature.kubernetes.api.ListOptions;
@@ -26,6 +25,7 @@ import io.althing.store.data.Limit;
 import io.althing.store.module.KeyspaceView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +44,9 @@ public record ObjectReader(MemberObjects objects, StoreLink link) {
     public CompletableFuture<ObjectNode> get(ApiResource type, String namespace, String name) {
         return link.catchUp().thenCompose(_ -> {
             Resource resource = objects.require(type);
-            var version = objects.read(
-                    keys -> Optional.ofNullable(ObjectVersion.latest(keys, ObjectCodec.keyOf(resource.storedType(), namespace, name)))).orElseThrow(() -> ApiStatusException.notFound(type, name));
+            var version = objects.read(keys -> Optional.ofNullable(
+                            ObjectVersion.latest(keys, ObjectCodec.keyOf(resource.storedType(), namespace, name))))
+                    .orElseThrow(() -> ApiStatusException.notFound(type, name));
             return serve(resource, version);
         });
     }
@@ -54,12 +55,13 @@ public record ObjectReader(MemberObjects objects, StoreLink link) {
     public CompletableFuture<ObjectNode> getAt(ApiResource type, String namespace, String name, long revision) {
         return reach(revision).thenCompose(_ -> {
             Resource resource = objects.require(type);
-            var version = objects.readPast(
-                    past -> Optional.ofNullable(past.at(ObjectCodec.keyOf(resource.storedType(), namespace, name), revision))).orElseThrow(() -> new ApiStatusException(
-                        404,
-                        "NotFound",
-                        type.qualifiedPlural() + " \"" + name + "\" has no version at revision " + revision
-                                + ": choose one from its history"));
+            var version = objects.readPast(past -> Optional.ofNullable(
+                            past.at(ObjectCodec.keyOf(resource.storedType(), namespace, name), revision)))
+                    .orElseThrow(() -> new ApiStatusException(
+                            404,
+                            "NotFound",
+                            type.qualifiedPlural() + " \"" + name + "\" has no version at revision " + revision
+                                    + ": choose one from its history"));
             return serve(resource, version);
         });
     }
