@@ -31,7 +31,6 @@ import java.util.Map;
 /// zero byte, and an envelope with the kind and the object.
 final class ProtobufBody {
     private static final byte[] MAGIC = {'k', '8', 's', 0};
-    private static final String CRD_SCHEMA = PublishedDefinitions.nameOf("apiextensions.k8s.io/v1", "JSONSchemaProps");
 
     private final ValueBudget budget = new ValueBudget("the body");
 
@@ -187,13 +186,13 @@ final class ProtobufBody {
 
     /// Reads embedded JSON, or one of the three unions in the schema of a custom resource.
     private JsonNode untyped(Message value, String name, int depth) throws IOException {
-        if (!name.startsWith(CRD_SCHEMA)) {
+        if (!name.startsWith(PublishedDefinitions.CUSTOM_SCHEMA)) {
             ByteString json = value.last(1).bytes;
             return json.isEmpty()
                     ? NullNode.getInstance()
                     : budget.copy(RequestBodies.json(json.toByteArray(), _ -> {}), 0);
         }
-        TypeSchema schema = TypeSchema.named(CRD_SCHEMA);
+        TypeSchema schema = TypeSchema.named(PublishedDefinitions.CUSTOM_SCHEMA);
         List<Occurrence> single = value.all(name.endsWith("OrBool") ? 2 : 1);
         if (!single.isEmpty()) {
             return value(single.getLast(), schema, depth);

@@ -56,7 +56,8 @@ final class OpenApiSchemas {
 
     static ObjectNode v2(List<Resource> resources) {
         ObjectNode schemas = v3(resources);
-        schemas.properties().forEach(each -> each.setValue(toV2(each.getValue())));
+        schemas.properties()
+                .forEach(each -> each.setValue(toV2(each.getValue(), PublishedDefinitions.has(each.getKey()))));
         return schemas;
     }
 
@@ -120,7 +121,9 @@ final class OpenApiSchemas {
 
     /// Leaves out what version 2 cannot say, so that a client that validates with it refuses nothing
     /// that the server accepts.
-    private static ObjectNode toV2(JsonNode schema) {
+    ///
+    /// @param isPublished whether defaults are the zero values of Go, which do not satisfy `required`
+    private static ObjectNode toV2(JsonNode schema, boolean isPublished) {
         ObjectNode result = ObjectJson.object();
         schema.properties().forEach(each -> result.set(each.getKey(), each.getValue()));
         result.remove(List.of("allOf", "oneOf", "anyOf", "not", "nullable", "default"));
@@ -144,28 +147,26 @@ final class OpenApiSchemas {
         }
         for (String part : List.of("items", "additionalProperties")) {
             if (result.path(part).isObject()) {
-                result.set(part, toV2(result.get(part)));
+                result.set(part, toV2(result.get(part), isPublished));
             }
         }
         if (result.has("properties")) {
             ObjectNode properties = result.putObject("properties");
             schema.path("properties")
                     .properties()
-                    .forEach(each -> properties.set(each.getKey(), toV2(each.getValue())));
+                    .forEach(each -> properties.set(each.getKey(), toV2(each.getValue(), isPublished)));
         }
         if (result.has("required")) {
             ArrayNode required = result.putArray("required");
             ObjectJson.texts(schema.path("required")).stream()
-                    .filter(name -> mustBeSent(schema.path("properties").path(name)))
+                    .filter(name ->
+                            isPublished || mustBeSent(schema.path("properties").path(name)))
                     .forEach(required::add);
         }
         return result;
     }
 
-    /// Published types have the zero values of Go as defaults, which do not satisfy `required`.
     private static boolean mustBeSent(JsonNode field) {
-        JsonNode preset = field.path("default");
-        boolean isZero = preset.isEmpty() && List.of("", "0", "false").contains(preset.asText());
-        return !field.path("nullable").asBoolean() && isZero;
+        return !field.path("nullable").asBoolean() && !field.has("default");
     }
 }

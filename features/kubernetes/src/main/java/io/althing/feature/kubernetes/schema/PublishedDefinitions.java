@@ -19,6 +19,9 @@ public final class PublishedDefinitions {
     /// The beginning of the names of the types that all groups share.
     public static final String META = "io.k8s.apimachinery.pkg.apis.meta.v1.";
 
+    /// The type of the schema in a custom resource's definition.
+    public static final String CUSTOM_SCHEMA = nameOf("apiextensions.k8s.io/v1", "JSONSchemaProps");
+
     private static final Map<String, Map<String, String>> FILES = new ConcurrentHashMap<>();
     private static final Map<String, TypeStructure> TYPES = new ConcurrentHashMap<>();
 

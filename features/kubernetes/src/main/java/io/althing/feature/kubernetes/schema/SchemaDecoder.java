@@ -88,13 +88,21 @@ final class SchemaDecoder {
             case TIME -> CanonicalValues.time(value.asText(), false);
             case MICRO_TIME -> CanonicalValues.time(value.asText(), true);
             case BYTES -> value.isTextual() ? CanonicalValues.bytes(value.asText()) : null;
-            // Managed fields are as deep as the object, below the levels that hold them.
-            case ANY -> budget.copy(value, schema.name().endsWith(".FieldsV1") ? 0 : path.depth());
+            case ANY -> untyped(value, schema);
         };
         if (decoded == null) {
             throw wrongType(value, schema);
         }
         return decoded;
+    }
+
+    /// OpenAPI gives no type to the unions in a definition's schema, such as a schema or a boolean.
+    private JsonNode untyped(JsonNode value, TypeSchema schema) {
+        if (value.isObject() && schema.name().startsWith(PublishedDefinitions.CUSTOM_SCHEMA)) {
+            return structure(value, TypeSchema.named(PublishedDefinitions.CUSTOM_SCHEMA));
+        }
+        // Managed fields are as deep as the object, below the levels that hold them.
+        return budget.copy(value, schema.name().endsWith(".FieldsV1") ? 0 : path.depth());
     }
 
     private static @Nullable JsonNode integer(JsonNode value, boolean is32Bits) {
