@@ -9,11 +9,17 @@ public final class Steps {
     public static final long MAX = 50_000_000;
 
     private final String program;
-    private long left = MAX;
+    private long left;
 
     /// @param program the subject of the error, such as "the filter"
     public Steps(String program) {
+        this(program, MAX);
+    }
+
+    /// For work on a thread that others share, which needs a lower limit.
+    public Steps(String program, long max) {
         this.program = program;
+        this.left = max;
     }
 
     /// Counts work before it is done.

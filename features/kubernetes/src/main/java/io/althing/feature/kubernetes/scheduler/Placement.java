@@ -1,0 +1,83 @@
+package io.althing.feature.kubernetes.scheduler;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.althing.platform.program.Steps;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+
+/// The node for a pod, or why there is none.
+///
+/// @param node empty if the pod fits nowhere
+/// @param reason such as `0/3 nodes are available: 3 Insufficient cpu.`; empty if it fits
+record Placement(String node, String reason) {
+    private static final int REASON_LENGTH_MAX = 1000;
+
+    /// Filters the nodes and scores the rest, with the weights of Kubernetes' default profile. Of equal nodes, the one
+    /// with the fewest pods wins, and then the first by name.
+    static Placement choose(PodDemand pod, NodeLoads loads, Function<String, JsonNode> namespaces, Steps steps) {
+        List<NodeLoad> nodes = loads.nodes();
+        if (nodes.isEmpty()) {
+            return new Placement("", "no nodes available to schedule pods");
+        }
+        var fit = new NodeFit(pod, steps);
+        var spread = new TopologySpread(pod, nodes, fit, steps);
+        var affinities = new PodAffinities(pod, loads, namespaces, steps);
+        List<Function<NodeLoad, List<String>>> filters = List.of(fit::refusals, spread::refusals, affinities::refusals);
+        Map<String, Integer> refused = new TreeMap<>();
+        List<NodeLoad> feasible = new ArrayList<>();
+        for (NodeLoad load : nodes) {
+            List<String> reasons = filters.stream()
+                    .map(each -> each.apply(load))
+                    .filter(each -> !each.isEmpty())
+                    .findFirst()
+                    .orElse(List.of());
+            reasons.forEach(each -> refused.merge(each, 1, Integer::sum));
+            if (reasons.isEmpty()) {
+                feasible.add(load);
+            }
+        }
+        if (feasible.isEmpty()) {
+            String all = refused.entrySet().stream()
+                    .map(each -> each.getValue() + " " + each.getKey())
+                    .sorted()
+                    .collect(Collectors.joining(", "));
+            return new Placement(
+                    "",
+                    "0/" + nodes.size() + " nodes are available: "
+                            + (all.length() > REASON_LENGTH_MAX
+                                    ? all.substring(0, REASON_LENGTH_MAX) + "..."
+                                    : all + "."));
+        }
+        double[] scores = feasible.stream().mapToDouble(fit::resourceScore).toArray();
+        addScores(scores, feasible, 3, load -> -fit.softTaints(load));
+        addScores(scores, feasible, 2, fit::preferredWeight);
+        addScores(scores, feasible, 2, load -> -spread.crowding(load));
+        addScores(scores, feasible, 2, affinities::weight);
+        int best = 0;
+        for (int i = 1; i < scores.length; i++) {
+            if (scores[i] > scores[best]
+                    || (scores[i] == scores[best]
+                            && feasible.get(i).pods.size()
+                                    < feasible.get(best).pods.size())) {
+                best = i;
+            }
+        }
+        return new Placement(feasible.get(best).name, "");
+    }
+
+    /// Gives the worst node 0, and the best one 100 times the weight.
+    private static void addScores(double[] scores, List<NodeLoad> nodes, int weight, ToLongFunction<NodeLoad> measure) {
+        long[] values = nodes.stream().mapToLong(measure).toArray();
+        long min = Arrays.stream(values).min().orElseThrow();
+        long range = Math.max(1, Arrays.stream(values).max().orElseThrow() - min);
+        for (int i = 0; i < values.length; i++) {
+            scores[i] += 100.0 * weight * (values[i] - min) / range;
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package io.althing.feature.kubernetes.scheduler;
+
+import static io.althing.feature.kubernetes.object.ObjectJson.stream;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.object.Quantity;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// What a pod asks of a node, read once.
+///
+/// @param requests thousandths for `cpu`, whole units for other resources
+/// @param affinity the required terms
+/// @param antiAffinity the required terms
+/// @param preferred the weight of a term of anti-affinity is negative
+record PodDemand(
+        ObjectNode pod,
+        Map<String, Long> requests,
+        List<HostPort> ports,
+        List<PodTerm> affinity,
+        List<PodTerm> antiAffinity,
+        List<PodTerm> preferred) {
+    /// Larger than any node, and small enough that the sum of a node's pods does not overflow.
+    private static final long REQUEST_MAX = 1L << 48;
+
+    /// @param address empty for all addresses
+    record HostPort(String protocol, String address, long port) {
+        boolean collidesWith(HostPort other) {
+            return port == other.port
+                    && protocol.equals(other.protocol)
+                    && (address.isEmpty() || other.address.isEmpty() || address.equals(other.address));
+        }
+    }
+
+    static PodDemand of(ObjectNode pod) {
+        JsonNode near = pod.at("/spec/affinity/podAffinity");
+        JsonNode apart = pod.at("/spec/affinity/podAntiAffinity");
+        List<PodTerm> preferred = Stream.concat(PodTerm.preferred(pod, near, 1), PodTerm.preferred(pod, apart, -1))
+                .toList();
+        return new PodDemand(
+                pod,
+                requests(pod.path("spec")),
+                ports(pod.path("spec")),
+                PodTerm.required(pod, near),
+                PodTerm.required(pod, apart),
+                preferred);
+    }
+
+    JsonNode spec() {
+        return pod.path("spec");
+    }
+
+    static long amount(String resource, JsonNode quantity) {
+        return resource.equals("cpu") ? Quantity.millis(quantity) : Quantity.units(quantity);
+    }
+
+    /// Returns the most that the pod needs at any time: an init container runs beside the sidecars before it only.
+    private static Map<String, Long> requests(JsonNode spec) {
+        Map<String, Long> running = new TreeMap<>();
+        Map<String, Long> peak = new TreeMap<>();
+        for (JsonNode container : spec.path("initContainers")) {
+            Map<String, Long> own = add(new TreeMap<>(), container.at("/resources/requests"));
+            own.forEach(
+                    (resource, amount) -> peak.merge(resource, amount + running.getOrDefault(resource, 0L), Math::max));
+            if (isSidecar(container)) {
+                add(running, container.at("/resources/requests"));
+            }
+        }
+        spec.path("containers").forEach(each -> add(running, each.at("/resources/requests")));
+        running.forEach((resource, amount) -> peak.merge(resource, amount, Math::max));
+        add(peak, spec.path("overhead")).values().removeIf(amount -> amount == 0);
+        return peak;
+    }
+
+    private static Map<String, Long> add(Map<String, Long> sums, JsonNode quantities) {
+        for (Map.Entry<String, JsonNode> each : quantities.properties()) {
+            sums.merge(
+                    each.getKey(),
+                    Math.clamp(amount(each.getKey(), each.getValue()), 0, REQUEST_MAX),
+                    (a, b) -> Math.min(a + b, REQUEST_MAX));
+        }
+        return sums;
+    }
+
+    private static List<HostPort> ports(JsonNode spec) {
+        return Stream.concat(
+                        stream(spec.path("containers")),
+                        stream(spec.path("initContainers")).filter(PodDemand::isSidecar))
+                .flatMap(each -> stream(each.path("ports")))
+                .filter(each -> each.path("hostPort").asLong() > 0)
+                .map(each -> new HostPort(
+                        each.path("protocol").asText("TCP"),
+                        each.path("hostIP").asText().equals("0.0.0.0")
+                                ? ""
+                                : each.path("hostIP").asText(),
+                        each.path("hostPort").asLong()))
+                .toList();
+    }
+
+    private static boolean isSidecar(JsonNode container) {
+        return container.path("restartPolicy").asText().equals("Always");
+    }
+}

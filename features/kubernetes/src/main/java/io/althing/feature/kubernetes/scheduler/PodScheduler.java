@@ -1,0 +1,139 @@
+package io.althing.feature.kubernetes.scheduler;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.controller.ObjectReconciler;
+import io.althing.feature.kubernetes.controller.ReconcilerContext;
+import io.althing.feature.kubernetes.controller.ReconcilerSpec;
+import io.althing.feature.kubernetes.controller.StatusConditions;
+import io.althing.feature.kubernetes.controller.WriteFailures;
+import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectKey;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/// Binds pods to the nodes that [SchedulingQueue] chooses, and says why a pod fits nowhere.
+///
+/// Decisions are made under one key, so that they follow the order of priority. Each pod's write is made under the
+/// pod's key, so that a slow or failing write delays no other pod.
+public final class PodScheduler implements ObjectReconciler {
+    public static final ReconcilerSpec SPEC = new ReconcilerSpec(
+            "scheduler", List.of(ApiResource.PODS, ApiResource.NODES, ApiResource.NAMESPACES), PodScheduler::new);
+
+    private static final ObjectKey DECISIONS = new ObjectKey("", "decisions", "", "");
+    private static final int DECISIONS_PER_TURN = 4;
+
+    /// Many pods that fit nowhere are not examined at each change of a busy cluster.
+    private static final long RETRY_INTERVAL_MILLIS = 500;
+
+    private static final long REFUSAL_DELAY_MILLIS = 5_000;
+
+    private final ReconcilerContext context;
+    private final SchedulingQueue queue;
+    private long nextRetryMillis;
+
+    private PodScheduler(ReconcilerContext context) {
+        this.context = context;
+        queue = new SchedulingQueue(name -> Objects.<JsonNode>requireNonNullElse(
+                context.cache().get(ApiResource.NAMESPACES.key("", name)), MissingNode.getInstance()));
+    }
+
+    @Override
+    public void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current) {
+        if (ApiResource.PODS.isKindOf(key)) {
+            queue.podChanged(key, old, current);
+        } else if (ApiResource.NODES.isKindOf(key)) {
+            queue.nodeChanged(key.name(), old, current);
+        } else if (ApiResource.NAMESPACES.isKindOf(key)) {
+            queue.retryLater();
+        }
+        planDecisions();
+    }
+
+    private void planDecisions() {
+        if (queue.hasWaiting()) {
+            context.enqueue(DECISIONS);
+        } else if (queue.canRetryHelp()) {
+            context.enqueueAfter(DECISIONS, Math.max(0, nextRetryMillis - context.nowMillis()));
+        }
+    }
+
+    @Override
+    public CompletionStage<?> reconcile(ObjectKey key) {
+        if (key.equals(DECISIONS)) {
+            decide();
+            return completedFuture(null);
+        }
+        ObjectNode pod = context.cache().get(key);
+        Placement placement = queue.placement(key);
+        if (pod == null || placement == null) {
+            // After a refused binding, the pod enters the queue again.
+            changed(key, pod, pod);
+            return completedFuture(null);
+        }
+        return placement.node().isEmpty() ? explain(pod, placement.reason()) : bind(key, pod, placement);
+    }
+
+    private void decide() {
+        if (queue.canRetryHelp() && context.nowMillis() >= nextRetryMillis) {
+            queue.retry();
+            nextRetryMillis = context.nowMillis() + RETRY_INTERVAL_MILLIS;
+        }
+        for (int i = 0; i < DECISIONS_PER_TURN && queue.hasWaiting(); i++) {
+            context.enqueue(queue.decideNext());
+        }
+        planDecisions();
+    }
+
+    private CompletionStage<?> bind(ObjectKey key, ObjectNode pod, Placement placement) {
+        ObjectNode binding =
+                ApiResource.PODS.newObject(key.namespace(), key.name()).put("kind", "Binding");
+        Metadata.of(binding).put("uid", Metadata.uid(pod));
+        binding.putObject("target").put("kind", "Node").put("name", placement.node());
+        return context.api()
+                .create(ApiResource.PODS, binding, context.options().of("binding"))
+                .handle((_, failure) -> {
+                    if (failure == null) {
+                        context.normal(
+                                pod,
+                                "Scheduled",
+                                "Successfully assigned " + key.namespace() + "/" + key.name() + " to "
+                                        + placement.node());
+                    } else if (!WriteFailures.isRace(failure) && !WriteFailures.isRefusal(failure)) {
+                        // The binding may still take effect, so the pod stays counted, and the retry names the same
+                        // node.
+                        throw new CompletionException(failure);
+                    } else if (placement.equals(queue.placement(key))) {
+                        context.warning(pod, "FailedScheduling", "Binding rejected: " + WriteFailures.message(failure));
+                        queue.forget(key);
+                        context.enqueueAfter(key, REFUSAL_DELAY_MILLIS);
+                        planDecisions();
+                    }
+                    return pod;
+                });
+    }
+
+    private CompletionStage<?> explain(ObjectNode pod, String reason) {
+        ObjectNode status = StatusConditions.statusOf(pod);
+        if (StatusConditions.find(status, "PodScheduled")
+                .path("message")
+                .asText()
+                .equals(reason)) {
+            return completedFuture(null);
+        }
+        StatusConditions.set(status, "PodScheduled", "False", "Unschedulable", reason, context.nowMillis());
+        return context.api()
+                .update(
+                        ApiResource.PODS,
+                        pod.deepCopy().set("status", status),
+                        context.options().of("status"))
+                .thenRun(() -> context.warning(pod, "FailedScheduling", reason));
+    }
+}

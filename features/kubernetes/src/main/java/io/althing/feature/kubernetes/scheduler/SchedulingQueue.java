@@ -1,0 +1,178 @@
+package io.althing.feature.kubernetes.scheduler;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.controller.PodFacts;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectKey;
+import io.althing.platform.program.ProgramException;
+import io.althing.platform.program.Steps;
+import io.althing.store.data.Limit;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Decides for one pod after the other, by priority and then by age. A pod counts on its node from the decision on,
+/// so that decisions need not wait for bindings.
+final class SchedulingQueue {
+    @Limit(of = "steps of the scheduler for one pod", beyond = "the pod stays pending")
+    private static final long STEPS_MAX = 2_000_000;
+
+    private final Function<String, JsonNode> namespaces;
+    private final NodeLoads loads = new NodeLoads();
+    private final Map<ObjectKey, Entry> unbound = new TreeMap<>();
+    private final NavigableSet<Entry> waiting = new TreeSet<>(Comparator.comparingLong((Entry each) -> -each.priority)
+            .thenComparingLong(each -> each.creationMillis)
+            .thenComparing(each -> each.key));
+
+    /// The pods that fit nowhere. They wait for a change that can help them.
+    private final Set<ObjectKey> unfit = new TreeSet<>();
+
+    private boolean canRetryHelp;
+    private boolean hasUnfitThatNeedPods;
+
+    private static final class Entry {
+        final ObjectKey key;
+        final ObjectNode pod;
+        final long priority;
+        final long creationMillis;
+
+        @Nullable
+        Placement placement;
+
+        Entry(ObjectKey key, ObjectNode pod) {
+            this.key = key;
+            this.pod = pod;
+            priority = pod.at("/spec/priority").asLong();
+            creationMillis = Metadata.creationMillis(pod);
+        }
+    }
+
+    /// @param namespaces returns a missing node for an unknown name
+    SchedulingQueue(Function<String, JsonNode> namespaces) {
+        this.namespaces = namespaces;
+    }
+
+    void nodeChanged(String name, @Nullable JsonNode old, @Nullable JsonNode node) {
+        loads.setNode(name, node);
+        if (differ(old, node, "/spec", "/metadata/labels", "/status/allocatable")) {
+            retryLater();
+        }
+    }
+
+    void podChanged(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode pod) {
+        if (pod != null && !PodFacts.hasEnded(pod) && !PodFacts.node(pod).isEmpty()) {
+            Placement expected = placement(key);
+            leaveQueue(key);
+            loads.place(key, PodDemand.of(pod), PodFacts.node(pod));
+            boolean hasMoved = expected != null
+                    ? !expected.node().equals(PodFacts.node(pod))
+                    : old != null && differ(old, pod, "/spec", "/metadata/labels", "/metadata/deletionTimestamp");
+            if (hasMoved || (hasUnfitThatNeedPods && differ(old, pod, "/spec/nodeName"))) {
+                retryLater();
+            }
+        } else if (pod == null || !isOurs(pod)) {
+            forget(key);
+        } else if (!isDecided(key, pod)) {
+            forget(key);
+            var entry = new Entry(key, pod);
+            unbound.put(key, entry);
+            waiting.add(entry);
+        }
+    }
+
+    /// A binding under way stays counted through any change of its pod: it may still succeed.
+    private boolean isDecided(ObjectKey key, ObjectNode pod) {
+        Entry entry = unbound.get(key);
+        return entry != null
+                && entry.placement != null
+                && Metadata.uid(entry.pod).equals(Metadata.uid(pod))
+                && (!entry.placement.node().isEmpty() || !differ(entry.pod, pod, "/spec", "/metadata/labels"));
+    }
+
+    private static boolean isOurs(JsonNode pod) {
+        return PodFacts.isActive(pod)
+                && pod.at("/spec/schedulerName").asText().equals("default-scheduler")
+                && pod.at("/spec/schedulingGates").isEmpty();
+    }
+
+    private static boolean differ(@Nullable JsonNode old, @Nullable JsonNode current, String... pointers) {
+        return old == null
+                || current == null
+                || Stream.of(pointers).anyMatch(each -> !old.at(each).equals(current.at(each)));
+    }
+
+    /// Takes a pod out of the queue and off its node.
+    void forget(ObjectKey key) {
+        leaveQueue(key);
+        if (loads.remove(key)) {
+            retryLater();
+        }
+    }
+
+    private void leaveQueue(ObjectKey key) {
+        Entry entry = unbound.remove(key);
+        if (entry != null) {
+            waiting.remove(entry);
+            unfit.remove(key);
+        }
+    }
+
+    /// Notes that a pod which did not fit may fit now.
+    void retryLater() {
+        canRetryHelp |= !unfit.isEmpty();
+    }
+
+    boolean canRetryHelp() {
+        return canRetryHelp;
+    }
+
+    void retry() {
+        unfit.forEach(key -> waiting.add(Objects.requireNonNull(unbound.get(key))));
+        unfit.clear();
+        canRetryHelp = false;
+        hasUnfitThatNeedPods = false;
+    }
+
+    boolean hasWaiting() {
+        return !waiting.isEmpty();
+    }
+
+    /// Decides for the first waiting pod, and returns its key.
+    ObjectKey decideNext() {
+        Entry entry = waiting.removeFirst();
+        PodDemand demand = PodDemand.of(entry.pod);
+        Placement placement;
+        try {
+            placement = Placement.choose(demand, loads, namespaces, new Steps("scheduling", STEPS_MAX));
+        } catch (ProgramException e) {
+            placement = new Placement(
+                    "",
+                    "choosing a node takes more than " + STEPS_MAX
+                            + " steps: use fewer terms of affinity, constraints and tolerations");
+        }
+        entry.placement = placement;
+        if (placement.node().isEmpty()) {
+            unfit.add(entry.key);
+            hasUnfitThatNeedPods |= !demand.affinity().isEmpty()
+                    || !demand.spec().path("topologySpreadConstraints").isEmpty();
+        } else {
+            loads.place(entry.key, demand, placement.node());
+        }
+        return entry.key;
+    }
+
+    /// Returns the last decision for a pod without a node, or null.
+    @Nullable
+    Placement placement(ObjectKey key) {
+        Entry entry = unbound.get(key);
+        return entry == null ? null : entry.placement;
+    }
+}
