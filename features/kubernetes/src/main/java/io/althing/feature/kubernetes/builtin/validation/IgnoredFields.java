@@ -29,6 +29,7 @@ public final class IgnoredFields {
             "Pod",
             "PodTemplate",
             "Service",
+            "Endpoints",
             "EndpointSlice",
             "Lease",
             "ReplicaSet",
@@ -42,7 +43,8 @@ public final class IgnoredFields {
             "ClusterRoleBinding",
             "MutatingWebhookConfiguration",
             "ValidatingWebhookConfiguration",
-            "PriorityClass");
+            "PriorityClass",
+            "PodDisruptionBudget");
 
     /// The fields with an effect, by definition. All fields of other definitions have one.
     private static final Map<String, Set<String>> ACTED_ON = Map.ofEntries(

@@ -3,6 +3,7 @@ package io.althing.feature.kubernetes.builtin.validation;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.builtin.field.ObjectField;
+import io.althing.feature.kubernetes.object.CronSchedule;
 import io.althing.feature.kubernetes.object.LabelSelector;
 import io.althing.feature.kubernetes.object.Metadata;
 import java.util.List;
@@ -150,6 +151,18 @@ final class WorkloadValidation {
         ObjectField selector = spec.get("jobTemplate").get("spec").get("selector");
         if (selector.isSet()) {
             selector.invalid("`selector` will be auto-generated");
+        }
+        if (spec.get("schedule").require()) {
+            schedule(spec.get("schedule"), spec.get("schedule").text(), "");
+        }
+        schedule(spec.get("timeZone"), "@daily", spec.get("timeZone").text());
+    }
+
+    private static void schedule(ObjectField blamed, String schedule, String timeZone) {
+        try {
+            CronSchedule.parse(schedule, timeZone);
+        } catch (IllegalArgumentException e) {
+            blamed.invalid(String.valueOf(e.getMessage()));
         }
     }
 }
