@@ -9,6 +9,7 @@ import io.althing.feature.kubernetes.service.ObjectService;
 import io.althing.feature.kubernetes.state.ObjectOperation;
 import io.althing.feature.kubernetes.state.ObjectState;
 import io.althing.feature.kubernetes.state.ObjectTables;
+import io.althing.feature.kubernetes.webhook.HttpsTransport;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.controller.HistoryLimit;
@@ -84,12 +85,18 @@ public final class KubernetesFeature implements Feature {
     public List<ProtocolSetting<?>> settings() {
         var all = new ArrayList<ProtocolSetting<?>>(ControllerSettings.SETTINGS);
         all.add(HISTORY_MEGABYTES);
+        all.add(HttpsTransport.NETWORKS);
         return all;
     }
 
     @Override
     public RunningFeature start(ProtocolContext context, ProtocolSettings settings) {
-        var service = ObjectService.of(context, local -> StandardRules.of(context.member(), local));
+        var service = ObjectService.of(
+                context,
+                local -> StandardRules.of(
+                        context.member(),
+                        local,
+                        new HttpsTransport(context.outboundThreads(), settings.get(HttpsTransport.NETWORKS))));
         context.provide(ObjectApis.class, service);
         context.provide(HistorySize.class, new HistorySize((long) settings.get(HISTORY_MEGABYTES) << 20));
         var reconcilers = new ReconcilerMetrics();

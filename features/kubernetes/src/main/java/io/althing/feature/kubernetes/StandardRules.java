@@ -2,20 +2,32 @@ package io.althing.feature.kubernetes;
 
 import io.althing.feature.kubernetes.api.LocalObjects;
 import io.althing.feature.kubernetes.builtin.BuiltinResources;
+import io.althing.feature.kubernetes.custom.CustomResources;
 import io.althing.feature.kubernetes.rbac.Authorization;
 import io.althing.feature.kubernetes.rbac.DefaultRoles;
 import io.althing.feature.kubernetes.rbac.RbacAdmission;
 import io.althing.feature.kubernetes.service.storage.ObjectRules;
+import io.althing.feature.kubernetes.webhook.WebhookAdmission;
+import io.althing.feature.kubernetes.webhook.WebhookClient;
+import io.althing.feature.kubernetes.webhook.WebhookTransport;
 import io.althing.node.Member;
+import java.util.ArrayList;
 import java.util.List;
 
 /// Lists the kinds, the checks of writes and the first objects of a member, in the simulator too.
 public final class StandardRules {
     private StandardRules() {}
 
-    public static ObjectRules of(Member member, LocalObjects local) {
+    public static ObjectRules of(Member member, LocalObjects local, WebhookTransport transport) {
+        var webhooks = new WebhookClient(transport, local);
+        var custom = new CustomResources(webhooks, local);
+        var builtIn = new ArrayList<>(BuiltinResources.all());
+        builtIn.add(custom.definitions());
         var authorization = new Authorization(() -> member.store().auth(), local);
         return new ObjectRules(
-                BuiltinResources.all(), _ -> List.of(), List.of(new RbacAdmission(authorization)), DefaultRoles::all);
+                builtIn,
+                custom::definedBy,
+                List.of(new RbacAdmission(authorization), new WebhookAdmission(webhooks, local)),
+                DefaultRoles::all);
     }
 }
