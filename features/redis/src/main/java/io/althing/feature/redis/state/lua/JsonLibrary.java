@@ -37,17 +37,15 @@ final class JsonLibrary {
     }
 
     private static CountedText encode(ScriptRun run, CountedText out, Object value) {
-        run.enter();
-        return run.leave(
-                switch (value) {
-                    case String text -> quoted(out, text);
-                    case Double number when Double.isFinite(number) -> out.add(LuaValues.numberText(run, number));
-                    case Double _ -> throw run.error("Cannot serialise number: must not be NaN or Inf");
-                    case Boolean bool -> out.add(bool.toString());
-                    case LuaTable table -> encodeTable(run, out, table);
-                    case LuaFunction _ -> throw run.error("Cannot serialise function: type not supported");
-                    default -> out.add("null");
-                });
+        return switch (value) {
+            case String text -> quoted(out, text);
+            case Double number when Double.isFinite(number) -> out.add(LuaValues.numberText(run, number));
+            case Double _ -> throw run.error("Cannot serialise number: must not be NaN or Inf");
+            case Boolean bool -> out.add(bool.toString());
+            case LuaTable table -> run.nested(() -> encodeTable(run, out, table));
+            case LuaFunction _ -> throw run.error("Cannot serialise function: type not supported");
+            default -> out.add("null");
+        };
     }
 
     private static CountedText quoted(CountedText out, String text) {
@@ -157,17 +155,17 @@ final class JsonLibrary {
     }
 
     private Object value() {
-        run.enter();
+        run.step(1);
         if (accept("{")) {
-            return run.leave(object());
+            return run.nested(this::object);
         } else if (accept("[")) {
-            return run.leave(array());
+            return run.nested(this::array);
         } else if (accept("\"")) {
-            return run.leave(string());
+            return string();
         } else if (accept("null")) {
-            return run.leave(LuaValues.JSON_NULL);
+            return LuaValues.JSON_NULL;
         }
-        return run.leave(accept("true") ? true : accept("false") ? false : number());
+        return accept("true") ? true : accept("false") ? false : number();
     }
 
     private Object number() {

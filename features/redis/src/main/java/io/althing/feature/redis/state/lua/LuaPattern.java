@@ -60,10 +60,7 @@ final class LuaPattern {
     }
 
     private int nested(int at, int item) {
-        run.enter();
-        int end = rest(at, item);
-        run.depth--;
-        return end;
+        return run.nested(() -> rest(at, item));
     }
 
     /// Matches the pattern from an item on, and returns the end of the match or -1.

@@ -3,6 +3,7 @@ package io.althing.feature.redis.state.lua;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The state of one run of a script, and what it has used.
@@ -22,11 +23,12 @@ final class ScriptRun {
     @Limit(
             of = "nested calls, blocks and expressions in a Lua script",
             beyond = "the script gets the error `stack overflow`")
-    static final int DEPTH_MAX = 600;
+    static final int DEPTH_MAX = 300;
 
     /// The memory of an empty string.
     static final long STRING_BYTES = 40;
 
+    private static final int LEVELS_OF_LIBRARIES = 3;
     private static final int BYTES_PER_STEP = 32;
 
     final LuaScript.Host host;
@@ -90,8 +92,8 @@ final class ScriptRun {
 
     /// Passes the steps since the last time to the host.
     void settle() {
-        long count = steps - settledSteps;
-        settledSteps = steps;
+        long count = Math.min(steps, STEPS_MAX) - settledSteps;
+        settledSteps += count;
         host.step(count);
     }
 
@@ -101,6 +103,15 @@ final class ScriptRun {
         if (++depth > DEPTH_MAX) {
             throw error("stack overflow: more than " + DEPTH_MAX + " nested calls, blocks and expressions");
         }
+    }
+
+    /// Runs a step of a recursion outside of the interpreter, whose frames are larger than the interpreter's.
+    <T> T nested(Supplier<T> step) {
+        depth += LEVELS_OF_LIBRARIES - 1;
+        enter();
+        T result = step.get();
+        depth -= LEVELS_OF_LIBRARIES;
+        return result;
     }
 
     <T> T leave(T result) {

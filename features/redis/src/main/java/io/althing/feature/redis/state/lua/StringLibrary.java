@@ -49,9 +49,10 @@ final class StringLibrary {
     }
 
     private static Object repeat(LuaArguments in) {
+        String text = in.text(1);
         int count = Math.max(0, in.integer(2));
-        in.run.allocate(ScriptRun.STRING_BYTES + (long) in.text(1).length() * count);
-        return in.text(1).repeat(count);
+        in.run.allocate(ScriptRun.STRING_BYTES + (long) text.length() * count);
+        return text.repeat(count);
     }
 
     private static Object codes(LuaArguments in) {
