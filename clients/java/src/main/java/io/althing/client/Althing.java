@@ -21,12 +21,15 @@ import io.althing.client.error.AuthenticationException;
 import io.althing.client.error.UnavailableException;
 import io.althing.client.kv.Bytes;
 import io.althing.client.kv.Get;
+import io.althing.client.kv.KeyValue;
+import io.althing.client.kv.Keys;
 import io.althing.client.kv.Kv;
 import io.althing.client.lease.Leases;
 import io.althing.client.limits.Limits;
 import io.althing.client.messaging.MessagingAdmin;
 import io.althing.client.messaging.Topic;
 import io.althing.client.messaging.Topics;
+import io.althing.client.reconcile.Informer;
 import io.althing.client.rpc.ClientSettings;
 import io.althing.client.rpc.MemberHealth;
 import io.althing.client.rpc.Rpc;
@@ -36,6 +39,7 @@ import io.althing.client.watch.Watches;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// A client of a cluster. It is thread-safe; one object per process is enough.
@@ -171,6 +175,14 @@ public final class Althing implements AutoCloseable {
     /// Events of keys.
     public Watches watches() {
         return watches;
+    }
+
+    /// Reads a range of keys into a local copy that follows their changes. Blocks until it has them.
+    ///
+    /// @param decoder makes the object that the copy keeps for a key
+    /// @throws AlthingException if the keys cannot be read
+    public <T> Informer<T> informer(Keys keys, Function<KeyValue, T> decoder) {
+        return Informer.start(rpc, keys, decoder);
     }
 
     /// Leases: keys can be attached to them and are deleted when they end.

@@ -13,6 +13,10 @@ public interface WatchListener {
     /// The watch has started: all events from `revision` on will be delivered. Called once.
     default void onStarted(long revision) {}
 
+    /// All events up to `revision` have been delivered. Called now and then while there are none,
+    /// and after [Watcher#askProgress].
+    default void onProgress(long revision) {}
+
     /// The watch ended without having been closed, and delivers no more events. With a
     /// [io.althing.client.error.CompactedException] events were missed: read the keys again and
     /// watch from there.

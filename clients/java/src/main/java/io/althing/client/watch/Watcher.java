@@ -88,8 +88,9 @@ public final class Watcher implements AutoCloseable {
         return toldRevision;
     }
 
-    /// Requests a progress report. One thread at a time may call this, after the watch has started.
-    void askProgress() {
+    /// Requests a call of [WatchListener#onProgress]. A member that has events to send first may not
+    /// answer. One thread at a time may call this, after the watch has started.
+    public void askProgress() {
         OpenStream<WatchRequest> open = stream;
         if (open == null || isClosed || !started.isDone()) {
             return;
@@ -154,7 +155,10 @@ public final class Watcher implements AutoCloseable {
                 if (isProgress) {
                     long next = Math.max(nextRevision, message.getHeader().getRevision() + 1);
                     nextRevision = next;
-                    sequentialExecutor.execute(() -> toldRevision = next - 1);
+                    sequentialExecutor.execute(() -> {
+                        toldRevision = next - 1;
+                        listener.onProgress(next - 1);
+                    });
                 }
                 open.request(1);
                 return;

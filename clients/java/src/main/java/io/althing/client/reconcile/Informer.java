@@ -1,0 +1,316 @@
+package io.althing.client.reconcile;
+
+import io.althing.client.error.AlthingException;
+import io.althing.client.error.CallInterruptedException;
+import io.althing.client.error.ClientClosedException;
+import io.althing.client.error.CompactedException;
+import io.althing.client.error.OverloadedException;
+import io.althing.client.error.UnavailableException;
+import io.althing.client.kv.Bytes;
+import io.althing.client.kv.Get;
+import io.althing.client.kv.KeyValue;
+import io.althing.client.kv.Keys;
+import io.althing.client.kv.Kv;
+import io.althing.client.rpc.Rpc;
+import io.althing.client.watch.Watch;
+import io.althing.client.watch.WatchEvent;
+import io.althing.client.watch.WatchListener;
+import io.althing.client.watch.Watcher;
+import io.althing.client.watch.Watches;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// A local copy of a range of keys, as objects, that follows their changes. Thread-safe.
+///
+/// ```java
+/// Informer<Order> orders = althing.informer(Keys.prefix("orders/"), Order::parse);
+/// Informer.Index<Order> byCustomer = orders.index(order -> List.of(order.customer()));
+/// orders.awaitRevision(althing.kv().put("orders/7", text).await().revision());
+/// byCustomer.get("ada");   // has order 7
+/// ```
+///
+/// Each result is the state of the range at one revision, and never older than an earlier result.
+/// While the cluster is away, the copy keeps its last state. If the changes that it has missed were
+/// compacted, it reads the range again. After the cluster has refused it, or after [#close], all
+/// reads throw that [AlthingException]. The objects are shared, and must not be changed.
+public final class Informer<T> implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(Informer.class.getName());
+    private static final int PAGE_KEYS = 1_000;
+    private static final long PROGRESS_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long RELOAD_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /// Finds objects by something other than their key.
+    public interface Index<T> {
+        /// Returns the objects that have a term, in the order of their keys.
+        NavigableMap<Bytes, T> get(String term);
+    }
+
+    /// Hears of changes after the copy has them. Calls come one at a time, with the informer locked:
+    /// they may read it, and must not block.
+    @FunctionalInterface
+    public interface Listener<T> {
+        /// An object is absent if its key is, or if its value could not be decoded.
+        void onChange(Bytes key, Optional<T> previous, Optional<T> current);
+
+        /// The informer was closed, or the cluster has refused it.
+        default void onEnd(AlthingException cause) {}
+    }
+
+    private final Rpc rpc;
+    private final Kv kv;
+    private final Keys keys;
+    private final List<Listener<T>> listeners = new CopyOnWriteArrayList<>();
+
+    // This object's monitor guards these.
+    private final IndexedCopy<T> copy;
+    private long revision;
+    private @Nullable Watcher watcher;
+    private @Nullable AlthingException end;
+
+    private Informer(Rpc rpc, Keys keys, Function<KeyValue, T> decoder) {
+        this.rpc = rpc;
+        this.kv = new Kv(rpc);
+        this.keys = keys;
+        this.copy = new IndexedCopy<>(decoder);
+    }
+
+    /// For [io.althing.client.Althing#informer].
+    public static <T> Informer<T> start(Rpc rpc, Keys keys, Function<KeyValue, T> decoder) {
+        Informer<T> informer = new Informer<>(rpc, keys, decoder);
+        informer.load();
+        return informer;
+    }
+
+    /// Returns the object of a key.
+    ///
+    /// @throws IllegalStateException if its value could not be decoded, so that it is not taken for
+    ///     deleted
+    public synchronized Optional<T> get(Bytes key) {
+        requireRunning();
+        IndexedCopy.Entry<T> entry = copy.entries().get(key);
+        if (entry != null && entry.failure() != null) {
+            throw new IllegalStateException(undecodable(key), entry.failure());
+        }
+        return valueOf(entry);
+    }
+
+    /// Like [#get(Bytes)].
+    public Optional<T> get(String key) {
+        return get(Bytes.of(key));
+    }
+
+    /// Returns all objects by key. Values that could not be decoded are left out, and were logged.
+    public synchronized NavigableMap<Bytes, T> all() {
+        return objectsOf(copy.entries().keySet());
+    }
+
+    /// Adds an index over the present and all future objects.
+    ///
+    /// @param terms returns the texts under which an object is found
+    public synchronized Index<T> index(Function<T, Collection<String>> terms) {
+        IndexedCopy.Postings<T> postings = copy.addIndex(terms);
+        return term -> {
+            synchronized (this) {
+                return objectsOf(postings.keysOf(term));
+            }
+        };
+    }
+
+    /// Tells a listener of all present keys, and then of each change.
+    ///
+    /// @return what removes the listener
+    public synchronized Runnable listen(Listener<T> listener) {
+        requireRunning();
+        copy.entries().forEach((key, entry) -> listener.onChange(key, Optional.empty(), valueOf(entry)));
+        listeners.add(listener);
+        return () -> listeners.remove(listener);
+    }
+
+    /// Returns the revision whose state the copy has.
+    public synchronized long revision() {
+        return revision;
+    }
+
+    /// Waits until the copy has all changes up to a revision, such as that of an own write. The write
+    /// may be to keys outside of the range.
+    ///
+    /// @throws UnavailableException if that takes longer than the client's timeout
+    /// @throws CallInterruptedException if this thread is interrupted
+    public synchronized void awaitRevision(long wanted) {
+        long deadlineNanos = System.nanoTime() + rpc.patience().toNanos();
+        long askNanos = System.nanoTime();
+        for (requireRunning(); revision < wanted; requireRunning()) {
+            if (System.nanoTime() - deadlineNanos > 0) {
+                throw new UnavailableException(
+                        "the informer is at revision " + revision + ", and did not reach " + wanted + " within "
+                                + rpc.patience().toMillis() + " ms: check that the cluster has a leader",
+                        null);
+            } else if (watcher != null && System.nanoTime() - askNanos >= 0) {
+                watcher.askProgress();
+                askNanos = System.nanoTime() + PROGRESS_NANOS;
+            }
+            try {
+                TimeUnit.NANOSECONDS.timedWait(this, PROGRESS_NANOS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new CallInterruptedException("interrupted while waiting for revision " + wanted, e);
+            }
+        }
+    }
+
+    /// Waits until the copy has every write that completed before this call, of any client. This
+    /// costs a read, and fails as [#awaitRevision] does.
+    public void catchUp() {
+        awaitRevision(newestRevision());
+    }
+
+    /// Ends the watch.
+    @Override
+    public void close() {
+        end(new ClientClosedException("the informer was closed", null));
+    }
+
+    private void requireRunning() {
+        if (end != null) {
+            throw end;
+        }
+    }
+
+    private static String undecodable(Bytes key) {
+        return "the informer cannot decode or index the value of " + key;
+    }
+
+    private static <T> Optional<T> valueOf(IndexedCopy.@Nullable Entry<T> entry) {
+        return Optional.ofNullable(entry == null ? null : entry.value());
+    }
+
+    private NavigableMap<Bytes, T> objectsOf(Set<Bytes> selected) {
+        requireRunning();
+        NavigableMap<Bytes, T> objects = new TreeMap<>();
+        selected.forEach(key -> valueOf(copy.entries().get(key)).ifPresent(value -> objects.put(key, value)));
+        return objects;
+    }
+
+    private long newestRevision() {
+        return kv.get(Get.key(keys.from().isEmpty() ? Bytes.of("\0") : keys.from())
+                        .countOnly())
+                .await()
+                .revision();
+    }
+
+    /// Reads the range, applies what differs from the copy, and watches from there.
+    private void load() {
+        long at = newestRevision();
+        List<KeyValue> found = kv.pages(Get.of(keys).atRevision(at), PAGE_KEYS).toList();
+        synchronized (this) {
+            Map<Bytes, Optional<KeyValue>> changes = new TreeMap<>();
+            copy.entries().keySet().forEach(key -> changes.put(key, Optional.empty()));
+            for (KeyValue each : found) {
+                IndexedCopy.Entry<T> known = copy.entries().get(each.key());
+                if (known != null && known.modRevision() == each.modRevision()) {
+                    changes.remove(each.key());
+                } else {
+                    changes.put(each.key(), Optional.of(each));
+                }
+            }
+            apply(changes, at);
+            if (end == null) {
+                watcher = new Watches(rpc).watch(Watch.of(keys).since(at + 1), new Follower());
+            }
+        }
+    }
+
+    private void reload() {
+        try {
+            load();
+        } catch (UnavailableException | OverloadedException | CompactedException e) {
+            synchronized (this) {
+                if (end == null) {
+                    rpc.after(RELOAD_NANOS, () -> rpc.callbacks().execute(this::reload));
+                }
+            }
+        } catch (AlthingException e) {
+            end(e);
+        }
+    }
+
+    private synchronized void apply(Map<Bytes, Optional<KeyValue>> changes, long reached) {
+        if (end != null) {
+            return;
+        }
+        List<Consumer<Listener<T>>> calls = new ArrayList<>();
+        changes.forEach((key, stored) -> {
+            Optional<T> previous = valueOf(copy.entries().get(key));
+            IndexedCopy.Entry<T> entry = stored.map(copy::put).orElse(null);
+            if (entry == null) {
+                copy.remove(key);
+            } else if (entry.failure() != null) {
+                LOG.log(System.Logger.Level.WARNING, undecodable(key), entry.failure());
+            }
+            calls.add(listener -> listener.onChange(key, previous, valueOf(entry)));
+        });
+        revision = Math.max(revision, reached);
+        notifyAll();
+        calls.forEach(this::tell);
+    }
+
+    private void tell(Consumer<Listener<T>> call) {
+        for (Listener<T> listener : listeners) {
+            try {
+                call.accept(listener);
+            } catch (RuntimeException e) {
+                LOG.log(System.Logger.Level.WARNING, "a listener of an informer failed", e);
+            }
+        }
+    }
+
+    private synchronized void end(AlthingException cause) {
+        if (end == null) {
+            end = cause;
+            if (watcher != null) {
+                watcher.close();
+            }
+            notifyAll();
+            tell(listener -> listener.onEnd(cause));
+        }
+    }
+
+    private final class Follower implements WatchListener {
+        @Override
+        public void onEvents(List<WatchEvent> events) {
+            Map<Bytes, Optional<KeyValue>> changes = new LinkedHashMap<>();
+            for (WatchEvent event : events) {
+                changes.put(
+                        event.key(),
+                        event.kind() == WatchEvent.Kind.PUT ? Optional.of(event.entry()) : Optional.empty());
+            }
+            apply(changes, events.get(events.size() - 1).revision());
+        }
+
+        @Override
+        public void onProgress(long reached) {
+            apply(Map.of(), reached);
+        }
+
+        @Override
+        public void onEnd(AlthingException failure) {
+            if (failure instanceof CompactedException) {
+                reload();
+            } else {
+                end(failure);
+            }
+        }
+    }
+}
