@@ -2,6 +2,7 @@ package io.althing.feature.kubernetes;
 
 import io.althing.feature.kubernetes.api.LocalObjects;
 import io.althing.feature.kubernetes.builtin.BuiltinResources;
+import io.althing.feature.kubernetes.builtin.PodPriorities;
 import io.althing.feature.kubernetes.custom.CustomResources;
 import io.althing.feature.kubernetes.rbac.Authorization;
 import io.althing.feature.kubernetes.rbac.DefaultRoles;
@@ -27,7 +28,10 @@ public final class StandardRules {
         return new ObjectRules(
                 builtIn,
                 custom::definedBy,
-                List.of(new RbacAdmission(authorization), new WebhookAdmission(webhooks, local)),
+                List.of(
+                        new PodPriorities(local),
+                        new RbacAdmission(authorization),
+                        new WebhookAdmission(webhooks, local)),
                 DefaultRoles::all);
     }
 }

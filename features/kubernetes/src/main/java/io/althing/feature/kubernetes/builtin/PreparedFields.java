@@ -32,6 +32,12 @@ final class PreparedFields {
                     newPod(object, write.nowMillis());
                 }
             }
+            case "Deployment" -> {
+                // The controller copies the annotations to the ReplicaSet, so a client must be able to wait for that.
+                if (old != null && !object.at("/metadata/annotations").equals(old.at("/metadata/annotations"))) {
+                    Metadata.of(object).put("generation", Metadata.generation(old) + 1);
+                }
+            }
             case "Job" -> {
                 if (old == null && !object.at("/spec/manualSelector").asBoolean()) {
                     generateSelector(object);

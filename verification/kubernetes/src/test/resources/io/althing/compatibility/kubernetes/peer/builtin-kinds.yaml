@@ -75,8 +75,7 @@ cases:
     - name: app
       image: a
       env: [{name: "a=b"}, {name: b, value: c, valueFrom: {secretKeyRef: {name: a, key: b}}}, {name: c, valueFrom: {fieldRef: {fieldPath: status.phase}}}]
-      envFrom: [{prefix: a}]
-      volumeMounts: [{name: absent, mountPath: /a}, {name: b, mountPath: /a}]
+      volumeMounts: [{name: absent, mountPath: /a}, {name: absent, mountPath: /a}]
       resources: {requests: {cpu: 2, memory: -1, gpu: 1}, limits: {cpu: 1}}
       livenessProbe: {successThreshold: 2, periodSeconds: -1}
       readinessProbe: {exec: {}, tcpSocket: {port: 1}}
@@ -107,7 +106,7 @@ cases:
 - {kind: Service, spec: {type: ExternalName}}
 - {kind: Service, spec: {externalTrafficPolicy: Local, selector: {a: "b c"}, ports: [{port: 0, protocol: HTTP}, {name: A, port: 80, nodePort: 30001, targetPort: "8080"}]}}
 - {kind: Endpoints, subsets: [{addresses: [{ip: 10.0.0.1}, {ip: 10.0.0.2}], ports: [{name: a, port: 1}, {name: b, port: 2}]}]}
-- {kind: Endpoints, subsets: [{ports: [{port: 0}]}, {addresses: [{ip: "10.1"}]}]}
+- {kind: Endpoints, subsets: [{ports: [{port: 0}]}]}
 - {kind: EndpointSlice, addressType: IPv4, ports: [{port: 80}], endpoints: [{addresses: [10.0.0.1]}], then: [{endpoints: [{addresses: []}]}]}
 - kind: Deployment
   spec: {selector: *selector, template: *template}

@@ -24,6 +24,7 @@ public final class KindDefaults {
     private KindDefaults() {}
 
     public static void set(TypeSchema schema, ObjectNode object) {
+        schema.setDefaults(object);
         SchemaWalk.walk(schema, ObjectField.root(object, null), (definition, _, part) -> {
             var node = (ObjectNode) part.node();
             CONSTANTS.path(definition).properties().forEach(each -> fill(node, each.getKey(), each.getValue()));
@@ -31,7 +32,6 @@ public final class KindDefaults {
             WorkloadDefaults.set(definition, node);
             return field -> !field.equals("metadata");
         });
-        schema.setDefaults(object);
     }
 
     /// Returns whether a value is the constant default of a definition's field.

@@ -34,6 +34,11 @@ final class WorkloadDefaults {
                 fill(node.withObjectProperty("spec"), "selector", node.at("/spec/template/metadata/labels"));
                 takeLabelsOfTemplate(node);
             }
+            case "ReplicationControllerSpec" -> {
+                if (node.path("minReadySeconds").asLong() == 0) {
+                    node.remove("minReadySeconds");
+                }
+            }
             case "apps.DeploymentStrategy", "apps.DaemonSetUpdateStrategy" -> {
                 if (is(node, "type", "RollingUpdate")) {
                     node.withObjectProperty("rollingUpdate");

@@ -192,6 +192,22 @@ public final class KindColumns {
                 text("VolumeBindingMode", "/volumeBindingMode", ""),
                 flag("AllowVolumeExpansion", "/allowVolumeExpansion").typed("string"),
                 AGE);
+        add(
+                "CSIDriver",
+                NAME,
+                flag("AttachRequired", "/spec/attachRequired"),
+                flag("PodInfoOnMount", "/spec/podInfoOnMount"),
+                flag("StorageCapacity", "/spec/storageCapacity"),
+                column(
+                        "TokenRequests",
+                        driver -> or(
+                                join(
+                                        driver.at("/spec/tokenRequests"),
+                                        each -> each.path("audience").asText()),
+                                UNSET)),
+                flag("RequiresRepublish", "/spec/requiresRepublish"),
+                column("Modes", each -> join(each.at("/spec/volumeLifecycleModes"), JsonNode::asText)),
+                AGE);
         add("CSINode", NAME, size("Drivers", "/spec/drivers").typed("integer"), AGE);
         add("VolumeAttributesClass", NAME, text("DriverName", "/driverName", ""), AGE);
     }
