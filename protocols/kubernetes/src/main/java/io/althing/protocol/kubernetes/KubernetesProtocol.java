@@ -10,6 +10,7 @@ import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.read.ReadQueue;
+import io.althing.protocol.kubernetes.coordination.LockObjects;
 import io.althing.protocol.kubernetes.discovery.DiscoveryRoutes;
 import io.althing.protocol.kubernetes.http.BodyReader;
 import io.althing.protocol.kubernetes.http.CallsInProgress;
@@ -56,6 +57,7 @@ final class KubernetesProtocol implements Protocol {
 
         List<ResourceHandler> handlers =
                 new ArrayList<>(new Reviews(apis, authorization, users, tokens, bodies).handlers());
+        handlers.addAll(LockObjects.handlers(context, reads));
 
         var discovery = new DiscoveryRoutes(member, apis, handlers, parsing);
         var resources = new ResourceRoutes(context, users, bodies, reads, handlers);

@@ -18,7 +18,7 @@ public final class CellTexts {
 
     private CellTexts() {}
 
-    static String since(JsonNode time, long nowMillis) {
+    public static String since(JsonNode time, long nowMillis) {
         return time.isTextual() ? duration(nowMillis - Timestamps.millis(time)) : UNKNOWN;
     }
 
