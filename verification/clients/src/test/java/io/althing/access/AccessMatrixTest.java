@@ -39,8 +39,18 @@ class AccessMatrixTest {
     private static final Pattern MARKER = Pattern.compile("hidden[a-z]*");
     private static final Pattern ENCODED = Pattern.compile("[A-Za-z0-9+/_-]{8,}");
     private static final Pattern LINE = Pattern.compile("(?:\\((\\w+)(?: ([^)]+))?\\) )?(.*?)(?: => (\\w+)=(.*))?");
-    private static final List<String> PROTOCOLS =
-            List.of("etcd", "native", "spring", "consul", "dns", "apollo", "nacos", "rocketmq", "seata", "zookeeper");
+    private static final List<String> PROTOCOLS = List.of(
+            "etcd",
+            "native",
+            "spring",
+            "consul",
+            "dns",
+            "kubernetes",
+            "apollo",
+            "nacos",
+            "rocketmq",
+            "seata",
+            "zookeeper");
 
     private SecuredCluster cluster;
     private GrpcWire grpc;
@@ -142,7 +152,11 @@ class AccessMatrixTest {
         String request = expand(parts.group(3));
         Wire wire = wire(protocol, request);
         String kind = parts.group(1) == null ? "" : parts.group(1);
-        var step = new Step(protocol, wire, wire.route(request, routes), kind, parts.group(2), request);
+        // Kubernetes' port has paths that others have, too.
+        List<DeclaredRoute> own = routes.stream()
+                .filter(route -> route.protocol().equals("kubernetes") == protocol.equals("kubernetes"))
+                .toList();
+        var step = new Step(protocol, wire, wire.route(request, own), kind, parts.group(2), request);
         tried.add(step.route);
         attack(step);
         Wire.Reply reply = send(step, Client.VICTIM);
@@ -233,8 +247,10 @@ class AccessMatrixTest {
     }
 
     private Wire wire(String protocol, String request) {
-        if (request.matches("(GET|PUT|POST|DELETE) /(?!hidden).*")) {
-            boolean hasOwnPort = Set.of("consul", "apollo", "nacos").contains(protocol);
+        if (request.matches("(GET|PUT|POST|PATCH|DELETE) /(?!hidden).*")) {
+            boolean hasOwnPort =
+                    Set.of("consul", "apollo", "nacos", "kubernetes").contains(protocol)
+                            && !request.contains(" /kubernetes/");
             return new HttpWire(cluster, hasOwnPort ? cluster.port(protocol) : cluster.clientPort());
         }
         return switch (protocol) {

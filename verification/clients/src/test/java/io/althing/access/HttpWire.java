@@ -7,6 +7,10 @@ import io.althing.platform.permission.DeclaredRoute;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.apollo.client.AccessKeys;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
 
@@ -32,8 +36,25 @@ record HttpWire(SecuredCluster cluster, int port) implements Wire {
     @Override
     public Reply send(String request, Client client) throws IOException {
         String[] parts = request.split(" ", 3);
+        if (parts[0].equals("PATCH")) {
+            return patch(parts[1], parts[2], client);
+        }
         return SecuredCluster.http(
                 port, parts[0], parts[1], credentials(parts[1], client), parts.length < 3 ? "" : parts[2]);
+    }
+
+    /// `HttpURLConnection` does not know this method.
+    private Reply patch(String target, String body, Client client) throws IOException {
+        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + target))
+                .header("Content-Type", "application/merge-patch+json")
+                .method("PATCH", HttpRequest.BodyPublishers.ofString(body));
+        credentials(target, client).forEach(request::header);
+        try (var http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            var response = http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
+                    .join();
+            return new Reply(response.statusCode() < 400, response.body());
+        }
     }
 
     private Map<String, String> credentials(String target, Client client) throws IOException {

@@ -41,6 +41,7 @@ final class SecuredCluster implements AutoCloseable {
             "config-draft/default/",
             "config-review/default/",
             "config-settings/default/",
+            "kubernetes/",
             "topic/",
             "topic-settings/",
             "consumer-group/",
@@ -55,11 +56,11 @@ final class SecuredCluster implements AutoCloseable {
     SecuredCluster() throws IOException {
         nacosGrpcPort = FreePorts.take(1).getFirst();
         dnsPort = FreePorts.take(1).getFirst();
-        var ports = Stream.of("zookeeper", "consul", "apollo", "nacos", "seata", "rocketmq")
+        var ports = Stream.of("zookeeper", "consul", "kubernetes", "apollo", "nacos", "seata", "rocketmq")
                 .map(protocol -> "--" + protocol + "-listen-urls=tcp://127.0.0.1:0");
         var flags = Stream.of(
                 "--bcrypt-cost=4",
-                "--protocols=zookeeper,consul,dns,apollo,nacos,seata,rocketmq",
+                "--protocols=zookeeper,consul,dns,kubernetes,apollo,nacos,seata,rocketmq",
                 "--zookeeper-four-letter-words=*",
                 "--nacos-grpc-listen-urls=tcp://127.0.0.1:" + nacosGrpcPort,
                 "--dns-listen-udp=udp://127.0.0.1:0",

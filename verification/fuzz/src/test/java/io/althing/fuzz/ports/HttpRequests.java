@@ -26,6 +26,7 @@ record HttpRequests(FuzzedMember member, Values values) {
         String target = isDamaged && !damagesBody ? change(words[1]) : words[1];
         String port = switch (protocol) {
             case "consul", "apollo", "nacos" -> protocol + "-listen-urls";
+            case "kubernetes" -> target.startsWith("/kubernetes/") ? "client" : "kubernetes-listen-urls";
             case "metrics" -> protocol;
             default -> "client";
         };
@@ -35,7 +36,9 @@ record HttpRequests(FuzzedMember member, Values values) {
                 port.replace("-listen-urls", "") + " http",
                 port,
                 words[0] + " " + target,
-                body.contains("=") && !body.matches("[{\\[].*") ? "x-www-form-urlencoded" : "json",
+                body.contains("=") && !body.matches("[{\\[].*")
+                        ? "x-www-form-urlencoded"
+                        : words[0].equals("PATCH") ? "strategic-merge-patch+json" : "json",
                 damagesBody ? values.changeText(body) : Wire.bytes(body),
                 hasToken ? token : "");
     }

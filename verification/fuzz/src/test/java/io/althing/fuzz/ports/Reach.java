@@ -19,6 +19,7 @@ final class Reach {
             Map.entry("client http", 4),
             Map.entry("consul http", 15),
             Map.entry("apollo http", 8),
+            Map.entry("kubernetes http", 3),
             Map.entry("nacos http", 5),
             Map.entry("nacos grpc", 10),
             Map.entry("rocketmq", 6),

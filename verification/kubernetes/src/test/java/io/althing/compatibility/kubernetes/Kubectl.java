@@ -97,13 +97,17 @@ public record Kubectl(
             return read("out");
         }
 
+        public String err() {
+            return read("err");
+        }
+
         /// Waits for the end.
         public ProgramResult result() {
             process.onExit()
                     .completeOnTimeout(process, RUN_SECONDS_MAX, TimeUnit.SECONDS)
                     .join();
             close();
-            return new ProgramResult(process.exitValue(), out(), read("err"));
+            return new ProgramResult(process.exitValue(), out(), err());
         }
 
         private String read(String name) {
