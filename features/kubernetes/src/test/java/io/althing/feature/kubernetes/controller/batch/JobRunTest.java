@@ -1,0 +1,148 @@
+package io.althing.feature.kubernetes.controller.batch;
+
+import static io.althing.feature.kubernetes.controller.ExampleObjects.NOW;
+import static io.althing.feature.kubernetes.controller.ExampleObjects.json;
+import static io.althing.feature.kubernetes.controller.ExampleObjects.object;
+import static io.althing.feature.kubernetes.object.ApiResource.JOBS;
+import static io.althing.feature.kubernetes.object.ApiResource.PODS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.controller.ExampleObjects;
+import io.althing.feature.kubernetes.controller.ObjectCache;
+import io.althing.feature.kubernetes.controller.PodFacts;
+import io.althing.feature.kubernetes.controller.WritePlan;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.Timestamps;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class JobRunTest {
+    private final ObjectCache cache = new ObjectCache(List.of(JOBS, PODS));
+    private int created;
+
+    private void start(String spec) {
+        ObjectNode job = object(
+                JOBS,
+                "job",
+                "'spec':{'parallelism':2,'backoffLimit':1,'template':{'spec':{'containers':[{'name':'main'}]}}}");
+        job.withObjectProperty("spec").setAll(json("{" + spec + "}"));
+        cache.put(JOBS.keyOf(job), job);
+        settle(NOW);
+    }
+
+    private ObjectNode job() {
+        return cache.list(JOBS).getFirst();
+    }
+
+    private void settle(long nowMillis) {
+        for (int i = 0; i < 6 && JobRun.ending(job()).isMissingNode(); i++) {
+            var run = new JobRun(job(), cache.list(PODS), nowMillis);
+            ExampleObjects.apply(run.plan, cache);
+            for (ObjectNode pod : run.newPods) {
+                Metadata.of(pod)
+                        .put("name", "pod-" + created++)
+                        .put("creationTimestamp", Timestamps.seconds(nowMillis));
+                ExampleObjects.apply(new WritePlan().create(PODS, pod), cache);
+            }
+        }
+    }
+
+    private List<ObjectNode> active() {
+        return cache.list(PODS).stream().filter(PodFacts::isActive).toList();
+    }
+
+    private static void exit(ObjectNode pod, int code) {
+        pod.set(
+                "status",
+                json("{'phase':'%s','containerStatuses':[{'name':'main','state':{'terminated':{'exitCode':%d}}}]}"
+                        .formatted(code == 0 ? "Succeeded" : "Failed", code)));
+    }
+
+    private String ending() {
+        return JobRun.ending(job()).path("reason").asText();
+    }
+
+    @Test
+    void podsThatAreDeletedAfterTheirSuccessDoNotRunAgain() {
+        start("'completions':5,'ttlSecondsAfterFinished':10");
+        for (int i = 0; i < 5; i++) {
+            assertThat(active()).hasSize(Math.min(2, 5 - i));
+            ObjectNode pod = active().getFirst();
+            exit(pod, 0);
+            // A leader that stops after the status leaves the finalizer to the next one.
+            job().set(
+                            "status",
+                            ((WritePlan.Update) new JobRun(job(), cache.list(PODS), NOW)
+                                            .plan
+                                            .steps()
+                                            .getFirst())
+                                    .object()
+                                    .path("status"));
+            settle(NOW);
+            cache.put(PODS.keyOf(pod), null);
+        }
+        assertThat(ending()).isEqualTo("CompletionsReached");
+        assertThat(job().at("/status/succeeded").asInt()).isEqualTo(5).isEqualTo(created);
+        assertThat(JobReconciler.expiry(job(), NOW).dueMillis()).isEqualTo(NOW + 10_000);
+        assertThat(JobReconciler.expiry(job(), NOW + 10_000).steps())
+                .hasOnlyElementsOfType(WritePlan.Delete.class)
+                .hasSize(1);
+    }
+
+    @Test
+    void aFailedIndexRunsAgainAfterADelayUntilTheLimit() {
+        start("'completions':5,'parallelism':5,'completionMode':'Indexed'");
+        active().forEach(pod -> exit(pod, JobPods.index(pod) == 3 ? 1 : 0));
+        settle(NOW + 9_000);
+        assertThat(job().at("/status/completedIndexes").asText()).isEqualTo("0-2,4");
+        assertThat(active()).isEmpty();
+        settle(NOW + 10_000);
+        assertThat(active()).map(JobPods::index).containsExactly(3);
+        exit(active().getFirst(), 1);
+        settle(NOW + 10_000);
+        assertThat(ending()).isEqualTo("BackoffLimitExceeded");
+        assertThat(job().at("/status/failed").asInt()).isEqualTo(2);
+    }
+
+    @Test
+    void suspensionIsNoFailureAndRestartsTheDeadline() {
+        start("'completions':2,'activeDeadlineSeconds':30");
+        job().withObjectProperty("spec").put("suspend", true);
+        settle(NOW + 20_000);
+        assertThat(cache.list(PODS)).isEmpty();
+        job().withObjectProperty("spec").put("suspend", false);
+        settle(NOW + 100_000);
+        assertThat(active()).hasSize(2);
+        assertThat(job().path("status").has("failed")).isFalse();
+        settle(NOW + 130_000);
+        assertThat(ending()).isEqualTo("DeadlineExceeded");
+        assertThat(active()).isEmpty();
+    }
+
+    @Test
+    void theFailurePolicyIgnoresOrEnds() {
+        start(
+                "'completions':2,'backoffLimit':0,'podFailurePolicy':{'rules':[{'action':'Ignore','onExitCodes':{'operator':'In','values':[3]}},"
+                        + "{'action':'FailJob','onExitCodes':{'operator':'NotIn','values':[1]}}]}");
+        exit(active().getFirst(), 3);
+        settle(NOW);
+        assertThat(ending()).isEmpty();
+        exit(active().getFirst(), 42);
+        settle(NOW);
+        assertThat(JobRun.ending(job()).path("message").asText())
+                .isEqualTo(
+                        "Container main for pod shop/pod-1 failed with exit code 42 matching FailJob rule at index 1");
+    }
+
+    @Test
+    void withoutCompletionsTheFirstSuccessStopsNewPods() {
+        start("");
+        exit(active().getFirst(), 0);
+        settle(NOW);
+        assertThat(active()).hasSize(1);
+        exit(active().getFirst(), 0);
+        settle(NOW);
+        assertThat(ending()).isEqualTo("CompletionsReached");
+    }
+}

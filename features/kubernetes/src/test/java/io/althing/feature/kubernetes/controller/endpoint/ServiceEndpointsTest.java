@@ -1,0 +1,98 @@
+package io.althing.feature.kubernetes.controller.endpoint;
+
+import static io.althing.feature.kubernetes.controller.ExampleObjects.object;
+import static io.althing.feature.kubernetes.object.ApiResource.ENDPOINT_SLICES;
+import static io.althing.feature.kubernetes.object.ApiResource.PODS;
+import static io.althing.feature.kubernetes.object.ApiResource.SERVICES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.controller.ExampleObjects;
+import io.althing.feature.kubernetes.controller.ObjectCache;
+import io.althing.feature.kubernetes.object.AssignedPorts;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ServiceEndpointsTest {
+    private final ObjectCache cache = new ObjectCache(List.of(PODS, ENDPOINT_SLICES, ServiceEndpoints.ENDPOINTS));
+    private final ObjectNode service =
+            object(SERVICES, "web", "'spec':{'selector':{'app':'web'},'ports':[{'port':80,'targetPort':'http'}]}");
+
+    private ObjectNode pod(String name, int port, String ready) {
+        ObjectNode pod = object(
+                PODS,
+                name,
+                "'metadata':{'labels':{'app':'web'}},'spec':{'containers':[{'ports':[{'name':'http','containerPort':"
+                        + port + "}]}]}," + "'status':{'podIP':'10.0.0.1','conditions':[{'type':'Ready','status':'"
+                        + ready + "'}]}");
+        cache.put(PODS.keyOf(pod), pod);
+        return pod;
+    }
+
+    private List<String> reconcile() {
+        ExampleObjects.apply(ServiceEndpoints.plan(service, cache), cache);
+        assertThat(ServiceEndpoints.plan(service, cache).steps()).isEmpty();
+        return cache.list(ENDPOINT_SLICES).stream()
+                .flatMap(slice -> ObjectJson.stream(slice.path("endpoints"))
+                        .map(each -> each.at("/targetRef/name").asText() + ":" + slice.at("/ports/0/port")
+                                + Stream.of("ready", "serving", "terminating")
+                                        .filter(name -> each.path("conditions")
+                                                .path(name)
+                                                .asBoolean())
+                                        .toList()))
+                .sorted()
+                .toList();
+    }
+
+    @Test
+    void endpointsHaveTheirPortsAndConditions() {
+        pod("a", 8080, "True");
+        pod("b", 9090, "False");
+        Metadata.of(pod("c", 8080, "True")).put("deletionTimestamp", "2026-03-02T12:00:30Z");
+        pod("d", 8080, "True")
+                .withArray("/status/conditions")
+                .addObject()
+                .put("type", AssignedPorts.CONDITION)
+                .put("message", "8080=23000");
+        Metadata.of(pod("other", 8080, "True")).remove("labels");
+        assertThat(reconcile())
+                .containsExactly(
+                        "a:8080[ready, serving]",
+                        "b:9090[]",
+                        "c:8080[serving, terminating]",
+                        "d:23000[ready, serving]");
+        JsonNode subsets = cache.list(ServiceEndpoints.ENDPOINTS).getFirst().path("subsets");
+        assertThat(subsets.findValuesAsText("name")).containsExactly("a", "b", "d");
+        assertThat(subsets.at("/1/notReadyAddresses")).hasSize(1);
+
+        cache.list(PODS).forEach(pod -> cache.put(PODS.keyOf(pod), null));
+        assertThat(reconcile()).isEmpty();
+        assertThat(cache.list(ENDPOINT_SLICES)).hasSize(1);
+    }
+
+    @Test
+    void aSliceHasAHundredEndpoints() {
+        IntStream.range(0, 201).forEach(i -> pod("pod-" + i, 8080, "True"));
+        assertThat(reconcile()).hasSize(201);
+        assertThat(cache.list(ENDPOINT_SLICES))
+                .map(slice -> slice.path("endpoints").size())
+                .containsExactlyInAnyOrder(100, 100, 1);
+    }
+
+    @Test
+    void theSlicesOfAServiceWithoutASelectorFollowItsEndpoints() {
+        service.withObjectProperty("spec").remove("selector");
+        cache.put(
+                ServiceEndpoints.ENDPOINTS.keyOf(service),
+                object(
+                        ServiceEndpoints.ENDPOINTS,
+                        "web",
+                        "'subsets':[{'addresses':[{'ip':'10.0.0.7'}],'ports':[{'port':5432}]}]"));
+        assertThat(reconcile()).containsExactly(":5432[ready]");
+    }
+}
