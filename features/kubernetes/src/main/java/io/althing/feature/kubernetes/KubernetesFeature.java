@@ -102,7 +102,7 @@ public final class KubernetesFeature implements Feature {
         var reconcilers = new ReconcilerMetrics();
         context.provide(ReconcilerMetrics.class, reconcilers);
         context.provide(ControllerSettings.class, ControllerSettings.of(settings));
-        context.provide(RootCertificate.class, new RootCertificate());
+        context.provide(RootCertificate.class, RootCertificate.of(context));
         return new Running(service, reconcilers);
     }
 

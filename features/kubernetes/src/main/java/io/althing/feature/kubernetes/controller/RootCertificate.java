@@ -1,19 +1,37 @@
 package io.althing.feature.kubernetes.controller;
 
-import java.util.concurrent.CompletableFuture;
+import io.althing.feature.kubernetes.object.ApiStatusException;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.endpoint.OwnPorts;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
+import java.util.Base64;
 import java.util.concurrent.CompletionStage;
 
-/// The certificate by which clients trust this member's Kubernetes port. Any thread.
-public final class RootCertificate {
-    private final CompletableFuture<String> pem = new CompletableFuture<>();
+/// The certificate by which clients trust this member's Kubernetes port.
+@FunctionalInterface
+public interface RootCertificate {
+    /// Returns it as PEM. Any thread.
+    ///
+    /// @throws ApiStatusException while the member has not opened its ports
+    CompletionStage<String> pem();
 
-    /// The protocol calls this once its port has a certificate.
-    public void set(String text) {
-        pem.complete(text);
+    /// Returns the last certificate of a member's chain.
+    static RootCertificate of(ProtocolContext context) {
+        return () -> context.shared(OwnPorts.class, _ -> {
+                    throw new ApiStatusException(503, "ServiceUnavailable", "the member has not opened its ports");
+                })
+                .certificates()
+                .thenApply(chain -> pem(chain.getLast()));
     }
 
-    /// Never completes at a member that does not serve the protocol.
-    public CompletionStage<String> pem() {
-        return pem;
+    private static String pem(X509Certificate certificate) {
+        try {
+            return "-----BEGIN CERTIFICATE-----\n"
+                    + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(certificate.getEncoded())
+                    + "\n-----END CERTIFICATE-----\n";
+        } catch (CertificateEncodingException e) {
+            throw new IllegalStateException("a certificate that was read can be written", e);
+        }
     }
 }

@@ -14,6 +14,7 @@ import io.althing.feature.kubernetes.controller.RootCertificate;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectKey;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -26,18 +27,9 @@ public final class NamespaceDefaults implements ObjectReconciler {
     private static final String ROOT_CERTIFICATE = "kube-root-ca.crt";
 
     private final ReconcilerContext context;
-    private String pem = "";
 
     private NamespaceDefaults(ReconcilerContext context) {
         this.context = context;
-        var _ = context.platform()
-                .await(context.platform().provided(RootCertificate.class).pem())
-                .thenAccept(text -> {
-                    pem = text;
-                    context.cache()
-                            .keys(NAMESPACES)
-                            .forEach(key -> context.enqueue(CONFIG_MAPS.key(key.name(), ROOT_CERTIFICATE)));
-                });
     }
 
     @Override
@@ -66,9 +58,13 @@ public final class NamespaceDefaults implements ObjectReconciler {
                                     SERVICE_ACCOUNTS.newObject(key.namespace(), ACCOUNT),
                                     context.options())
                     : completedFuture(null);
-        } else if (pem.isEmpty()) {
-            return completedFuture(null);
         }
+        return context.platform()
+                .await(context.platform().provided(RootCertificate.class).pem())
+                .thenCompose(pem -> publish(key, pem, isAbsent));
+    }
+
+    private CompletableFuture<ObjectApi.Written> publish(ObjectKey key, String pem, boolean isAbsent) {
         ObjectNode map = CONFIG_MAPS.newObject(key.namespace(), ROOT_CERTIFICATE);
         map.putObject("data").put("ca.crt", pem);
         // The cache does not have the data. A patch that changes nothing is not written.
