@@ -24,6 +24,7 @@ public final class ScriptText {
             "messagingClients",
             "consulClients",
             "kubernetesClients",
+            "kubernetesNodes",
             "limitedClients");
 
     private ScriptText() {}

@@ -27,6 +27,7 @@ import java.util.random.RandomGenerator;
 /// @param limitedClients how many clients exceed limits. Only scripts have them: they turn
 ///     authentication on, which refuses all other clients
 /// @param kubernetesClients how many clients use the Kubernetes API
+/// @param kubernetesNodes how many nodes run pods for Kubernetes' controllers, instead of those clients
 public record SimConditions(
         int members,
         int clients,
@@ -54,7 +55,8 @@ public record SimConditions(
         int messagingClients,
         int consulClients,
         int limitedClients,
-        int kubernetesClients) {
+        int kubernetesClients,
+        int kubernetesNodes) {
     private static final long MILLI = 1_000_000;
 
     static SimConditions draw(RandomGenerator random) {
@@ -92,7 +94,8 @@ public record SimConditions(
                 random.nextInt(6) == 0 ? 2 : 0,
                 random.nextInt(5) == 0 ? 3 : 0,
                 0,
-                0);
+                0,
+                random.nextInt(10) == 5 ? 3 : 0);
     }
 
     private static double some(RandomGenerator random, double max) {

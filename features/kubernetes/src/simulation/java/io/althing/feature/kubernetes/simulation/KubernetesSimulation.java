@@ -1,5 +1,6 @@
 package io.althing.feature.kubernetes.simulation;
 
+import io.althing.feature.kubernetes.simulation.control.ControlPlaneWorkload;
 import io.althing.simulation.FeatureSimulation;
 import io.althing.simulation.Workload;
 import io.althing.simulation.WorkloadContext;
@@ -8,6 +9,9 @@ import io.althing.simulation.WorkloadContext;
 public final class KubernetesSimulation implements FeatureSimulation {
     @Override
     public Workload workload(WorkloadContext context) {
+        if (context.conditions().kubernetesNodes() > 0) {
+            return new ControlPlaneWorkload(context);
+        }
         return new Workload() {
             @Override
             public void start() {}

@@ -1,0 +1,192 @@
+package io.althing.feature.kubernetes.simulation.control;
+
+import static io.althing.feature.kubernetes.object.ApiResource.CONFIG_MAPS;
+import static io.althing.feature.kubernetes.object.ApiResource.JOBS;
+import static io.althing.feature.kubernetes.object.ApiResource.NAMESPACES;
+import static io.althing.feature.kubernetes.object.ApiResource.NODES;
+import static io.althing.feature.kubernetes.object.ApiResource.PODS;
+import static io.althing.feature.kubernetes.object.ApiResource.REPLICA_SETS;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.controller.ObjectCache;
+import io.althing.feature.kubernetes.controller.Owners;
+import io.althing.feature.kubernetes.controller.PodFacts;
+import io.althing.feature.kubernetes.controller.StatusConditions;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.object.ObjectKey;
+import io.althing.feature.kubernetes.state.ObjectTables;
+import io.althing.feature.kubernetes.state.StoredKey;
+import io.althing.simulation.check.HistoryRecorder;
+import io.althing.store.watch.KeyEvent;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/// Replays the history of all objects, and judges each change that a controller has made.
+final class ControllerCheck {
+    private final ObjectCache objects = new ObjectCache(List.of(PODS, REPLICA_SETS, CONFIG_MAPS, NODES));
+    private final LeaderTerms terms;
+    private final Set<String> deletedByUsers;
+    private final HistoryRecorder history;
+    private final Set<String> cronRuns = new HashSet<>();
+
+    /// The indexes of the pods that have succeeded, by the `uid` of their Job.
+    private final Map<String, List<String>> successes = new HashMap<>();
+
+    /// The revision at which a deletion began, by `uid`.
+    private final Map<String, Long> marked = new HashMap<>();
+
+    private long revision;
+
+    ControllerCheck(HistoryRecorder history, LeaderTerms terms, Set<String> deletedByUsers) {
+        this.history = history;
+        this.terms = terms;
+        this.deletedByUsers = deletedByUsers;
+    }
+
+    /// Returns the number of changes.
+    long run() {
+        long changes = 0;
+        for (var each : history.history().entrySet()) {
+            revision = each.getKey();
+            for (KeyEvent event : each.getValue()) {
+                if (ObjectTables.OBJECTS.has(event.pair().key())) {
+                    replay(event);
+                    changes++;
+                }
+            }
+        }
+        return changes;
+    }
+
+    private void replay(KeyEvent event) {
+        StoredKey stored = ObjectTables.OBJECTS.keyOf(event.pair().key());
+        var key = new ObjectKey(stored.group(), stored.plural(), stored.namespace(), stored.name());
+        ObjectNode current = event.isDelete()
+                ? null
+                : ObjectJson.parseObject(ObjectTables.OBJECTS
+                        .rowOf(event.pair())
+                        .value()
+                        .content()
+                        .json()
+                        .array());
+        if (current != null) {
+            Metadata.of(current).put("resourceVersion", Long.toString(revision));
+        }
+        ObjectNode old = objects.put(key, current);
+        if (old == null && current != null) {
+            created(key, current);
+        } else if (old != null && current != null) {
+            updated(key, old, current);
+        }
+        if (old != null && !Metadata.isDeleting(old) && (current == null || Metadata.isDeleting(current))) {
+            deletionBegan(key, old);
+        }
+        if (old != null && current == null) {
+            removed(key, old);
+        }
+    }
+
+    private void require(boolean holds, ObjectKey key, String violation) {
+        if (!holds) {
+            throw new AssertionError(key.plural() + "/" + key.name() + " at revision " + revision + ": " + violation);
+        }
+    }
+
+    private void created(ObjectKey key, ObjectNode object) {
+        long term = LeaderTerms.creatorOf(object);
+        require(
+                term == 0 || term >= terms.before(revision).term(),
+                key,
+                "the deposed leader of term " + term + " has created it");
+        if (JOBS.isKindOf(key) && term != 0) {
+            require(cronRuns.add(key.name()), key, "a CronJob has run twice for one time");
+        }
+        String deployment = PODS.isKindOf(key) ? deploymentOf(object) : "";
+        if (!deployment.isEmpty()) {
+            long pods = objects.list(PODS).stream()
+                    .filter(pod -> PodFacts.isActive(pod) && deploymentOf(pod).equals(deployment))
+                    .count();
+            require(
+                    pods <= SimulatedOperators.REPLICAS + SimulatedOperators.SURGE,
+                    key,
+                    "a Deployment has " + pods + " pods, which is more than its surge allows");
+        }
+    }
+
+    private String deploymentOf(JsonNode pod) {
+        ObjectKey key = objects.keyOf(Owners.controllerOf(pod).path("uid").asText());
+        return key != null && REPLICA_SETS.isKindOf(key)
+                ? Owners.controllerOf(Objects.requireNonNull(objects.get(key)))
+                        .path("uid")
+                        .asText()
+                : "";
+    }
+
+    private void updated(ObjectKey key, ObjectNode old, ObjectNode current) {
+        if (PODS.isKindOf(key)
+                && !PodFacts.hasEnded(old)
+                && PodFacts.phase(current).equals("Succeeded")) {
+            List<String> indexes = successes.computeIfAbsent(
+                    Owners.controllerOf(current).path("uid").asText(), _ -> new ArrayList<>());
+            String index = Metadata.annotation(current, "batch.kubernetes.io/job-completion-index");
+            require(
+                    indexes.size() < SimulatedOperators.COMPLETIONS && (index.isEmpty() || !indexes.contains(index)),
+                    key,
+                    "a Job has run a completion twice");
+            indexes.add(index);
+        } else if (JOBS.isKindOf(key) && StatusConditions.isTrue(current.path("status"), "Complete")) {
+            require(
+                    successes.getOrDefault(Metadata.uid(current), List.of()).size() == SimulatedOperators.COMPLETIONS,
+                    key,
+                    "a Job is complete before its pods are");
+        } else if (NODES.isKindOf(key)
+                && StatusConditions.isTrue(old.path("status"), "Ready")
+                && !StatusConditions.isTrue(current.path("status"), "Ready")) {
+            // Clocks drift by up to a tenth.
+            long ledMillis = TimeUnit.NANOSECONDS.toMillis(history.firstObservedNanos(revision)
+                    - terms.before(revision).nanos());
+            require(
+                    ledMillis >= SimulatedNodes.LEASE_SECONDS * 850,
+                    key,
+                    "a leader has given the node up after " + ledMillis + " ms of its term");
+        }
+    }
+
+    private void deletionBegan(ObjectKey key, ObjectNode object) {
+        marked.put(Metadata.uid(object), revision);
+        if (key.name().startsWith("map-") && !deletedByUsers.contains(Metadata.uid(object))) {
+            require(!Metadata.ownerReferences(object).isEmpty(), key, "it was collected without having an owner");
+            for (JsonNode reference : Metadata.ownerReferences(object)) {
+                ObjectKey owner = objects.keyOf(reference.path("uid").asText());
+                require(
+                        owner == null || Metadata.isDeleting(Objects.requireNonNull(objects.get(owner))),
+                        key,
+                        "it was collected although an owner stays");
+            }
+        }
+    }
+
+    private void removed(ObjectKey key, ObjectNode object) {
+        if (NAMESPACES.isKindOf(key)) {
+            require(objects.keysIn(key.name()).isEmpty(), key, "a namespace is gone before its contents");
+        }
+        List<String> finalizers = Metadata.finalizers(object);
+        for (ObjectKey each : objects.dependents(Metadata.uid(object))) {
+            ObjectNode dependent = Objects.requireNonNull(objects.get(each));
+            // A later dependent can come between the collector's decision and its write.
+            boolean isEarlier = Metadata.revision(dependent) < marked.getOrDefault(Metadata.uid(object), 0L);
+            require(
+                    !isEarlier || !finalizers.contains("orphan") && !finalizers.contains("foregroundDeletion"),
+                    key,
+                    "it is gone before " + each.name() + " was released or deleted");
+        }
+    }
+}
