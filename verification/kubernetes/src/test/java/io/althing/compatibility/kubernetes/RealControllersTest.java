@@ -41,7 +41,6 @@ class RealControllersTest {
                 assertThat(kubectl.ok("get pods,replicasets -o name")).isEmpty();
                 assertThat(List.of(scheduler, manager))
                         .allMatch(each -> each.process().isAlive());
-                // DEBUG
             }
         }
     }

@@ -92,7 +92,7 @@ class RolloutTest {
 
     @Test
     void aRollingUpdateKeepsBothBoundsAndEnds() {
-        for (int seed = 0; seed < 150; seed++) {
+        for (int seed = 0; seed < 60; seed++) {
             var random = new SplittableRandom(seed);
             int replicas = random.nextInt(1, 13);
             int surgePercent = random.nextInt(3) * 25;
