@@ -1,6 +1,8 @@
 package io.althing.server;
 
 import io.althing.agent.AgentProcess;
+import io.althing.agent.node.NodeAgent;
+import io.althing.agent.node.NodeOptions;
 import io.althing.cli.local.Launcher;
 import io.althing.cli.local.LauncherCommands;
 import io.althing.cli.local.LauncherException;
@@ -133,16 +135,22 @@ public final class Main {
 
     private static void agent(List<String> arguments) throws UsageException {
         if (arguments.contains("--help") || arguments.contains("-h")) {
-            StandardStreams.out(AgentProcess.usage());
+            StandardStreams.out(
+                    NodeOptions.isSelected(arguments)
+                            ? NodeOptions.USAGE
+                            : AgentProcess.usage()
+                                    + "\nWith --node and no name, it is a node of Kubernetes: see `althing agent --node --help`.\n");
             return;
         }
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
         try {
-            AgentProcess agent = AgentProcess.start(arguments, System.getenv());
+            Runnable stop = NodeOptions.isSelected(arguments)
+                    ? NodeAgent.start(NodeOptions.parse(arguments, System.getenv()))::close
+                    : AgentProcess.start(arguments, System.getenv())::close;
             Runtime.getRuntime()
                     .addShutdownHook(Thread.ofPlatform().name("stop").unstarted(() -> {
-                        agent.close();
+                        stop.run();
                         Runtime.getRuntime().halt(0);
                     }));
         } catch (IllegalArgumentException e) {

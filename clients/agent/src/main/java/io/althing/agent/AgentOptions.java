@@ -1,17 +1,16 @@
 package io.althing.agent;
 
+import io.althing.agent.flags.AgentFlags;
 import io.althing.gossip.packet.GossipKeys;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The settings of an agent.
@@ -79,35 +78,29 @@ record AgentOptions(
 
     /// @throws IllegalArgumentException if the arguments are wrong; the message names the flag
     static AgentOptions parse(List<String> arguments, Map<String, String> environment) {
-        Map<String, String> flags = flags(arguments);
-        String servers = flags.remove("server");
-        if (servers == null) {
-            throw new IllegalArgumentException("--server is missing");
-        }
-        String keyFile = flags.remove("key-file");
+        var flags = new AgentFlags(arguments, Set.of("leave", SCRIPTS));
+        List<URI> servers = flags.servers("http://10.0.0.1:8500");
+        Path keyFile = flags.file("key-file");
         InetSocketAddress gossip = address(flags, "gossip", GOSSIP_PORT);
         String ownNetworks = "127.0.0.0/8,::1," + gossip.getAddress().getHostAddress();
-        String networks = value(flags, "check-networks", "");
+        String networks = flags.value("check-networks", "");
         var options = new AgentOptions(
-                value(flags, "node", hostName()),
-                words(servers).stream().map(AgentOptions::server).toList(),
-                value(flags, "token", environment.getOrDefault("ALTHING_AGENT_TOKEN", "")),
+                flags.value("node", AgentFlags.hostName()),
+                servers,
+                flags.value("token", environment.getOrDefault("ALTHING_AGENT_TOKEN", "")),
                 gossip,
-                words(value(flags, "join", "")),
-                keyFile == null ? null : Path.of(keyFile),
+                flags.words("join"),
+                keyFile,
                 address(flags, "http", HTTP_PORT),
-                words(value(flags, "host-whitelist", "")),
+                flags.words("host-whitelist"),
                 address(flags, "dns", DNS_PORT),
-                value(flags, "domain", "consul"),
-                value(flags, "datacenter", "dc1"),
-                Path.of(value(flags, "data-dir", "althing-agent")),
+                flags.value("domain", "consul"),
+                flags.value("datacenter", "dc1"),
+                Path.of(flags.value("data-dir", "althing-agent")),
                 networks.isEmpty() ? ownNetworks : ownNetworks + "," + networks,
-                flags.remove(SCRIPTS) != null,
-                flags.remove("leave") != null);
-        if (!flags.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "unknown flag --" + flags.keySet().iterator().next());
-        }
+                flags.isSet(SCRIPTS),
+                flags.isSet("leave"));
+        flags.end();
         if (gossip.getAddress().isAnyLocalAddress()) {
             throw new IllegalArgumentException("--gossip needs the address at which other agents reach this one");
         }
@@ -118,49 +111,8 @@ record AgentOptions(
         return options;
     }
 
-    private static Map<String, String> flags(List<String> arguments) {
-        Map<String, String> flags = new TreeMap<>();
-        for (int i = 0; i < arguments.size(); i++) {
-            String[] flag = arguments.get(i).split("=", 2);
-            if (!flag[0].startsWith("--")) {
-                throw new IllegalArgumentException("unexpected argument " + arguments.get(i));
-            }
-            String name = flag[0].substring(2);
-            if (flag.length == 2 && name.equals(SCRIPTS)) {
-                throw new IllegalArgumentException(flag[0] + " takes no value");
-            } else if (flag.length == 2) {
-                flags.put(name, flag[1]);
-            } else if (name.equals("leave") || name.equals(SCRIPTS)) {
-                flags.put(name, "");
-            } else if (i + 1 < arguments.size()) {
-                i++;
-                flags.put(name, arguments.get(i));
-            } else {
-                throw new IllegalArgumentException(flag[0] + " needs a value");
-            }
-        }
-        return flags;
-    }
-
-    private static String value(Map<String, String> flags, String name, String otherwise) {
-        String value = flags.remove(name);
-        return value == null ? otherwise : value;
-    }
-
-    private static List<String> words(String list) {
-        return list.isEmpty() ? List.of() : List.of(list.split(","));
-    }
-
-    private static URI server(String url) {
-        URI server = URI.create(url.contains("://") ? url : "http://" + url);
-        if (server.getHost() == null || !List.of("http", "https").contains(server.getScheme())) {
-            throw new IllegalArgumentException("--server " + url + " is not a URL such as http://10.0.0.1:8500");
-        }
-        return server;
-    }
-
-    private static InetSocketAddress address(Map<String, String> flags, String name, int port) {
-        String value = value(flags, name, "127.0.0.1:" + port);
+    private static InetSocketAddress address(AgentFlags flags, String name, int port) {
+        String value = flags.value(name, "127.0.0.1:" + port);
         try {
             return address(value);
         } catch (IllegalArgumentException e) {
@@ -179,14 +131,6 @@ record AgentOptions(
             throw new IllegalArgumentException("unknown host");
         }
         return address;
-    }
-
-    private static String hostName() {
-        try {
-            return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException _) {
-            return "localhost";
-        }
     }
 
     /// The gossip address as other agents get it.

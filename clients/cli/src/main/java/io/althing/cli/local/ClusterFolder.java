@@ -134,6 +134,9 @@ public record ClusterFolder(Path path) {
             Files.deleteIfExists(member.log());
             Files.deleteIfExists(member.pidFile());
         }
+        var node = new LocalNode(path);
+        deleteTree(node.dataDirectory());
+        Files.deleteIfExists(node.log());
         Files.deleteIfExists(stoppingMarker());
         Files.deleteIfExists(marker());
         return path.toFile().delete();

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Starts and stops the processes of a cluster on this machine. They outlive this JVM, and another
 /// one can stop them.
@@ -35,6 +36,9 @@ public final class ClusterSupervisor {
 
     /// The processes that this JVM has started. Their arguments do not identify them at once.
     private final Map<LocalMember, Process> children = new ConcurrentHashMap<>();
+
+    /// The node, if this JVM has started it. Guarded by this.
+    private @Nullable Process nodeChild;
 
     /// Set with the lock of this object, so that no member starts while a signal stops the others.
     private volatile boolean isStopping;
@@ -129,6 +133,59 @@ public final class ClusterSupervisor {
         }
     }
 
+    /// Starts a node of Kubernetes that runs the commands of pods, and waits until it is registered. If it
+    /// is not, stops the cluster.
+    public void startNode() throws LauncherException, IOException {
+        var node = new LocalNode(folder.path());
+        List<String> addresses = folder.servedAddresses().get(LocalProtocol.KUBERNETES.label());
+        if (addresses == null) {
+            stopAll();
+            throw LauncherException.failed(
+                    "a node needs the Kubernetes API, whose port is taken; stopped the cluster.");
+        }
+        long position = node.log().toFile().length();
+        Process process = launch(node, addresses);
+        BooleanSupplier isRegistered = () -> node.logFrom(position).contains("event=node_registered");
+        long endNanos = System.nanoTime() + READY_LIMIT.toNanos();
+        while (!isRegistered.getAsBoolean()) {
+            String log = node.logFrom(position);
+            if (!process.isAlive()
+                    || log.contains("Unauthorized")
+                    || log.contains("forbidden")
+                    || System.nanoTime() - endNanos >= 0) {
+                stopAll();
+                throw LauncherException.failed(
+                        "the node did not register; stopped the cluster. With authentication on, set"
+                                + " ALTHING_AGENT_TOKEN=USER:PASSWORD.\n--- " + node.log() + "\n" + log.strip());
+            }
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
+    }
+
+    private synchronized Process launch(LocalNode node, List<String> addresses) throws LauncherException, IOException {
+        if (isStopping) {
+            throw LauncherException.failed("no node starts while the cluster stops.");
+        }
+        Process process = node.launch(launcher, addresses);
+        nodeChild = process;
+        return process;
+    }
+
+    /// The node stops before the members, so that it can report the end of its pods.
+    private void stopNode() throws IOException {
+        var node = new LocalNode(folder.path());
+        Process child = nodeChild;
+        Optional<ProcessHandle> process = child == null ? node.process() : Optional.of(child.toHandle());
+        process.ifPresent(ProcessHandle::destroy);
+        if (process.isPresent() && !isTrueInTime(() -> node.process().isEmpty())) {
+            notes.println("The node did not stop within " + STOP_LIMIT.toSeconds() + " s; killing it and its pods.");
+            List<ProcessHandle> descendants = process.get().descendants().toList();
+            process.get().destroyForcibly();
+            descendants.forEach(ProcessHandle::destroyForcibly);
+        }
+        Files.deleteIfExists(node.pidFile());
+    }
+
     private List<LocalMember> ended(List<LocalMember> members) {
         return members.stream()
                 .filter(member ->
@@ -191,7 +248,7 @@ public final class ClusterSupervisor {
         Files.deleteIfExists(member.pidFile());
     }
 
-    /// Sends SIGTERM to every member, waits, and kills those that have not stopped in time.
+    /// Sends SIGTERM to the node and to every member, and kills those that do not stop in time.
     ///
     /// @return the members that were running
     public synchronized List<LocalMember> stopAll() throws IOException {
@@ -206,6 +263,7 @@ public final class ClusterSupervisor {
         } catch (IOException _) {
             // Members must stop even if the disk is full, or the folder is gone.
         }
+        stopNode();
         running.forEach(member -> process(member).ifPresent(ProcessHandle::destroy));
         while (!isTrueInTime(haveEnded)) {
             for (LocalMember member : running) {

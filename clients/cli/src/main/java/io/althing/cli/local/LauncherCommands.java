@@ -63,6 +63,7 @@ public final class LauncherCommands {
         ClusterFolder folder = arguments.folder();
         Optional<Integer> wanted = arguments.number("--members", LocalMember.COUNT_MAX);
         boolean isDetached = arguments.flag("--detach");
+        boolean hasNode = arguments.flag("--node");
         arguments.end();
         int count = memberCount(folder, wanted);
         if (!folder.running().isEmpty()) {
@@ -76,9 +77,18 @@ public final class LauncherCommands {
         Runtime.getRuntime().addShutdownHook(onSignal);
         try {
             supervisor.startAll();
+            if (hasNode) {
+                supervisor.startNode();
+            }
             announce(supervisor.folder());
+            if (hasNode) {
+                out.println(
+                        "The node '" + LocalNode.NAME
+                                + "' runs pods: while authentication is off, each program on this machine can run commands as you.");
+            }
             out.println(isDetached ? "Stop it with: " + launcher.downCommand(supervisor.folder()) : "Ctrl-C stops it.");
             if (!isDetached && !supervisor.awaitEnd()) {
+                supervisor.stopAll();
                 throw LauncherException.failed("all members have stopped.");
             }
         } catch (IOException e) {

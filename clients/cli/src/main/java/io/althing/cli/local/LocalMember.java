@@ -76,9 +76,13 @@ public record LocalMember(Path folder, int number) {
 
     /// Returns the recorded process if it is running and is this member.
     Optional<ProcessHandle> process() {
-        String flags = " " + String.join(" ", identifyingFlags()) + " ";
+        return recordedProcess(pidFile(), identifyingFlags());
+    }
+
+    static Optional<ProcessHandle> recordedProcess(Path pidFile, List<String> identifyingFlags) {
+        String flags = " " + String.join(" ", identifyingFlags) + " ";
         try {
-            return ProcessHandle.of(Long.parseLong(Files.readString(pidFile()).strip()))
+            return ProcessHandle.of(Long.parseLong(Files.readString(pidFile).strip()))
                     .filter(process -> process.info().commandLine().orElse("").contains(flags));
         } catch (IOException | NumberFormatException _) {
             return Optional.empty();

@@ -24,6 +24,7 @@ import io.althing.protocol.kubernetes.identity.KubeconfigRoute;
 import io.althing.protocol.kubernetes.identity.RequestUsers;
 import io.althing.protocol.kubernetes.identity.Reviews;
 import io.althing.protocol.kubernetes.identity.SignedTokens;
+import io.althing.protocol.kubernetes.logs.PodLogs;
 import io.althing.protocol.kubernetes.objects.CollectionReads;
 import io.althing.protocol.kubernetes.objects.ResourceRoutes;
 import io.althing.store.auth.AuthState;
@@ -59,6 +60,7 @@ final class KubernetesProtocol implements Protocol {
                 new ArrayList<>(new Reviews(apis, authorization, users, tokens, bodies).handlers());
         handlers.addAll(LockObjects.handlers(context, reads));
 
+        handlers.add(new PodLogs(context, authorization).handler());
         var discovery = new DiscoveryRoutes(member, apis, handlers, parsing);
         var resources = new ResourceRoutes(context, users, bodies, reads, handlers);
         List<KubernetesRoute> routes = new ArrayList<>(discovery.routes());

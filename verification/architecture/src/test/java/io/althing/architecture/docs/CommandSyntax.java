@@ -1,5 +1,6 @@
 package io.althing.architecture.docs;
 
+import io.althing.agent.node.NodeOptions;
 import io.althing.cli.Cli;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.config.UsageException;
@@ -75,7 +76,10 @@ final class CommandSyntax {
             } else if (command.equals("serve")) {
                 parseServe(words, isMention);
             } else if (command.equals("agent") && !isPartial) {
-                parse("io.althing.agent.AgentOptions", words, Map.of());
+                parse(
+                        NodeOptions.isSelected(words) ? NodeOptions.class.getName() : "io.althing.agent.AgentOptions",
+                        words,
+                        Map.of());
             } else if (TOOL_PARSERS.containsKey(command)
                     && words.getFirst().startsWith("-")
                     && !isMention

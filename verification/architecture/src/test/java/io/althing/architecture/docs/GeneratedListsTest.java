@@ -3,6 +3,8 @@ package io.althing.architecture.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.althing.agent.AgentProcess;
+import io.althing.agent.node.NodeOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -28,12 +30,20 @@ class GeneratedListsTest {
     @BeforeAll
     static void readTheProgram() throws Exception {
         lists = Map.of(
-                "flags", ProgramLists.serveFlags(),
-                "etcd-flags", ProgramLists.etcdFlags(),
-                "agent-flags", ProgramLists.agentFlags(),
-                "commands", ProgramLists.commands(),
-                "metrics", ProgramLists.metrics(),
-                "limits", LimitList.read());
+                "flags",
+                ProgramLists.serveFlags(),
+                "etcd-flags",
+                ProgramLists.etcdFlags(),
+                "agent-flags",
+                ProgramLists.agentFlags(AgentProcess.usage()),
+                "node-flags",
+                ProgramLists.agentFlags(NodeOptions.USAGE),
+                "commands",
+                ProgramLists.commands(),
+                "metrics",
+                ProgramLists.metrics(),
+                "limits",
+                LimitList.read());
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.althing.architecture.docs;
 
-import io.althing.agent.AgentProcess;
 import io.althing.architecture.docs.GeneratedList.Row;
 import io.althing.cli.CommandHelp;
 import io.althing.server.config.EtcdOnlyFlags;
@@ -49,9 +48,9 @@ final class ProgramLists {
     }
 
     /// In the help text, a flag with its value is followed by lines that are indented further.
-    static GeneratedList agentFlags() {
+    static GeneratedList agentFlags(String usage) {
         List<Row> rows = Pattern.compile("(?m)^ +(--[a-z-]+)( [A-Z]\\S*)?(.*(?:\\n {8,}.*)*)")
-                .matcher(AgentProcess.usage())
+                .matcher(usage)
                 .results()
                 .map(flag -> Row.of(
                         flag.group(1),

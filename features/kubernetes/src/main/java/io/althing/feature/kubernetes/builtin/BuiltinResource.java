@@ -23,6 +23,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// One version of a built-in kind.
@@ -137,6 +139,18 @@ record BuiltinResource(ApiResource type, List<String> shortNames, List<String> c
     }
 
     @Override
+    public void allocate(ObjectWrite write, ObjectNode object, Predicate<String> isTaken, RandomGenerator random) {
+        if (type.equals(ApiResource.SERVICES)) {
+            ServiceAllocation.allocate(object, isTaken, random);
+        }
+    }
+
+    @Override
+    public List<Claim> claims(ObjectNode object) {
+        return type.equals(ApiResource.SERVICES) ? ServiceAllocation.claims(object) : List.of();
+    }
+
+    @Override
     public List<FieldError> validate(ObjectWrite write, ObjectNode object) {
         if (!write.subresource().isEmpty() && !write.subresource().equals("scale")) {
             return List.of();
@@ -144,6 +158,9 @@ record BuiltinResource(ApiResource type, List<String> shortNames, List<String> c
         List<FieldError> errors = type.kind().endsWith("WebhookConfiguration")
                 ? WebhookConfigurations.validate(object)
                 : KindValidation.errors(schema(), object, write.old());
+        if (errors.isEmpty() && type.equals(ApiResource.SERVICES)) {
+            errors = ServiceAllocation.errors(object);
+        }
         if (errors.isEmpty() && write.subresource().isEmpty()) {
             IgnoredFields.warnings(schema(), object, write.old()).forEach(write.warnings());
         }

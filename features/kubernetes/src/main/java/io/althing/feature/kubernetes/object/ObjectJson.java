@@ -75,6 +75,12 @@ public final class ObjectJson {
         }
     }
 
+    /// Removes the fields whose value is an empty text, as Kubernetes omits them, and returns the object.
+    public static ObjectNode withoutEmptyTexts(ObjectNode object) {
+        object.properties().removeIf(each -> "".equals(each.getValue().textValue()));
+        return object;
+    }
+
     /// Returns the texts of an array; none if the node is missing.
     public static List<String> texts(JsonNode array) {
         List<String> texts = new ArrayList<>(array.size());

@@ -36,7 +36,9 @@ public final class DefaultRoles {
                         List.of(
                                 rule("create", "authentication.k8s.io", "tokenreviews"),
                                 rule("create", "authorization.k8s.io", "subjectaccessreviews"))),
-                role("system:node", node()));
+                role("system:node", node()),
+                // For the namespace kube-node-lease, where nodes keep the keys of their logs.
+                role("system:node-keys", List.of(rule("get create update", "", "secrets"))));
     }
 
     static List<JsonNode> everything() {
@@ -93,7 +95,7 @@ public final class DefaultRoles {
     /// What `althing agent --node` needs, except for the secret with the key of its logs.
     private static List<JsonNode> node() {
         return List.of(
-                rule("get create", "", "nodes"),
+                rule("get create update", "", "nodes"),
                 rule("update patch", "", "nodes/status pods/status"),
                 rule(READ + " delete", "", "pods"),
                 rule("create update patch", "", "events"),

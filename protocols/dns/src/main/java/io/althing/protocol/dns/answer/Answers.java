@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.Name;
@@ -27,16 +28,19 @@ final class Answers {
 
     private final DnsDirectory directory;
     private final DnsOptions options;
+    private final List<Name> domains;
 
     Answers(DnsDirectory directory, DnsOptions options) {
         this.directory = directory;
         this.options = options;
+        this.domains = Stream.concat(options.domains().stream(), Stream.of(KubernetesAnswers.DOMAIN))
+                .toList();
     }
 
     /// Returns null for a name outside of the domains.
     @Nullable
     ZoneRecords zone(Name name) {
-        for (Name domain : options.domains()) {
+        for (Name domain : domains) {
             if (name.subdomain(domain)) {
                 // The answer spells the domain as the question does: some resolvers check that.
                 Name spelled = new Name(name, name.labels() - domain.labels());
@@ -66,6 +70,9 @@ final class Answers {
         }
         if (labels.equals(List.of("ns"))) {
             return DnsAnswer.of(servers(zone, name, type));
+        }
+        if (zone.domain().equals(KubernetesAnswers.DOMAIN) && !options.domains().contains(zone.domain())) {
+            return new KubernetesAnswers(directory, zone, name, type, instancesMax).find(labels);
         }
         String datacenter = Subject.datacenter(labels);
         if (datacenter.isEmpty()) {

@@ -102,7 +102,7 @@ record ZoneRecords(Name domain, String datacenter, long ttlSeconds) {
         return node.endsWith(".") ? null : absolute(node + ".node." + datacenter, domain);
     }
 
-    private static @Nullable Name absolute(String text, Name origin) {
+    static @Nullable Name absolute(String text, Name origin) {
         try {
             return HOST_NAME.matcher(text).matches() ? Name.fromString(text, origin) : null;
         } catch (TextParseException _) {

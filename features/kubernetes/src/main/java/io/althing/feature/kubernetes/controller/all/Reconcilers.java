@@ -12,6 +12,7 @@ import io.althing.feature.kubernetes.controller.node.PodEvictor;
 import io.althing.feature.kubernetes.controller.workload.DeploymentReconciler;
 import io.althing.feature.kubernetes.controller.workload.ReplicaSetReconciler;
 import io.althing.feature.kubernetes.custom.DefinitionReconciler;
+import io.althing.feature.kubernetes.network.ServiceRegistrar;
 import io.althing.feature.kubernetes.scheduler.PodScheduler;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,7 @@ final class Reconcilers {
         all.add(PodEvictor.SPEC);
         all.add(DefinitionReconciler.SPEC);
         all.add(PodScheduler.SPEC);
+        all.add(ServiceRegistrar.SPEC);
         return all;
     }
 }

@@ -1,0 +1,92 @@
+package io.althing.agent.flags;
+
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The flags of an agent. Each is taken once, and [#end] refuses the rest. Methods throw an
+/// [IllegalArgumentException] whose message names the flag.
+public final class AgentFlags {
+    private final Map<String, String> flags = new TreeMap<>();
+
+    /// @param switches the names of the flags that take no value
+    public AgentFlags(List<String> arguments, Set<String> switches) {
+        for (int i = 0; i < arguments.size(); i++) {
+            String[] flag = arguments.get(i).split("=", 2);
+            if (!flag[0].startsWith("--")) {
+                throw new IllegalArgumentException("unexpected argument " + arguments.get(i));
+            }
+            String name = flag[0].substring(2);
+            if (flag.length == 2 && switches.contains(name)) {
+                throw new IllegalArgumentException(flag[0] + " takes no value");
+            } else if (flag.length == 2) {
+                flags.put(name, flag[1]);
+            } else if (switches.contains(name)) {
+                flags.put(name, "");
+            } else if (i + 1 < arguments.size()) {
+                i++;
+                flags.put(name, arguments.get(i));
+            } else {
+                throw new IllegalArgumentException(flag[0] + " needs a value");
+            }
+        }
+    }
+
+    public String value(String name, String otherwise) {
+        String value = flags.remove(name);
+        return value == null ? otherwise : value;
+    }
+
+    public boolean isSet(String name) {
+        return flags.remove(name) != null;
+    }
+
+    public @Nullable Path file(String name) {
+        String value = flags.remove(name);
+        return value == null ? null : Path.of(value);
+    }
+
+    /// Returns the parts between commas.
+    public List<String> words(String name) {
+        String list = value(name, "");
+        return list.isEmpty() ? List.of() : List.of(list.split(","));
+    }
+
+    /// Returns the URLs of `--server`, which is required.
+    public List<URI> servers(String example) {
+        List<String> urls = words("server");
+        if (urls.isEmpty()) {
+            throw new IllegalArgumentException("--server is missing");
+        }
+        return urls.stream().map(url -> server(url, example)).toList();
+    }
+
+    private static URI server(String url, String example) {
+        URI server = URI.create(url.contains("://") ? url : "http://" + url);
+        if (server.getHost() == null || !List.of("http", "https").contains(server.getScheme())) {
+            throw new IllegalArgumentException("--server " + url + " is not a URL such as " + example);
+        }
+        return server;
+    }
+
+    public void end() {
+        if (!flags.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "unknown flag --" + flags.keySet().iterator().next());
+        }
+    }
+
+    public static String hostName() {
+        try {
+            return InetAddress.getLocalHost().getHostName();
+        } catch (UnknownHostException _) {
+            return "localhost";
+        }
+    }
+}

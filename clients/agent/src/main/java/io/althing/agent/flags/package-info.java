@@ -1,0 +1,5 @@
+/// The command line of both kinds of agents.
+@NullMarked
+package io.althing.agent.flags;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,220 @@
+package io.althing.agent.node;
+
+import io.althing.agent.node.api.NodeApi;
+import io.althing.agent.node.api.NodeEventWriter;
+import io.althing.agent.node.api.RepeatedFailure;
+import io.althing.agent.node.api.Wakeups;
+import io.althing.agent.node.api.WatchedObjects;
+import io.althing.agent.node.pod.PodHost;
+import io.althing.agent.node.pod.PortPool;
+import io.althing.agent.node.proxy.ServiceProxy;
+import io.althing.agent.node.runtime.ContainerRuntime;
+import io.althing.agent.node.runtime.ProcessRuntime;
+import io.althing.feature.kubernetes.object.ApiResource;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+/// A running node: `althing agent --node`.
+public final class NodeAgent implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(NodeAgent.class.getName());
+    private static final Duration BACK_OFF = Duration.ofSeconds(10);
+    private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+    private static final Duration REPORT_TIME = Duration.ofSeconds(2);
+
+    /// A member that does not respond takes one of these parts of the lease.
+    private static final int BEATS_PER_LEASE = 4;
+
+    private final NodeOptions options;
+    private final NodeDirectory directory;
+    private final NodeApi api;
+    private final NodeEventWriter events;
+    private final NodeLogServer logs;
+    private final ServiceProxy proxy;
+    private final NodePods pods;
+    private final NodeHeartbeat heartbeat;
+    private final Wakeups wakeups = new Wakeups();
+    private final AtomicBoolean areRoutesStale = new AtomicBoolean();
+    private final WatchedObjects services;
+    private final WatchedObjects slices;
+    private final WatchedObjects ownPods;
+    private final Thread beats = Thread.ofVirtual().unstarted(this::beat);
+    private final Thread routing = Thread.ofVirtual().unstarted(this::route);
+    private volatile boolean isStopping;
+    private volatile boolean isClosed;
+
+    private NodeAgent(NodeOptions options, NodeDirectory directory) throws IOException {
+        this.options = options;
+        this.directory = directory;
+        Path tokenFile = options.tokenFile();
+        NodeApi.TokenSource tokens = () -> tokenFile == null
+                ? options.token()
+                : Files.readString(tokenFile).strip();
+        if (!tokens.token().matches("[ -~]*")) {
+            throw new IOException("the token must be one line of ASCII characters");
+        }
+        Duration timeout = Duration.ofMillis(Math.clamp(options.lease().toMillis() / BEATS_PER_LEASE, 3_000, 10_000));
+        this.api = new NodeApi(options.servers(), tokens, trusting(options.authorityFile()), timeout);
+        this.events = new NodeEventWriter(api, options.name());
+        this.proxy = new ServiceProxy(options.name(), options.address(), events);
+        this.services = new WatchedObjects(api, ApiResource.SERVICES, "", this::routesChanged);
+        this.slices = new WatchedObjects(api, ApiResource.ENDPOINT_SLICES, "", this::routesChanged);
+        this.ownPods = new WatchedObjects(api, ApiResource.PODS, "spec.nodeName=" + options.name(), this::podsChanged);
+        ContainerRuntime runtime = new ProcessRuntime(directory.path().resolve("processes"), options.searchPath());
+        var host = new PodHost(
+                options.runsCommands(),
+                options.address(),
+                NodeDescription.capacity(options),
+                runtime,
+                new PortPool(options.firstPodPort(), options.lastPodPort()),
+                api::find,
+                () -> services.current().values(),
+                events,
+                proxy::drain,
+                BACK_OFF,
+                REFRESH_INTERVAL);
+        this.pods = new NodePods(api, host, directory.path().resolve("pods"));
+        this.logs = new NodeLogServer(new InetSocketAddress(options.address(), options.logPort()));
+        this.heartbeat = new NodeHeartbeat(
+                api, new NodeDescription(options, directory.id(), runtime.name(), logs.port()), logs.key(), events);
+    }
+
+    /// Starts an agent. It registers its node as soon as a member serves.
+    ///
+    /// @throws IOException if a port or a file cannot be used
+    public static NodeAgent start(NodeOptions options) throws IOException {
+        NodeDirectory directory = NodeDirectory.open(options.dataDirectory());
+        try {
+            var agent = new NodeAgent(options, directory);
+            agent.events.start();
+            agent.logs.start(agent.pods::log);
+            agent.routing.start();
+            agent.beats.start();
+            return agent;
+        } catch (IOException e) {
+            directory.close();
+            throw e;
+        }
+    }
+
+    private static @Nullable SSLContext trusting(@Nullable Path authorityFile) throws IOException {
+        if (authorityFile == null) {
+            return null;
+        }
+        try (InputStream in = Files.newInputStream(authorityFile)) {
+            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+            store.load(null, null);
+            for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+                store.setCertificateEntry("authority-" + store.size(), each);
+            }
+            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            trust.init(store);
+            SSLContext tls = SSLContext.getInstance("TLS");
+            tls.init(null, trust.getTrustManagers(), null);
+            return tls;
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IOException("--cacert " + authorityFile + " has no certificates: " + e, e);
+        }
+    }
+
+    private void beat() {
+        var failure = new RepeatedFailure("register the node");
+        boolean isRegistered = false;
+        Duration pause = Duration.ZERO;
+        while (!wakeups.await(() -> isStopping, pause)) {
+            try {
+                heartbeat.beat();
+                failure.succeeded();
+                pause = options.lease().dividedBy(BEATS_PER_LEASE);
+                if (!isRegistered) {
+                    isRegistered = true;
+                    registered();
+                }
+            } catch (IOException | RuntimeException e) {
+                failure.failed(e);
+                pause = RETRY_PAUSE.dividedBy(2);
+            }
+        }
+        try {
+            heartbeat.reportStop();
+        } catch (IOException | RuntimeException e) {
+            failure.failed(e);
+        }
+    }
+
+    /// Pods start only now: the name could have been that of another agent.
+    private void registered() {
+        services.start();
+        slices.start();
+        services.awaitList(REFRESH_INTERVAL);
+        ownPods.start();
+        LOG.log(
+                System.Logger.Level.INFO,
+                "event=node_registered name={0} address={1} note=\"{2}\"",
+                options.name(),
+                options.address().getHostAddress(),
+                options.runsCommands()
+                        ? "users who may create pods can run commands as " + System.getProperty("user.name")
+                        : "it runs no pods without --enable-commands");
+    }
+
+    private void podsChanged() {
+        pods.update(ownPods.current());
+    }
+
+    private void routesChanged() {
+        areRoutesStale.set(true);
+        wakeups.signal();
+    }
+
+    private void route() {
+        var failure = new RepeatedFailure("serve Services");
+        while (!isClosed) {
+            boolean isComplete = false;
+            areRoutesStale.set(false);
+            try {
+                isComplete = proxy.update(
+                        services.current().values(), slices.current().values());
+            } catch (RuntimeException e) {
+                failure.failed(e);
+            }
+            wakeups.await(() -> isClosed || areRoutesStale.get(), isComplete ? Wakeups.FOREVER : RETRY_PAUSE);
+        }
+        proxy.close();
+    }
+
+    /// Stops the processes of all pods. The pods stay on the node, and run again with its next agent.
+    @Override
+    public void close() {
+        isStopping = true;
+        wakeups.signal();
+        pods.suspend(REPORT_TIME);
+        isClosed = true;
+        wakeups.signal();
+        try {
+            beats.join(REPORT_TIME);
+            routing.join(REPORT_TIME);
+            ownPods.close();
+            services.close();
+            slices.close();
+            events.close();
+            api.close();
+            logs.close();
+            directory.close();
+        } catch (IOException | InterruptedException e) {
+            LOG.log(System.Logger.Level.WARNING, "event=node_not_closed reason=\"{0}\"", e.toString());
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.althing.agent.node;
+
+import io.althing.agent.node.runtime.PodFiles;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.UUID;
+
+/// The data directory of a node, locked for one agent. Only its owner can read it, as volumes have
+/// Secrets.
+record NodeDirectory(Path path, String id, FileChannel lock) implements AutoCloseable {
+    static NodeDirectory open(Path given) throws IOException {
+        Path path = Files.createDirectories(given).toRealPath();
+        Path idFile = path.resolve("node-id");
+        if (!Files.exists(idFile) && Files.exists(path.resolve("pods"))) {
+            throw new IOException(path + " has a folder pods that no agent has made: choose another --data-dir");
+        }
+        FileChannel lock = FileChannel.open(path.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        try {
+            if (!isLocked(lock)) {
+                throw new IOException("another agent uses " + path + ": choose another --data-dir");
+            }
+            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
+            if (!Files.exists(idFile)) {
+                PodFiles.replace(idFile, UUID.randomUUID().toString().getBytes(StandardCharsets.UTF_8));
+            }
+            return new NodeDirectory(path, Files.readString(idFile).strip(), lock);
+        } catch (IOException e) {
+            lock.close();
+            throw e;
+        }
+    }
+
+    private static boolean isLocked(FileChannel lock) throws IOException {
+        try {
+            return lock.tryLock() != null;
+        } catch (OverlappingFileLockException _) {
+            return false;
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        lock.close();
+    }
+}

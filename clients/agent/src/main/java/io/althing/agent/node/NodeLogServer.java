@@ -1,0 +1,151 @@
+package io.althing.agent.node;
+
+import io.althing.agent.node.runtime.ContainerLogReader;
+import io.althing.feature.kubernetes.logs.LogCipher;
+import io.althing.feature.kubernetes.logs.LogRequest;
+import io.althing.store.data.Limit;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/// Sends logs to members that have the key of this node. [LogCipher] describes the connection.
+final class NodeLogServer implements AutoCloseable {
+    @Limit(of = "logs that one node sends at a time", beyond = "the connection is closed")
+    private static final int CONNECTIONS_MAX = 256;
+
+    private static final long REQUEST_SECONDS = 5;
+
+    interface Logs {
+        /// @throws IOException with a message for the client
+        ContainerLogReader find(LogRequest request) throws IOException;
+    }
+
+    private final SecureRandom random = new SecureRandom();
+    private final byte[] key = new byte[LogCipher.NONCE_BYTES];
+    private final Semaphore permits = new Semaphore(CONNECTIONS_MAX);
+    private final ServerSocket listener;
+
+    NodeLogServer(InetSocketAddress address) throws IOException {
+        random.nextBytes(key);
+        try {
+            this.listener = new ServerSocket(address.getPort(), CONNECTIONS_MAX, address.getAddress());
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot listen on " + address + ": " + e.getMessage() + "; see --address and --log-port", e);
+        }
+    }
+
+    byte[] key() {
+        return key.clone();
+    }
+
+    int port() {
+        return listener.getLocalPort();
+    }
+
+    void start(Logs logs) {
+        Thread.startVirtualThread(() -> {
+            while (!listener.isClosed()) {
+                try {
+                    Socket member = listener.accept();
+                    if (permits.tryAcquire()) {
+                        Thread.startVirtualThread(() -> serve(member, logs));
+                    } else {
+                        member.close();
+                    }
+                } catch (IOException _) {
+                    // The socket is closed, or the process has too many files.
+                    LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+                }
+            }
+        });
+    }
+
+    private void serve(Socket member, Logs logs) {
+        var deadline = new CompletableFuture<>().orTimeout(REQUEST_SECONDS, TimeUnit.SECONDS);
+        Thread thread = Thread.currentThread();
+        var _ = deadline.exceptionally(late -> {
+            thread.interrupt();
+            return late;
+        });
+        try (member) {
+            byte[] nonce = new byte[LogCipher.NONCE_BYTES];
+            random.nextBytes(nonce);
+            member.getOutputStream().write(nonce);
+            var in = new DataInputStream(member.getInputStream());
+            var cipher = new LogCipher(key, in.readNBytes(LogCipher.NONCE_BYTES), nonce);
+            byte[] frame = in.readNBytes(Math.clamp(in.readInt(), 0, LogCipher.FRAME_BYTES_MAX));
+            LogRequest request = LogRequest.parse(cipher.open(frame));
+            deadline.complete(request);
+            respond(request, logs, cipher, in, member.getOutputStream());
+        } catch (IOException | InterruptedException _) {
+            // The other side is no member, or its client has left.
+        } finally {
+            deadline.complete(member);
+            permits.release();
+        }
+    }
+
+    private static void respond(LogRequest request, Logs logs, LogCipher cipher, InputStream in, OutputStream out)
+            throws IOException, InterruptedException {
+        ContainerLogReader reader;
+        try {
+            reader = logs.find(request);
+        } catch (IOException e) {
+            out.write(cipher.seal(String.valueOf(e.getMessage()).getBytes(StandardCharsets.UTF_8)));
+            return;
+        }
+        out.write(cipher.seal(new byte[0]));
+        Thread.startVirtualThread(() -> {
+            try {
+                var _ = in.read();
+            } catch (IOException _) {
+                // The connection has ended in either case.
+            }
+            reader.cancel();
+        });
+        reader.sendTo(new BufferedOutputStream(new Frames(cipher, out), LogCipher.TEXT_BYTES_MAX));
+        out.write(cipher.seal(new byte[0]));
+    }
+
+    private static final class Frames extends OutputStream {
+        private final LogCipher cipher;
+        private final OutputStream out;
+
+        Frames(LogCipher cipher, OutputStream out) {
+            this.cipher = cipher;
+            this.out = out;
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value});
+        }
+
+        @Override
+        public void write(byte[] bytes, int from, int length) throws IOException {
+            for (int start = from; start < from + length; start += LogCipher.TEXT_BYTES_MAX) {
+                out.write(cipher.seal(
+                        Arrays.copyOfRange(bytes, start, Math.min(from + length, start + LogCipher.TEXT_BYTES_MAX))));
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        listener.close();
+    }
+}

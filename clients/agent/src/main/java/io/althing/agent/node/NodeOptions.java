@@ -1,0 +1,149 @@
+package io.althing.agent.node;
+
+import io.althing.agent.flags.AgentFlags;
+import io.althing.feature.kubernetes.object.Quantity;
+import java.net.InetAddress;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The settings of an agent that is a node.
+///
+/// @param token empty for none
+/// @param taints each with key, value and effect as its groups
+/// @param capacity the amounts that replace what the machine has
+/// @param logPort 0 for any
+/// @param searchPath the `PATH` of containers
+public record NodeOptions(
+        String name,
+        List<URI> servers,
+        String token,
+        @Nullable Path tokenFile,
+        @Nullable Path authorityFile,
+        boolean runsCommands,
+        InetAddress address,
+        Map<String, String> labels,
+        List<MatchResult> taints,
+        Map<String, String> capacity,
+        int firstPodPort,
+        int lastPodPort,
+        int logPort,
+        Duration lease,
+        Path dataDirectory,
+        String searchPath) {
+    public static final String USAGE = """
+            usage: althing agent --node --server URL,... [flags]
+
+              --server URL,...       members of the cluster: where they serve the Kubernetes API, for example
+                                     https://10.0.0.1:6443
+              --enable-commands      run the commands of pods: each user who may create a pod can then run any
+                                     command as the user of the agent. Without it, the node only serves Services
+              --name NAME            the name of the Node; by default the host name
+              --address IP           where other machines reach pods, node ports and logs; default: 127.0.0.1
+              --labels KEY=VALUE,... labels of the Node
+              --taints KEY=VALUE:EFFECT,...
+                                     taints of a new Node
+              --capacity NAME=AMOUNT,...
+                                     what pods may request; default: cpu and memory of the machine, pods=110
+              --pod-ports FIRST-LAST the ports that are assigned to pods; default: 23000-25999
+              --log-port PORT        where members fetch logs; default: any free port
+              --lease-seconds N      after so long without a sign of life the node is not ready; default: 40
+              --token-file FILE      has the bearer token, or USER:PASSWORD; or set $ALTHING_AGENT_TOKEN
+              --cacert FILE          the certificate authority of the members
+              --data-dir DIR         for the volumes and logs of pods; default: althing-node
+            """;
+
+    private static final String COMMANDS = "enable-commands";
+    private static final int PORT_MAX = 65_535;
+    private static final Pattern TAINT = Pattern.compile("([^=:]+)=?([^:]*):(NoSchedule|PreferNoSchedule|NoExecute)");
+
+    /// Returns whether the arguments of `althing agent` have `--node` without a name.
+    public static boolean isSelected(List<String> arguments) {
+        int next = arguments.indexOf("--node") + 1;
+        return next > 0 && (next == arguments.size() || arguments.get(next).startsWith("-"));
+    }
+
+    /// @throws IllegalArgumentException if the arguments are wrong; the message names the flag
+    public static NodeOptions parse(List<String> arguments, Map<String, String> environment) {
+        var flags = new AgentFlags(arguments, Set.of("node", COMMANDS));
+        flags.isSet("node");
+        String[] ports = flags.value("pod-ports", "23000-25999").split("-", 2);
+        int firstPort = number("--pod-ports", ports[0], 1, PORT_MAX);
+        var options = new NodeOptions(
+                flags.value("name", AgentFlags.hostName().toLowerCase(Locale.ROOT)),
+                flags.servers("https://10.0.0.1:6443"),
+                environment.getOrDefault("ALTHING_AGENT_TOKEN", ""),
+                flags.file("token-file"),
+                flags.file("cacert"),
+                flags.isSet(COMMANDS),
+                address(flags.value("address", "127.0.0.1")),
+                pairs(flags, "labels"),
+                flags.words("taints").stream().map(NodeOptions::taint).toList(),
+                pairs(flags, "capacity"),
+                firstPort,
+                number("--pod-ports", ports[ports.length - 1], firstPort, PORT_MAX),
+                number("--log-port", flags.value("log-port", "0"), 0, PORT_MAX),
+                Duration.ofSeconds(number("--lease-seconds", flags.value("lease-seconds", "40"), 2, 3600)),
+                Path.of(flags.value("data-dir", "althing-node")).toAbsolutePath(),
+                environment.getOrDefault("PATH", "/usr/local/bin:/usr/bin:/bin") + ":"
+                        + Path.of(System.getProperty("java.home"), "bin"));
+        flags.end();
+        if (!options.capacity.values().stream()
+                .allMatch(amount -> Quantity.parse(amount).isPresent())) {
+            throw new IllegalArgumentException("--capacity needs amounts such as cpu=2,memory=4Gi,pods=20");
+        }
+        return options;
+    }
+
+    private static int number(String flag, String text, int min, int max) {
+        if (!text.matches("\\d{1,9}") || Integer.parseInt(text) < min || Integer.parseInt(text) > max) {
+            throw new IllegalArgumentException(
+                    flag + " has \"" + text + "\" where a number from " + min + " to " + max + " is expected");
+        }
+        return Integer.parseInt(text);
+    }
+
+    private static InetAddress address(String text) {
+        if (!text.matches("[1-9]\\d{0,2}(\\.\\d{1,3}){3}")) {
+            throw new IllegalArgumentException(
+                    "--address needs the IPv4 address at which other machines reach this one");
+        }
+        return InetAddress.ofLiteral(text);
+    }
+
+    private static Map<String, String> pairs(AgentFlags flags, String name) {
+        Map<String, String> pairs = new TreeMap<>();
+        for (String pair : flags.words(name)) {
+            int equals = pair.indexOf('=');
+            if (equals < 1) {
+                throw new IllegalArgumentException("--" + name + " has \"" + pair + "\" where NAME=VALUE is expected");
+            }
+            pairs.put(pair.substring(0, equals), pair.substring(equals + 1));
+        }
+        return pairs;
+    }
+
+    private static MatchResult taint(String text) {
+        Matcher taint = TAINT.matcher(text);
+        if (!taint.matches()) {
+            throw new IllegalArgumentException(
+                    "--taints has \"" + text + "\" where a taint such as gpu=yes:NoSchedule is expected");
+        }
+        return taint.toMatchResult();
+    }
+
+    /// Leaves out the token.
+    @Override
+    public String toString() {
+        return "node " + name;
+    }
+}

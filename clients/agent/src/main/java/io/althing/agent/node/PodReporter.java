@@ -1,0 +1,101 @@
+package io.althing.agent.node;
+
+import static io.althing.feature.kubernetes.object.ApiResource.PODS;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.agent.node.api.NodeApi;
+import io.althing.agent.node.api.RepeatedFailure;
+import io.althing.agent.node.api.Wakeups;
+import io.althing.agent.node.pod.PodWorker;
+import io.althing.feature.kubernetes.object.ApiStatusException;
+import io.althing.feature.kubernetes.object.Metadata;
+import java.io.IOException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// Writes the status of one pod, and completes its deletion. Its own thread waits for the members,
+/// so that the pod does not.
+final class PodReporter {
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+
+    /// Changes that come together, such as a start and its readiness, make one write.
+    private static final Duration GATHERING = Duration.ofMillis(20);
+
+    private final NodeApi api;
+    private final PodWorker worker;
+    private final Wakeups progress = new Wakeups();
+    private volatile boolean isGone;
+    private volatile boolean isClosed;
+    private volatile long reportedCount = -1;
+
+    /// The response to the last write, which may be newer than what the watch has sent.
+    private ObjectNode written;
+
+    /// The server may store a status in another form, which must not cause writes without end.
+    private @Nullable JsonNode sent;
+
+    PodReporter(NodeApi api, PodWorker worker) {
+        this.api = api;
+        this.worker = worker;
+        this.written = worker.pod();
+    }
+
+    PodWorker worker() {
+        return worker;
+    }
+
+    /// Notes that the object no longer exists.
+    void gone(long graceSeconds) {
+        if (!isGone) {
+            isGone = true;
+            worker.stop(graceSeconds);
+        }
+    }
+
+    /// Returns when the object is gone.
+    void run() {
+        var failure =
+                new RepeatedFailure("report the pod " + Metadata.namespace(written) + "/" + Metadata.name(written));
+        while (worker.await(() -> isGone || (!isClosed && worker.changeCount() != reportedCount), Wakeups.FOREVER)
+                && !worker.await(() -> isGone, GATHERING)) {
+            long count = worker.changeCount();
+            try {
+                report();
+                failure.succeeded();
+                reportedCount = count;
+                progress.signal();
+            } catch (IOException | ApiStatusException e) {
+                // After a conflict, the watch brings the newer version.
+                if (!(e instanceof ApiStatusException refusal && (refusal.code() == 409 || refusal.code() == 404))) {
+                    failure.failed(e);
+                }
+                worker.await(() -> worker.changeCount() != count, RETRY_PAUSE);
+            }
+        }
+    }
+
+    private void report() throws IOException {
+        boolean hasEnded = worker.hasEnded();
+        ObjectNode watched = worker.pod();
+        if (Metadata.revision(watched) > Metadata.revision(written)) {
+            written = watched;
+            sent = null;
+        }
+        JsonNode status = worker.status(written);
+        if (!status.equals(written.path("status")) && !status.equals(sent)) {
+            written = api.updateStatus(PODS, written.deepCopy().set("status", status));
+            sent = status;
+        }
+        if (hasEnded && written.at("/metadata/deletionGracePeriodSeconds").asLong() > 0) {
+            api.deleteNow(PODS, written);
+        }
+    }
+
+    /// Waits until the last status is written, and writes nothing after that.
+    void finish(Duration timeout) {
+        long count = worker.changeCount();
+        progress.await(() -> reportedCount >= count || isGone, timeout);
+        isClosed = true;
+    }
+}

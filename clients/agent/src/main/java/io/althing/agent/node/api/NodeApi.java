@@ -1,0 +1,220 @@
+package io.althing.agent.node.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.object.ApiStatusException;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/// The Kubernetes API of the members, as one server. Stays with one member until it fails. Methods
+/// block, and throw an [IOException] if no member serves, or an [ApiStatusException] for a refusal.
+public final class NodeApi implements AutoCloseable {
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
+    private static final int WATCH_SECONDS = 300;
+
+    /// Returns the bearer token, which may change; empty for none.
+    public interface TokenSource {
+        String token() throws IOException;
+    }
+
+    private final HttpClient http;
+    private final List<URI> members;
+    private final TokenSource tokens;
+    private final Duration timeout;
+    private final AtomicInteger current = new AtomicInteger();
+
+    /// The open watches with their members.
+    private final Map<InputStream, Integer> watches = new ConcurrentHashMap<>();
+
+    /// @param tls null for the authorities that the JDK trusts
+    /// @param timeout of a request to one member
+    public NodeApi(List<URI> members, TokenSource tokens, @Nullable SSLContext tls, Duration timeout) {
+        HttpClient.Builder builder =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT);
+        this.http = (tls == null ? builder : builder.sslContext(tls)).build();
+        this.members = members;
+        this.tokens = tokens;
+        this.timeout = timeout;
+    }
+
+    public Optional<ObjectNode> find(ApiResource type, String namespace, String name) throws IOException {
+        try {
+            return Optional.of(send("GET", path(type, namespace) + "/" + encoded(name), null));
+        } catch (ApiStatusException e) {
+            if (e.code() == 404) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    public ObjectNode create(ApiResource type, ObjectNode object) throws IOException {
+        return send("POST", path(type, Metadata.namespace(object)), object);
+    }
+
+    /// Updates an object that has a `resourceVersion`, and creates one that has none.
+    public ObjectNode save(ApiResource type, ObjectNode object) throws IOException {
+        return Metadata.revision(object) == 0 ? create(type, object) : send("PUT", path(type, object), object);
+    }
+
+    public ObjectNode updateStatus(ApiResource type, ObjectNode object) throws IOException {
+        return send("PUT", path(type, object) + "/status", object);
+    }
+
+    /// Deletes this object at once, and no other one with its name.
+    public void deleteNow(ApiResource type, ObjectNode object) throws IOException {
+        ObjectNode options = ObjectJson.object().put("apiVersion", "v1").put("kind", "DeleteOptions");
+        options.put("gracePeriodSeconds", 0).putObject("preconditions").put("uid", Metadata.uid(object));
+        send("DELETE", path(type, object), options);
+    }
+
+    /// @param continuation from the previous page; empty for the first
+    ObjectNode list(ApiResource type, String fieldSelector, String continuation) throws IOException {
+        return send("GET", selected(type, fieldSelector) + "&limit=500&continue=" + encoded(continuation), null);
+    }
+
+    /// Passes on events until the member ends the watch. A watch cannot tell a member that has nothing
+    /// new from one that is frozen or cut off, so it also ends when another request to its member fails.
+    void watch(ApiResource type, String fieldSelector, long revision, Consumer<JsonNode> events) throws IOException {
+        int member = current.get();
+        String path = selected(type, fieldSelector) + "&watch=true&allowWatchBookmarks=true&timeoutSeconds="
+                + WATCH_SECONDS + "&resourceVersion=" + revision;
+        HttpResponse<InputStream> response =
+                exchange(member, "GET", path, null, HttpResponse.BodyHandlers.ofInputStream());
+        InputStream body = response.body();
+        watches.put(body, member);
+        try (var lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8))) {
+            if (response.statusCode() != 200) {
+                throw refusal(response.statusCode(), body.readAllBytes());
+            }
+            String line = current.get() == member ? lines.readLine() : null;
+            for (; line != null; line = lines.readLine()) {
+                events.accept(ObjectJson.parse(line.getBytes(StandardCharsets.UTF_8)));
+            }
+        } finally {
+            watches.remove(body);
+        }
+    }
+
+    private ObjectNode send(String method, String path, @Nullable JsonNode body) throws IOException {
+        IOException failure = new IOException("no member is named");
+        for (int attempt = 0;
+                attempt < members.size() && !Thread.currentThread().isInterrupted();
+                attempt++) {
+            try {
+                var response = exchange(current.get(), method, path, body, HttpResponse.BodyHandlers.ofByteArray());
+                if (response.statusCode() >= 300) {
+                    throw refusal(response.statusCode(), response.body());
+                }
+                return ObjectJson.parseObject(response.body());
+            } catch (IOException e) {
+                failure = e;
+            }
+        }
+        throw failure;
+    }
+
+    private <T> HttpResponse<T> exchange(
+            int member, String method, String path, @Nullable JsonNode body, HttpResponse.BodyHandler<T> handler)
+            throws IOException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(members.get(member).resolve(path))
+                .headers("Accept", "application/json", "Content-Type", "application/json", "User-Agent", "althing-node")
+                .method(
+                        method,
+                        body == null
+                                ? HttpRequest.BodyPublishers.noBody()
+                                : HttpRequest.BodyPublishers.ofByteArray(ObjectJson.bytes(body)));
+        String token = tokens.token();
+        if (!token.isEmpty()) {
+            request.header("Authorization", "Bearer " + token);
+        }
+        Future<HttpResponse<T>> future = http.sendAsync(request.build(), handler);
+        try {
+            HttpResponse<T> response = future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            if (response.statusCode() <= 500) {
+                return response;
+            }
+            if (response.body() instanceof InputStream stream) {
+                stream.close();
+            }
+            throw leave(member, "HTTP status " + response.statusCode());
+        } catch (ExecutionException e) {
+            throw leave(member, String.valueOf(e.getCause()));
+        } catch (TimeoutException _) {
+            future.cancel(true);
+            throw leave(member, "no response within " + timeout.toMillis() + " ms");
+        } catch (InterruptedException e) {
+            future.cancel(true);
+            Thread.currentThread().interrupt();
+            throw new IOException("the agent stops", e);
+        }
+    }
+
+    private IOException leave(int member, String why) throws IOException {
+        if (current.compareAndSet(member, (member + 1) % members.size())) {
+            for (Map.Entry<InputStream, Integer> watch : watches.entrySet()) {
+                if (watch.getValue() == member) {
+                    watch.getKey().close();
+                }
+            }
+        }
+        return new IOException(members.get(member) + " does not serve: " + why);
+    }
+
+    private static ApiStatusException refusal(int code, byte[] body) {
+        try {
+            JsonNode status = ObjectJson.parse(body);
+            return new ApiStatusException(
+                    code, status.path("reason").asText(), status.path("message").asText());
+        } catch (ApiStatusException _) {
+            return new ApiStatusException(
+                    code, "", "HTTP status " + code + ": is this the port of the Kubernetes API?");
+        }
+    }
+
+    private static String selected(ApiResource type, String fieldSelector) {
+        return path(type, "") + "?fieldSelector=" + encoded(fieldSelector);
+    }
+
+    private static String path(ApiResource type, JsonNode object) {
+        return path(type, Metadata.namespace(object)) + "/" + encoded(Metadata.name(object));
+    }
+
+    private static String path(ApiResource type, String namespace) {
+        return (type.group().isEmpty() ? "/api/" : "/apis/") + type.apiVersion()
+                + (namespace.isEmpty() ? "" : "/namespaces/" + encoded(namespace)) + "/" + type.plural();
+    }
+
+    private static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public void close() {
+        http.shutdownNow();
+    }
+}

@@ -1,0 +1,151 @@
+package io.althing.agent.node.pod;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.althing.agent.node.runtime.ContainerException;
+import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The variables of a container: those of the node first, then `envFrom`, then `env`.
+final class ContainerEnvironment {
+    private static final Pattern REFERENCE = Pattern.compile("\\$\\$|\\$\\(([^)]{0,1000})\\)");
+
+    /// More than systems let a process have. References could double a value with each variable.
+    private static final int LENGTH_MAX = 2 << 20;
+
+    private final Map<String, String> variables = new TreeMap<>();
+    private final PodSetup setup;
+    private final JsonNode container;
+    private long expandedLength;
+
+    ContainerEnvironment(PodSetup setup, JsonNode container, Path root) throws ContainerException {
+        this.setup = setup;
+        this.container = container;
+        JsonNode pod = setup.pod();
+        if (pod.at("/spec/enableServiceLinks").asBoolean(true)) {
+            setup.host().services().get().stream()
+                    .filter(service -> Metadata.namespace(service).equals(Metadata.namespace(pod)))
+                    .forEach(this::addService);
+        }
+        variables.put("HOSTNAME", pod.at("/spec/hostname").asText(Metadata.name(pod)));
+        variables.put("POD_IP", setup.host().address().getHostAddress());
+        variables.put("CONTAINER_ROOT", root.toString());
+        addPorts();
+        for (JsonNode source : container.path("envFrom")) {
+            addAll(source);
+        }
+        for (JsonNode variable : container.path("env")) {
+            add(variable.path("name").asText(), variable);
+        }
+    }
+
+    Map<String, String> variables() {
+        return variables;
+    }
+
+    private void addService(JsonNode service) {
+        String prefix = variableName(Metadata.name(service)) + "_SERVICE_";
+        String address = service.at("/spec/clusterIP").asText("None");
+        if (!address.equals("None")) {
+            variables.put(prefix + "HOST", address);
+            for (JsonNode port : service.at("/spec/ports")) {
+                variables.putIfAbsent(prefix + "PORT", port.path("port").asText());
+                if (port.has("name")) {
+                    variables.put(
+                            prefix + "PORT_" + variableName(port.path("name").asText()),
+                            port.path("port").asText());
+                }
+            }
+        }
+    }
+
+    private void addPorts() {
+        setup.ports().forEach((declared, assigned) -> variables.put("PORT_" + declared, assigned.toString()));
+        for (JsonNode port : container.path("ports")) {
+            String assigned =
+                    Integer.toString(setup.actualPort(port.path("containerPort").asInt()));
+            variables.putIfAbsent("PORT", assigned);
+            if (port.has("name")) {
+                variables.put("PORT_" + variableName(port.path("name").asText()), assigned);
+            }
+        }
+    }
+
+    private static String variableName(String name) {
+        return name.toUpperCase(Locale.ROOT).replace('-', '_');
+    }
+
+    private void addAll(JsonNode source) throws ContainerException {
+        boolean isSecret = source.has("secretRef");
+        entries(isSecret, source.path(isSecret ? "secretRef" : "configMapRef"))
+                .forEach((key, value) ->
+                        put(source.path("prefix").asText("") + key, new String(value, StandardCharsets.UTF_8)));
+    }
+
+    private void add(String name, JsonNode variable) throws ContainerException {
+        JsonNode source = variable.path("valueFrom");
+        boolean isSecret = source.has("secretKeyRef");
+        JsonNode reference = source.path(isSecret ? "secretKeyRef" : "configMapKeyRef");
+        if (source.isEmpty()) {
+            put(name, expand(variable.path("value").asText("")));
+        } else if (reference.isMissingNode()) {
+            put(name, setup.references().downward(source, container.path("name").asText()));
+        } else {
+            byte[] value =
+                    entries(isSecret, reference).get(reference.path("key").asText());
+            if (value != null) {
+                put(name, new String(value, StandardCharsets.UTF_8));
+            } else if (!reference.path("optional").asBoolean()) {
+                throw ContainerException.ofConfiguration(
+                        "couldn't find key " + reference.path("key").asText() + " in "
+                                + (isSecret ? "Secret " : "ConfigMap ") + Metadata.namespace(setup.pod()) + "/"
+                                + reference.path("name").asText());
+            }
+        }
+    }
+
+    private Map<String, byte[]> entries(boolean isSecret, JsonNode reference) throws ContainerException {
+        return setup.references()
+                .entries(
+                        isSecret ? ApiResource.SECRETS : ApiResource.CONFIG_MAPS,
+                        reference.path("name").asText(),
+                        reference.path("optional").asBoolean());
+    }
+
+    /// Many manifests set `PORT` to their `containerPort`, and work unchanged with the assigned one.
+    private void put(String name, String value) {
+        variables.put(name, name.equals("PORT") ? variables.getOrDefault("PORT_" + value, value) : value);
+    }
+
+    /// Replaces `$(NAME)` for each known variable, and `$$` by `$`.
+    String expand(String text) throws ContainerException {
+        var result = new StringBuilder();
+        Matcher reference = REFERENCE.matcher(text);
+        while (reference.find()) {
+            String value =
+                    reference.group(1) == null ? "$" : variables.getOrDefault(reference.group(1), reference.group());
+            expandedLength += value.length();
+            if (expandedLength > LENGTH_MAX) {
+                throw ContainerException.ofConfiguration("references to variables expand to more than 2 MiB");
+            }
+            reference.appendReplacement(result, Matcher.quoteReplacement(value));
+        }
+        return reference.appendTail(result).toString();
+    }
+
+    List<String> expandAll(JsonNode texts) throws ContainerException {
+        List<String> expanded = ObjectJson.texts(texts);
+        for (int i = 0; i < expanded.size(); i++) {
+            expanded.set(i, expand(expanded.get(i)));
+        }
+        return expanded;
+    }
+}

@@ -1,0 +1,225 @@
+package io.althing.agent.node.pod;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.althing.agent.node.api.NodeEvent;
+import io.althing.agent.node.runtime.ContainerException;
+import io.althing.agent.node.runtime.ContainerLog;
+import io.althing.agent.node.runtime.ContainerLogReader;
+import io.althing.agent.node.runtime.RunningContainer;
+import io.althing.feature.kubernetes.logs.LogRequest;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.function.Supplier;
+
+/// Runs one container of a pod, and restarts it as its policy says.
+final class ContainerWorker {
+    private static final Duration BACK_OFF_MAX = Duration.ofMinutes(5);
+
+    /// After a run of this length, the next restart is immediate again.
+    private static final Duration STABLE_RUN = Duration.ofMinutes(10);
+
+    private static final int START_ERROR_CODE = 128;
+    private static final int MESSAGE_LINES = 20;
+    private static final int MESSAGE_BYTES_MAX = 2048;
+
+    private final PodSetup setup;
+    private final JsonNode container;
+    private final boolean isInit;
+    private final ContainerState state;
+    private final ContainerLog log;
+    private final Supplier<Duration> graceLeft;
+    private volatile boolean isStopping;
+    private volatile boolean isActive;
+    private Duration backOff = Duration.ZERO;
+    private boolean wasUnhealthy;
+
+    /// @param graceLeft returns the time until the processes of the pod are killed
+    ContainerWorker(PodSetup setup, JsonNode container, boolean isInit, Supplier<Duration> graceLeft) {
+        this.setup = setup;
+        this.container = container;
+        this.isInit = isInit;
+        this.graceLeft = graceLeft;
+        String name = container.path("name").asText();
+        JsonNode reported = ObjectJson.stream(
+                        setup.pod().path("status").path(isInit ? "initContainerStatuses" : "containerStatuses"))
+                .filter(each -> each.path("name").asText().equals(name))
+                .findFirst()
+                .orElse(MissingNode.getInstance());
+        this.state = new ContainerState(
+                container,
+                reported,
+                setup.pod().at("/spec/initContainers").isEmpty() ? "ContainerCreating" : "PodInitializing",
+                setup.directory().resolve("states").resolve(name),
+                setup::changed);
+        this.log = new ContainerLog(setup.directory().resolve("logs").resolve(name), ContainerLog.BYTES_MAX);
+    }
+
+    String name() {
+        return container.path("name").asText();
+    }
+
+    ContainerState state() {
+        return state;
+    }
+
+    /// Whether it is an init container that runs beside the others.
+    boolean isSidecar() {
+        return isInit && container.path("restartPolicy").asText().equals("Always");
+    }
+
+    /// Whether it runs while the pod serves.
+    boolean isLasting() {
+        return !isInit || isSidecar();
+    }
+
+    /// Whether the containers after this init container may start.
+    boolean isInitialized() {
+        return isSidecar() ? state.is("started") : state.hasSucceeded();
+    }
+
+    boolean isActive() {
+        return isActive;
+    }
+
+    boolean isStopping() {
+        return isStopping;
+    }
+
+    Duration graceLeft() {
+        return graceLeft.get();
+    }
+
+    void start() {
+        isActive = true;
+        Thread.startVirtualThread(() -> {
+            try {
+                run();
+            } finally {
+                isActive = false;
+                setup.changed();
+            }
+        });
+    }
+
+    void stop() {
+        isStopping = true;
+        setup.changed();
+    }
+
+    private void run() {
+        while (!isStopping && (!state.isTerminated() || isRestarted())) {
+            if (state.isTerminated() && backOff.isPositive()) {
+                String where = Metadata.name(setup.pod()) + "_" + Metadata.namespace(setup.pod()) + "("
+                        + Metadata.uid(setup.pod()) + ")";
+                long seconds = backOff.toSeconds();
+                state.waiting(
+                        "CrashLoopBackOff",
+                        "back-off " + (seconds < 60 ? "" : seconds / 60 + "m") + seconds % 60
+                                + "s restarting failed container=" + name() + " pod=" + where);
+                warning("BackOff", "Back-off restarting failed container " + name() + " in pod " + where);
+                setup.wakeups().await(this::isStopping, backOff);
+            }
+            if (state.hasRun()) {
+                Duration doubled = backOff.isZero() ? setup.host().backOff() : backOff.multipliedBy(2);
+                backOff = doubled.compareTo(BACK_OFF_MAX) < 0 ? doubled : BACK_OFF_MAX;
+            }
+            boolean hasRun = false;
+            while (!isStopping && !hasRun) {
+                hasRun = runOnce();
+            }
+        }
+        state.giveUp();
+    }
+
+    private boolean isRestarted() {
+        String policy =
+                isSidecar() ? "Always" : setup.pod().at("/spec/restartPolicy").asText("Always");
+        return !policy.equals("Never")
+                && (!state.hasSucceeded() || wasUnhealthy || (policy.equals("Always") && isLasting()));
+    }
+
+    /// Returns false, after a pause, if the container could not be created.
+    private boolean runOnce() {
+        int number = state.nextRun();
+        log.begin(number);
+        try {
+            RunningContainer running =
+                    setup.host().runtime().start(setup.resolve(container), output -> log.write(number, output));
+            long startNanos = System.nanoTime();
+            state.running(number, running.id());
+            normal("Started", "Started container " + name());
+            var run = new ContainerRun(setup, this, container, running);
+            int code = run.attend();
+            wasUnhealthy = run.hasFailed();
+            state.terminated(
+                    number,
+                    code,
+                    code == 0 ? "Completed" : "Error",
+                    code == 0 ? "" : lastLines(number),
+                    code == 0 && !isLasting());
+            backOff = System.nanoTime() - startNanos > STABLE_RUN.toNanos() ? Duration.ZERO : backOff;
+            return true;
+        } catch (ContainerException e) {
+            String message = String.valueOf(e.getMessage());
+            warning("Failed", "Error: " + message);
+            if (e.reason().equals(ContainerException.START_ERROR)) {
+                state.terminated(number, START_ERROR_CODE, e.reason(), message, false);
+                return true;
+            }
+            state.waiting(e.reason(), message);
+            setup.wakeups().await(this::isStopping, setup.host().refreshInterval());
+            return false;
+        } finally {
+            log.end();
+        }
+    }
+
+    private String lastLines(int run) {
+        var out = new ByteArrayOutputStream();
+        if (container.path("terminationMessagePolicy").asText().equals("FallbackToLogsOnError")) {
+            try {
+                new ContainerLogReader(
+                                log,
+                                run,
+                                new LogRequest("", "", false, false, false, 0, MESSAGE_LINES, MESSAGE_BYTES_MAX))
+                        .sendTo(out);
+            } catch (IOException | InterruptedException e) {
+                return "the log cannot be read: " + e;
+            }
+        }
+        return out.toString(StandardCharsets.UTF_8);
+    }
+
+    /// @throws IOException if there is no such run; the message is for the client
+    ContainerLogReader log(LogRequest request) throws IOException {
+        JsonNode status = state.status();
+        JsonNode waiting = status.at("/state/waiting");
+        String subject = "container \"" + name() + "\" in pod \"" + Metadata.name(setup.pod()) + "\"";
+        int run = status.path("restartCount").asInt() - (request.isPrevious() && waiting.isMissingNode() ? 1 : 0);
+        if (request.isPrevious() && !status.at("/lastState/terminated").isObject()) {
+            throw new IOException("previous terminated " + subject + " not found");
+        }
+        if (!state.hasRun()) {
+            throw new IOException(
+                    subject + " is waiting to start: " + waiting.path("reason").asText());
+        }
+        return new ContainerLogReader(log, run, request);
+    }
+
+    void normal(String reason, String message) {
+        setup.host().events().accept(NodeEvent.normal(setup.pod(), fieldPath(), reason, message));
+    }
+
+    void warning(String reason, String message) {
+        setup.host().events().accept(NodeEvent.warning(setup.pod(), fieldPath(), reason, message));
+    }
+
+    private String fieldPath() {
+        return (isInit ? "spec.initContainers{" : "spec.containers{") + name() + "}";
+    }
+}

@@ -1,0 +1,44 @@
+package io.althing.agent.node.pod;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.agent.node.api.NodeEvent;
+import io.althing.agent.node.runtime.ContainerRuntime;
+import io.althing.feature.kubernetes.object.ApiResource;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// What a node provides for its pods.
+///
+/// @param runsCommands false if pods must wait, and may change nothing on the machine
+/// @param allocatable the node's amounts of `cpu` and `memory`
+/// @param services all Services of the cluster
+/// @param backOff before the second restart of a container; it doubles with each further one
+/// @param refreshInterval between two reads of the ConfigMaps and Secrets of a pod
+public record PodHost(
+        boolean runsCommands,
+        InetAddress address,
+        JsonNode allocatable,
+        ContainerRuntime runtime,
+        PortPool ports,
+        ObjectSource objects,
+        Supplier<Collection<ObjectNode>> services,
+        Consumer<NodeEvent> events,
+        Draining draining,
+        Duration backOff,
+        Duration refreshInterval) {
+    /// Reads ConfigMaps and Secrets.
+    public interface ObjectSource {
+        Optional<ObjectNode> find(ApiResource type, String namespace, String name) throws IOException;
+    }
+
+    /// Waits until Services no longer send clients to ports of this node, but not beyond a timeout.
+    public interface Draining {
+        void await(Collection<Integer> ports, Duration timeout);
+    }
+}

@@ -1,0 +1,126 @@
+package io.althing.agent.node.pod;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.agent.node.runtime.ContainerException;
+import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.object.ApiStatusException;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.object.ObjectKey;
+import io.althing.feature.kubernetes.object.Quantity;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// Resolves what the variables and volumes of a pod refer to. Any thread.
+final class PodReferences {
+    private static final Pattern SUBSCRIPT = Pattern.compile("metadata\\.(labels|annotations)(?:\\['(.*)'])?");
+
+    private final PodHost host;
+    private final Supplier<ObjectNode> pod;
+
+    /// What was last read, so that containers restart while the cluster is away.
+    private final Map<ObjectKey, Optional<ObjectNode>> known = new ConcurrentHashMap<>();
+
+    PodReferences(PodHost host, Supplier<ObjectNode> pod) {
+        this.host = host;
+        this.pod = pod;
+    }
+
+    /// Returns the entries of a ConfigMap or a Secret; none if it is absent and optional.
+    Map<String, byte[]> entries(ApiResource type, String name, boolean isOptional) throws ContainerException {
+        Optional<ObjectNode> object = read(type, name);
+        if (object.isEmpty() && !isOptional) {
+            throw ContainerException.ofConfiguration(
+                    type.kind().toLowerCase(Locale.ROOT) + " \"" + name + "\" not found");
+        }
+        Map<String, byte[]> entries = new TreeMap<>();
+        for (String field : List.of("data", "binaryData")) {
+            boolean isText = type.equals(ApiResource.CONFIG_MAPS) && field.equals("data");
+            ObjectJson.textMap(object.orElseGet(ObjectJson::object).path(field))
+                    .forEach((key, value) -> entries.put(
+                            key,
+                            isText
+                                    ? value.getBytes(StandardCharsets.UTF_8)
+                                    : Base64.getMimeDecoder().decode(value)));
+        }
+        return entries;
+    }
+
+    private Optional<ObjectNode> read(ApiResource type, String name) throws ContainerException {
+        ObjectKey key = type.key(Metadata.namespace(pod.get()), name);
+        try {
+            Optional<ObjectNode> object = host.objects().find(type, key.namespace(), name);
+            known.put(key, object);
+            return object;
+        } catch (IOException | ApiStatusException e) {
+            if (known.containsKey(key)) {
+                return known.get(key);
+            }
+            throw ContainerException.ofConfiguration(
+                    "cannot read " + type.kind() + " \"" + name + "\": " + e.getMessage());
+        }
+    }
+
+    /// Returns the value of the `fieldRef` or the `resourceFieldRef` of a source.
+    ///
+    /// @param container the name for a reference that has none
+    String downward(JsonNode source, String container) throws ContainerException {
+        if (source.has("fieldRef")) {
+            return field(source.at("/fieldRef/fieldPath").asText());
+        }
+        if (source.has("resourceFieldRef")) {
+            return resource(source.path("resourceFieldRef"), container);
+        }
+        throw ContainerException.ofConfiguration("a node of plain processes does not support the source " + source);
+    }
+
+    private String field(String path) throws ContainerException {
+        Matcher subscript = SUBSCRIPT.matcher(path);
+        if (subscript.matches()) {
+            JsonNode map = pod.get().path("metadata").path(subscript.group(1));
+            return subscript.group(2) != null
+                    ? map.path(subscript.group(2)).asText("")
+                    : ObjectJson.textMap(map).keySet().stream()
+                            .map(key -> key + "=" + map.path(key))
+                            .collect(Collectors.joining("\n"));
+        }
+        return switch (path) {
+            case "metadata.name", "metadata.namespace", "metadata.uid", "spec.nodeName", "spec.serviceAccountName" ->
+                pod.get().at("/" + path.replace('.', '/')).asText("");
+            case "status.podIP", "status.podIPs", "status.hostIP", "status.hostIPs" ->
+                host.address().getHostAddress();
+            default -> throw ContainerException.ofConfiguration("unsupported fieldPath: " + path);
+        };
+    }
+
+    /// An absent limit is what the node has.
+    private String resource(JsonNode reference, String ownContainer) {
+        String name = reference.path("containerName").asText(ownContainer);
+        String resource = reference.path("resource").asText();
+        JsonNode amount = resource.startsWith("limits.")
+                ? host.allocatable().path(resource.substring("limits.".length()))
+                : ObjectJson.object();
+        for (String list : List.of("initContainers", "containers")) {
+            for (JsonNode container : pod.get().path("spec").path(list)) {
+                JsonNode declared = container.at("/resources/" + resource.replaceFirst("\\.", "/"));
+                if (container.path("name").asText().equals(name) && !declared.isMissingNode()) {
+                    amount = declared;
+                }
+            }
+        }
+        long divisor = Quantity.millis(reference.path("divisor"));
+        return Long.toString(Math.ceilDiv(Quantity.millis(amount), divisor > 0 ? divisor : 1000));
+    }
+}

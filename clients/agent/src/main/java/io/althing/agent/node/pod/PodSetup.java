@@ -1,0 +1,116 @@
+package io.althing.agent.node.pod;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.agent.node.api.Wakeups;
+import io.althing.agent.node.runtime.ContainerException;
+import io.althing.agent.node.runtime.ContainerSpec;
+import io.althing.agent.node.runtime.PodFiles;
+import io.althing.feature.kubernetes.object.Metadata;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// What the threads of one pod share.
+final class PodSetup {
+    private final PodHost host;
+    private final Path directory;
+    private final PodReferences references;
+    private final PodVolumes volumes;
+    private final Wakeups wakeups = new Wakeups();
+    private final AtomicLong changes = new AtomicLong();
+    private volatile ObjectNode pod;
+    private volatile Map<Integer, Integer> ports = Map.of();
+
+    PodSetup(PodHost host, ObjectNode pod, Path directory) {
+        this.host = host;
+        this.pod = pod;
+        this.directory = directory;
+        this.references = new PodReferences(host, this::pod);
+        this.volumes = new PodVolumes(directory.resolve("volumes"), references);
+    }
+
+    PodHost host() {
+        return host;
+    }
+
+    Path directory() {
+        return directory;
+    }
+
+    PodReferences references() {
+        return references;
+    }
+
+    PodVolumes volumes() {
+        return volumes;
+    }
+
+    Wakeups wakeups() {
+        return wakeups;
+    }
+
+    /// Returns the object as the API has last sent it.
+    ObjectNode pod() {
+        return pod;
+    }
+
+    void update(ObjectNode current) {
+        pod = current;
+        changed();
+    }
+
+    Map<Integer, Integer> ports() {
+        return ports;
+    }
+
+    void assignPorts() throws IOException {
+        ports = host.ports().assign(pod);
+    }
+
+    int actualPort(int containerPort) {
+        return ports.getOrDefault(containerPort, containerPort);
+    }
+
+    /// Wakes all threads of the pod.
+    void changed() {
+        changes.incrementAndGet();
+        wakeups.signal();
+    }
+
+    long changeCount() {
+        return changes.get();
+    }
+
+    ContainerSpec resolve(JsonNode container) throws ContainerException {
+        String name = container.path("name").asText();
+        Path root = directory.resolve("roots").resolve(name);
+        var environment = new ContainerEnvironment(this, container, root);
+        Map<String, Path> mounts = new TreeMap<>();
+        for (JsonNode mount : container.path("volumeMounts")) {
+            String subPath = mount.path("subPath")
+                    .asText(environment.expand(mount.path("subPathExpr").asText("")));
+            try {
+                Path source = PodFiles.below(volumes.pathOf(mount.path("name").asText()), subPath);
+                mounts.put(
+                        mount.path("mountPath").asText(),
+                        subPath.isEmpty() || Files.exists(source) ? source : Files.createDirectories(source));
+            } catch (IOException e) {
+                throw ContainerException.ofConfiguration(
+                        "failed to prepare volumeMount " + mount.path("name") + ": " + e);
+            }
+        }
+        return new ContainerSpec(
+                Metadata.uid(pod) + "_" + name,
+                container.path("image").asText(),
+                environment.expandAll(container.path("command")),
+                environment.expandAll(container.path("args")),
+                environment.variables(),
+                container.path("workingDir").asText(""),
+                root,
+                mounts);
+    }
+}

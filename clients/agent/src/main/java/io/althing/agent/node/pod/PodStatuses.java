@@ -1,0 +1,144 @@
+package io.althing.agent.node.pod;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.object.AssignedPorts;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.object.Timestamps;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Derives the `status` of a pod from those of its containers. Conditions of others are kept.
+final class PodStatuses {
+    static final String DEADLINE_MESSAGE = "Pod was active on the node longer than the specified deadline";
+
+    /// @param isFinished whether nothing of the pod will run again
+    /// @param isLate whether it was stopped for its `activeDeadlineSeconds`
+    record Progress(
+            long startMillis,
+            boolean isPrepared,
+            boolean isInitialized,
+            boolean isStopping,
+            boolean isFinished,
+            boolean isLate) {}
+
+    private final ObjectNode pod;
+    private final List<ContainerWorker> inits;
+    private final List<ContainerWorker> containers;
+    private final Progress progress;
+    private final ObjectNode status;
+
+    PodStatuses(ObjectNode pod, List<ContainerWorker> inits, List<ContainerWorker> containers, Progress progress) {
+        this.pod = pod;
+        this.inits = inits;
+        this.containers = containers;
+        this.progress = progress;
+        this.status = pod.deepCopy().withObjectProperty("status");
+    }
+
+    ObjectNode status(String address, Map<Integer, Integer> ports) {
+        String phase = phase();
+        status.put("phase", phase).put("observedGeneration", Metadata.generation(pod));
+        status.put("startTime", Timestamps.seconds(progress.startMillis))
+                .put("hostIP", address)
+                .put("podIP", address);
+        status.putArray("hostIPs").addObject().put("ip", address);
+        status.putArray("podIPs").addObject().put("ip", address);
+        if (progress.isLate) {
+            status.put("reason", "DeadlineExceeded").put("message", DEADLINE_MESSAGE);
+        }
+        condition("PodReadyToStartContainers", progress.isPrepared && !progress.isFinished, "", "");
+        List<String> incomplete =
+                names(each -> !progress.isInitialized && inits.contains(each) && !each.isInitialized());
+        condition(
+                "Initialized",
+                incomplete.isEmpty(),
+                "ContainersNotInitialized",
+                "containers with incomplete status: " + text(incomplete));
+        addReadiness(phase);
+        if (!ports.isEmpty()) {
+            condition(AssignedPorts.CONDITION, true, "", "").put("message", AssignedPorts.message(ports));
+        }
+        addContainers("initContainerStatuses", inits);
+        addContainers("containerStatuses", containers);
+        return status;
+    }
+
+    private String phase() {
+        if (progress.isFinished) {
+            return !progress.isLate
+                            && containers.stream().allMatch(each -> each.state().hasSucceeded())
+                    ? "Succeeded"
+                    : "Failed";
+        }
+        return containers.stream().allMatch(each -> each.state().hasRun()) ? "Running" : "Pending";
+    }
+
+    private void addReadiness(String phase) {
+        List<String> unready = names(each ->
+                each.isLasting() && (progress.isStopping || !each.state().is("ready")));
+        String reason =
+                !progress.isFinished ? "ContainersNotReady" : phase.equals("Failed") ? "PodFailed" : "PodCompleted";
+        String message = progress.isFinished ? "" : "containers with unready status: " + text(unready);
+        Optional<String> closedGate = ObjectJson.stream(pod.at("/spec/readinessGates"))
+                .map(gate -> gate.path("conditionType").asText())
+                .filter(type -> find(type)
+                        .filter(each -> each.path("status").asText().equals("True"))
+                        .isEmpty())
+                .findFirst();
+        if (unready.isEmpty() && closedGate.isPresent()) {
+            condition(
+                    "Ready",
+                    false,
+                    "ReadinessGatesNotReady",
+                    "the status of pod readiness gate \"" + closedGate.get() + "\" is not \"True\"");
+        } else {
+            condition("Ready", unready.isEmpty(), reason, message);
+        }
+        condition("ContainersReady", unready.isEmpty(), reason, message);
+    }
+
+    private List<String> names(Predicate<ContainerWorker> filter) {
+        return Stream.concat(inits.stream(), containers.stream())
+                .filter(filter)
+                .map(ContainerWorker::name)
+                .toList();
+    }
+
+    private static String text(List<String> names) {
+        return "[" + String.join(" ", names) + "]";
+    }
+
+    private Optional<ObjectNode> find(String type) {
+        return ObjectJson.stream(status.path("conditions"))
+                .filter(each -> each.path("type").asText().equals(type))
+                .map(ObjectNode.class::cast)
+                .findFirst();
+    }
+
+    /// @param reason counts only if it is false, like the message
+    private ObjectNode condition(String type, boolean isTrue, String reason, String message) {
+        ObjectNode condition = find(type)
+                .orElseGet(
+                        () -> status.withArrayProperty("conditions").addObject().put("type", type));
+        String value = isTrue ? "True" : "False";
+        if (!condition.path("status").asText().equals(value)) {
+            condition.put("status", value).put("lastTransitionTime", Timestamps.seconds(System.currentTimeMillis()));
+        }
+        condition.put("reason", isTrue ? "" : reason).put("message", isTrue ? "" : message);
+        return ObjectJson.withoutEmptyTexts(condition);
+    }
+
+    private void addContainers(String field, List<ContainerWorker> workers) {
+        if (!workers.isEmpty()) {
+            status.putArray(field)
+                    .addAll(workers.stream()
+                            .<JsonNode>map(each -> each.state().status())
+                            .toList());
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package io.althing.agent.node.pod;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.althing.agent.node.runtime.ContainerException;
+import io.althing.feature.kubernetes.object.ApiResource;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// The volumes of a pod, as directories. One thread prepares them.
+final class PodVolumes {
+    private static final int DEFAULT_MODE = 0644;
+
+    private final Path directory;
+    private final PodReferences references;
+    private final Map<String, Path> paths = new ConcurrentHashMap<>();
+    private final Map<String, Map<String, VolumeFiles.Content>> written = new TreeMap<>();
+
+    PodVolumes(Path directory, PodReferences references) {
+        this.directory = directory;
+        this.references = references;
+    }
+
+    /// Any thread.
+    Path pathOf(String volume) throws IOException {
+        Path path = paths.get(volume);
+        if (path == null) {
+            throw new IOException("the pod has no volume \"" + volume + "\"");
+        }
+        return path;
+    }
+
+    /// Creates a volume, or brings its files up to date. After a failure they stay as they are.
+    void prepare(JsonNode volume) throws IOException, ContainerException {
+        String name = volume.path("name").asText();
+        if (volume.has("hostPath")) {
+            paths.put(name, paths.containsKey(name) ? paths.get(name) : hostPath(volume.path("hostPath")));
+            return;
+        }
+        Path path = Files.createDirectories(directory.resolve(name));
+        if (volume.size() > 1 && !volume.has("emptyDir")) {
+            Map<String, VolumeFiles.Content> files = new TreeMap<>();
+            JsonNode projected = volume.path("projected");
+            if (projected.isMissingNode()) {
+                add(volume, DEFAULT_MODE, files);
+            }
+            for (JsonNode source : projected.path("sources")) {
+                add(source, projected.path("defaultMode").asInt(DEFAULT_MODE), files);
+            }
+            if (!files.equals(written.get(name))) {
+                VolumeFiles.replace(path, files);
+                written.put(name, files);
+            }
+        }
+        paths.put(name, path);
+    }
+
+    private void add(JsonNode holder, int defaultMode, Map<String, VolumeFiles.Content> files)
+            throws ContainerException {
+        String kind = holder.properties().stream()
+                .map(Map.Entry::getKey)
+                .filter(key -> !key.equals("name"))
+                .findFirst()
+                .orElse("");
+        JsonNode source = holder.path(kind);
+        int mode = source.path("defaultMode").asInt(defaultMode);
+        switch (kind) {
+            case "configMap" -> addEntries(ApiResource.CONFIG_MAPS, source, mode, files);
+            case "secret" -> addEntries(ApiResource.SECRETS, source, mode, files);
+            case "downwardAPI" -> {
+                for (JsonNode item : source.path("items")) {
+                    addItem(item, references.downward(item, "").getBytes(StandardCharsets.UTF_8), mode, files);
+                }
+            }
+            default ->
+                throw ContainerException.ofConfiguration("a node of plain processes does not support " + kind
+                        + ": use configMap, secret, downwardAPI, emptyDir or hostPath");
+        }
+    }
+
+    private void addEntries(ApiResource type, JsonNode source, int mode, Map<String, VolumeFiles.Content> files)
+            throws ContainerException {
+        boolean isOptional = source.path("optional").asBoolean();
+        Map<String, byte[]> entries = references.entries(
+                type, source.path("secretName").asText(source.path("name").asText()), isOptional);
+        if (source.path("items").isEmpty()) {
+            entries.forEach((key, value) -> files.put(key, new VolumeFiles.Content(ByteBuffer.wrap(value), mode)));
+        }
+        for (JsonNode item : source.path("items")) {
+            byte[] value = entries.get(item.path("key").asText());
+            if (value != null) {
+                addItem(item, value, mode, files);
+            } else if (!isOptional) {
+                throw ContainerException.ofConfiguration("references non-existent " + type.kind() + " key: "
+                        + item.path("key").asText());
+            }
+        }
+    }
+
+    private static void addItem(JsonNode item, byte[] value, int mode, Map<String, VolumeFiles.Content> files) {
+        files.put(
+                item.path("path").asText(),
+                new VolumeFiles.Content(
+                        ByteBuffer.wrap(value), item.path("mode").asInt(mode)));
+    }
+
+    private static Path hostPath(JsonNode source) throws IOException {
+        Path path = Path.of("/").resolve(source.path("path").asText());
+        String type = source.path("type").asText("");
+        if (type.equals("DirectoryOrCreate") && !Files.exists(path)) {
+            Files.createDirectories(path);
+        } else if (type.equals("FileOrCreate") && !Files.exists(path)) {
+            Files.createFile(path);
+        }
+        boolean isRight = type.startsWith("Directory")
+                ? Files.isDirectory(path)
+                : type.startsWith("File") ? Files.isRegularFile(path) : type.isEmpty() || Files.exists(path);
+        if (!isRight) {
+            throw new IOException("hostPath type check failed: " + path + " is not a " + type.replace("OrCreate", ""));
+        }
+        return path;
+    }
+}

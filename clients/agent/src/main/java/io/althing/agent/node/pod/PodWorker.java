@@ -1,0 +1,248 @@
+package io.althing.agent.node.pod;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.agent.node.api.NodeEvent;
+import io.althing.agent.node.api.Wakeups;
+import io.althing.agent.node.runtime.ContainerException;
+import io.althing.agent.node.runtime.ContainerLogReader;
+import io.althing.feature.kubernetes.logs.LogRequest;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.object.Timestamps;
+import java.io.IOException;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/// Runs one pod from its volumes to the end of its last process. It needs no member for that, except
+/// to read a ConfigMap or a Secret for the first time. Any thread.
+public final class PodWorker {
+    private static final Duration DRAIN_MAX = Duration.ofSeconds(3);
+
+    private final PodSetup setup;
+    private final List<ContainerWorker> inits;
+    private final List<ContainerWorker> containers;
+    private final long startMillis;
+    private final boolean wasFinished;
+    private volatile long killNanos = System.nanoTime() + Wakeups.FOREVER.toNanos();
+    private volatile boolean isStopping;
+    private volatile boolean isSuspended;
+    private volatile boolean isPrepared;
+    private volatile boolean isInitialized;
+    private volatile boolean isLate;
+    private volatile boolean hasEnded;
+
+    /// @param directory for this pod alone; it may have the files of an earlier agent
+    public PodWorker(PodHost host, ObjectNode pod, Path directory) {
+        this.setup = new PodSetup(host, pod, directory);
+        this.inits = workers(pod.at("/spec/initContainers"), true);
+        this.containers = workers(pod.at("/spec/containers"), false);
+        long reportedMillis = Timestamps.millis(pod.at("/status/startTime"));
+        this.startMillis = reportedMillis > 0 ? reportedMillis : System.currentTimeMillis();
+        this.wasFinished = isFinished(pod);
+    }
+
+    private List<ContainerWorker> workers(JsonNode list, boolean isInit) {
+        return ObjectJson.stream(list)
+                .map(each -> new ContainerWorker(setup, each, isInit, this::graceLeft))
+                .toList();
+    }
+
+    private static boolean isFinished(JsonNode pod) {
+        return List.of("Succeeded", "Failed").contains(pod.at("/status/phase").asText());
+    }
+
+    public void start() {
+        update(setup.pod());
+        Thread.startVirtualThread(() -> {
+            try {
+                run();
+            } finally {
+                stopContainers();
+                setup.host().ports().release(setup.ports().values());
+                hasEnded = true;
+                setup.changed();
+            }
+        });
+    }
+
+    /// Takes a newer version of the object.
+    public void update(ObjectNode pod) {
+        setup.update(pod);
+        if (Metadata.isDeleting(pod) || isFinished(pod)) {
+            stop(pod.at("/metadata/deletionGracePeriodSeconds").asLong(graceSeconds()));
+        }
+    }
+
+    public ObjectNode pod() {
+        return setup.pod();
+    }
+
+    private long graceSeconds() {
+        return setup.pod().at("/spec/terminationGracePeriodSeconds").asLong(30);
+    }
+
+    /// Stops the pod for good. A later call can shorten the grace period.
+    public synchronized void stop(long graceSeconds) {
+        long nanos = System.nanoTime()
+                + Duration.ofSeconds(Math.clamp(graceSeconds, 0, Integer.MAX_VALUE))
+                        .toNanos();
+        killNanos = nanos - killNanos < 0 ? nanos : killNanos;
+        isStopping = true;
+        setup.changed();
+    }
+
+    /// Stops the processes because the agent stops. The next agent continues the pod.
+    public synchronized void suspend(long graceSecondsMax) {
+        isSuspended = !isStopping && !hasEnded;
+        stop(Math.min(graceSecondsMax, graceSeconds()));
+    }
+
+    private Duration graceLeft() {
+        return Duration.ofNanos(killNanos - System.nanoTime());
+    }
+
+    /// Whether no process runs, and none will start.
+    public boolean hasEnded() {
+        return hasEnded;
+    }
+
+    /// Returns a number that grows whenever the pod or its status may have changed.
+    public long changeCount() {
+        return setup.changeCount();
+    }
+
+    /// Waits for a condition that is checked after each change. Returns whether it became true.
+    public boolean await(BooleanSupplier condition, Duration timeout) {
+        return setup.wakeups().await(condition, timeout);
+    }
+
+    private void run() {
+        while (!isStopping && !(isAllowed() && prepareVolumes() && assignPorts())) {
+            pause(() -> false);
+        }
+        isPrepared = !isStopping;
+        setup.changed();
+        for (ContainerWorker init : inits) {
+            if (!isStopping) {
+                init.start();
+                attend(() -> !init.isActive() || (init.isSidecar() && init.isInitialized()));
+            }
+            if (isStopping || (!init.isActive() && !init.isInitialized())) {
+                return;
+            }
+        }
+        if (!isStopping) {
+            isInitialized = true;
+            containers.forEach(ContainerWorker::start);
+            attend(() -> containers.stream().noneMatch(ContainerWorker::isActive));
+        }
+    }
+
+    /// Keeps the volumes current until a condition holds, or the pod must stop.
+    private void attend(BooleanSupplier condition) {
+        // On another thread, as a member that does not respond must not delay a stop.
+        Thread refresh = Thread.ofVirtual().unstarted(() -> {});
+        while (!pause(condition)) {
+            refresh = refresh.isAlive() ? refresh : Thread.startVirtualThread(this::prepareVolumes);
+        }
+        refresh.interrupt();
+    }
+
+    private boolean pause(BooleanSupplier condition) {
+        long deadlineSeconds = setup.pod().at("/spec/activeDeadlineSeconds").asLong(Integer.MAX_VALUE);
+        Duration left = Duration.ofSeconds(deadlineSeconds).minusMillis(System.currentTimeMillis() - startMillis);
+        if (!left.isPositive() && !isStopping) {
+            isLate = true;
+            setup.host().events().accept(NodeEvent.normal(pod(), "", "DeadlineExceeded", PodStatuses.DEADLINE_MESSAGE));
+            stop(graceSeconds());
+        }
+        Duration interval = setup.host().refreshInterval();
+        return await(() -> isStopping || condition.getAsBoolean(), left.compareTo(interval) < 0 ? left : interval);
+    }
+
+    private boolean isAllowed() {
+        if (!setup.host().runsCommands()) {
+            cannotPrepare("CommandsDisabled", "this node runs no commands: start its agent with --enable-commands");
+        }
+        return setup.host().runsCommands();
+    }
+
+    private boolean prepareVolumes() {
+        boolean areAllPrepared = true;
+        for (JsonNode volume : pod().at("/spec/volumes")) {
+            try {
+                setup.volumes().prepare(volume);
+            } catch (IOException | ContainerException | InvalidPathException e) {
+                areAllPrepared = false;
+                cannotPrepare(
+                        "FailedMount",
+                        "MountVolume.SetUp failed for volume " + volume.path("name") + " : "
+                                + (e instanceof ContainerException ? e.getMessage() : e));
+            }
+        }
+        return areAllPrepared;
+    }
+
+    private boolean assignPorts() {
+        try {
+            setup.assignPorts();
+            return true;
+        } catch (IOException e) {
+            cannotPrepare("FailedCreatePodSandBox", String.valueOf(e.getMessage()));
+            return false;
+        }
+    }
+
+    private void cannotPrepare(String reason, String message) {
+        if (!Thread.currentThread().isInterrupted()) {
+            setup.host().events().accept(NodeEvent.warning(pod(), "", reason, message));
+        }
+        if (!isPrepared) {
+            containers.stream()
+                    .map(ContainerWorker::state)
+                    .filter(state -> !state.hasRun())
+                    .forEach(state -> state.waiting("ContainerCreating", message));
+        }
+    }
+
+    /// Sidecars stop last, in reverse order, as the others may need them.
+    private void stopContainers() {
+        if (containers.stream().anyMatch(ContainerWorker::isActive)) {
+            Duration half = graceLeft().dividedBy(2);
+            setup.host().draining().await(setup.ports().values(), half.compareTo(DRAIN_MAX) < 0 ? half : DRAIN_MAX);
+        }
+        stop(graceSeconds());
+        containers.forEach(ContainerWorker::stop);
+        await(() -> containers.stream().noneMatch(ContainerWorker::isActive), Wakeups.FOREVER);
+        for (ContainerWorker init : inits.reversed()) {
+            init.stop();
+            await(() -> !init.isActive(), Wakeups.FOREVER);
+        }
+    }
+
+    /// Returns the `status` of a version of the pod, with what this node knows.
+    public JsonNode status(ObjectNode pod) {
+        if (wasFinished || isFinished(pod)) {
+            return pod.path("status");
+        }
+        var progress = new PodStatuses.Progress(
+                startMillis, isPrepared, isInitialized, isStopping, hasEnded && !isSuspended, isLate);
+        return new PodStatuses(pod, inits, containers, progress)
+                .status(setup.host().address().getHostAddress(), setup.ports());
+    }
+
+    /// @throws IOException if there is no such log; the message is for the client
+    public ContainerLogReader log(LogRequest request) throws IOException {
+        return Stream.concat(inits.stream(), containers.stream())
+                .filter(each -> each.name().equals(request.container()))
+                .findFirst()
+                .orElseThrow(() -> new IOException(
+                        "container " + request.container() + " is not valid for pod " + Metadata.name(pod())))
+                .log(request);
+    }
+}

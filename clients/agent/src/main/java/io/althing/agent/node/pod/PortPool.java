@@ -1,0 +1,89 @@
+package io.althing.agent.node.pod;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.althing.feature.kubernetes.object.AssignedPorts;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
+
+/// Assigns the ports of a node to its pods. It goes round the range, so that a client with an old
+/// endpoint finds a closed port, and not another pod.
+public final class PortPool {
+    private final int first;
+    private final int count;
+
+    /// Guarded by this, like the position.
+    private final Set<Integer> assigned = new HashSet<>();
+
+    private int position;
+
+    /// @param last is included
+    public PortPool(int first, int last) {
+        this.first = first;
+        this.count = last - first + 1;
+        this.position = ThreadLocalRandom.current().nextInt(count);
+    }
+
+    /// Returns a port for each TCP `containerPort`: its `hostPort`, the port that the pod had under an
+    /// earlier agent, or a new one.
+    ///
+    /// @throws IOException if the range has too few free ports
+    synchronized Map<Integer, Integer> assign(JsonNode pod) throws IOException {
+        Map<Integer, Integer> earlier = AssignedPorts.of(pod);
+        Map<Integer, Integer> ports = new TreeMap<>();
+        for (String list : List.of("initContainers", "containers")) {
+            for (JsonNode container : pod.path("spec").path(list)) {
+                for (JsonNode port : container.path("ports")) {
+                    int declared = port.path("containerPort").asInt();
+                    int fixed = pod.at("/spec/hostNetwork").asBoolean()
+                            ? declared
+                            : port.path("hostPort").asInt();
+                    if (port.path("protocol").asText("TCP").equals("TCP") && !ports.containsKey(declared)) {
+                        ports.put(
+                                declared, fixed > 0 ? fixed : take(earlier.getOrDefault(declared, 0), ports.values()));
+                    }
+                }
+            }
+        }
+        assigned.addAll(ports.values());
+        return ports;
+    }
+
+    private int take(int preferred, Collection<Integer> taken) throws IOException {
+        if (preferred >= first && preferred < first + count && !taken.contains(preferred) && isFree(preferred)) {
+            return preferred;
+        }
+        for (int i = 0; i < count; i++) {
+            position = (position + 1) % count;
+            if (!taken.contains(first + position) && isFree(first + position)) {
+                return first + position;
+            }
+        }
+        throw new IOException("no port from " + first + " to " + (first + count - 1)
+                + " is free: give the agent a larger range with --pod-ports");
+    }
+
+    private boolean isFree(int port) {
+        if (assigned.contains(port)) {
+            return false;
+        }
+        try (var socket = new Socket()) {
+            socket.setReuseAddress(true);
+            socket.bind(new InetSocketAddress(port));
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    synchronized void release(Collection<Integer> ports) {
+        ports.forEach(assigned::remove);
+    }
+}

@@ -1,0 +1,129 @@
+package io.althing.agent.node.proxy;
+
+import io.althing.agent.node.api.Wakeups;
+import io.althing.store.data.Limit;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Copies the bytes between clients and backends. A connection stays when its backend leaves the
+/// Service, until one side closes it.
+final class ProxiedConnections {
+    @Limit(of = "connections through the Services of one node", beyond = "the connection is closed")
+    private static final int CONNECTIONS_MAX = 4_096;
+
+    private static final int CONNECT_MILLIS = 2_000;
+    private static final int ATTEMPTS_MAX = 16;
+    private static final int BUFFER_BYTES = 4 << 10;
+
+    /// For so long a backend that has not accepted a connection is tried last.
+    private static final Duration SUSPICION = Duration.ofSeconds(5);
+
+    private final Semaphore permits = new Semaphore(CONNECTIONS_MAX);
+    private final Map<Socket, InetSocketAddress> open = new ConcurrentHashMap<>();
+    private final Map<InetSocketAddress, Long> failedNanos = new ConcurrentHashMap<>();
+    private final Wakeups wakeups;
+
+    /// @param wakeups is signalled when a connection has ended
+    ProxiedConnections(Wakeups wakeups) {
+        this.wakeups = wakeups;
+    }
+
+    /// @param backends in the order in which they are tried
+    void serve(Socket client, List<InetSocketAddress> backends) {
+        if (!permits.tryAcquire()) {
+            reset(client);
+            return;
+        }
+        Thread.startVirtualThread(() -> {
+            try {
+                connect(client, backends);
+            } finally {
+                open.remove(client);
+                permits.release();
+                wakeups.signal();
+            }
+        });
+    }
+
+    private void connect(Socket client, List<InetSocketAddress> backends) {
+        failedNanos.values().removeIf(nanos -> System.nanoTime() - nanos > SUSPICION.toNanos());
+        var bySuspicion = backends.stream().collect(Collectors.partitioningBy(failedNanos::containsKey));
+        for (InetSocketAddress address : Stream.of(false, true)
+                .map(bySuspicion::get)
+                .flatMap(List::stream)
+                .limit(ATTEMPTS_MAX)
+                .toList()) {
+            open.put(client, address);
+            try (var backend = new Socket()) {
+                backend.connect(address, CONNECT_MILLIS);
+                Thread responses = Thread.startVirtualThread(() -> copy(backend, client));
+                copy(client, backend);
+                responses.join();
+                close(client);
+                return;
+            } catch (IOException _) {
+                // No byte was sent, so another backend can have the connection.
+                failedNanos.put(address, System.nanoTime());
+            } catch (InterruptedException _) {
+                break;
+            }
+        }
+        reset(client);
+    }
+
+    private static void copy(Socket from, Socket to) {
+        try {
+            to.setTcpNoDelay(true);
+            to.setKeepAlive(true);
+            InputStream in = from.getInputStream();
+            byte[] buffer = new byte[BUFFER_BYTES];
+            for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+                try {
+                    to.getOutputStream().write(buffer, 0, count);
+                } catch (IOException _) {
+                    // What that side has sent before it closed, such as a refusal, is still copied.
+                    return;
+                }
+            }
+            to.shutdownOutput();
+        } catch (IOException _) {
+            reset(to);
+        }
+    }
+
+    /// Shows the other side a failure, where a plain close would look like a complete response.
+    private static void reset(Socket socket) {
+        try {
+            socket.setSoLinger(true, 0);
+        } catch (IOException _) {
+            // It is closed.
+        }
+        close(socket);
+    }
+
+    static void close(Closeable socket) {
+        try {
+            socket.close();
+        } catch (IOException _) {
+            // Nothing more can be done with it.
+        }
+    }
+
+    Stream<InetSocketAddress> backendsInUse() {
+        return open.values().stream();
+    }
+
+    void closeAll() {
+        open.keySet().forEach(ProxiedConnections::reset);
+    }
+}

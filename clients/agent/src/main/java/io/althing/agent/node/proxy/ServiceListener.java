@@ -1,0 +1,77 @@
+package io.althing.agent.node.proxy;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.locks.LockSupport;
+
+/// Accepts the connections at one address of a Service, and chooses their backends in turn.
+final class ServiceListener implements AutoCloseable {
+    private static final int BACKLOG = 1024;
+    private static final Duration FAILURE_PAUSE = Duration.ofMillis(100);
+
+    private final ServerSocket socket = new ServerSocket();
+    private final ProxiedConnections connections;
+    private volatile ServiceRoute route;
+    private int turn;
+
+    ServiceListener(InetSocketAddress address, ServiceRoute route, ProxiedConnections connections) throws IOException {
+        this.route = route;
+        this.connections = connections;
+        try {
+            socket.bind(address, BACKLOG);
+        } catch (IOException e) {
+            socket.close();
+            throw e;
+        }
+    }
+
+    void start() {
+        Thread.startVirtualThread(() -> {
+            while (!socket.isClosed()) {
+                try {
+                    Socket client = socket.accept();
+                    connections.serve(client, backendsFor(client.getInetAddress()));
+                } catch (IOException _) {
+                    // The socket is closed, or the process has too many files.
+                    LockSupport.parkNanos(FAILURE_PAUSE.toNanos());
+                }
+            }
+        });
+    }
+
+    ServiceRoute route() {
+        return route;
+    }
+
+    void update(ServiceRoute current) {
+        route = current;
+    }
+
+    /// With affinity, a client's order depends only on its address, so it is the same at each node, and
+    /// its first backend stays while that is ready.
+    private List<InetSocketAddress> backendsFor(InetAddress client) {
+        ServiceRoute current = route;
+        List<InetSocketAddress> backends = new ArrayList<>(current.backends());
+        if (current.keepsClients()) {
+            backends.sort(Comparator.comparingLong(
+                    each -> new SplittableRandom((long) client.hashCode() << 32 ^ each.hashCode()).nextLong()));
+        } else {
+            Collections.rotate(backends, turn++);
+        }
+        return backends;
+    }
+
+    @Override
+    public void close() {
+        ProxiedConnections.close(socket);
+    }
+}

@@ -1,0 +1,101 @@
+package io.althing.agent.node.proxy;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.agent.node.api.NodeEvent;
+import io.althing.agent.node.api.Wakeups;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/// Listens on the cluster address and the node ports of each Service, as kube-proxy does.
+public final class ServiceProxy implements AutoCloseable {
+    /// The other nodes learn of a change at about the same time as this one.
+    private static final Duration OTHER_NODES = Duration.ofMillis(500);
+
+    private static final int PRIVILEGED_PORTS = 1024;
+
+    private final String node;
+    private final InetAddress nodeAddress;
+    private final Consumer<NodeEvent> events;
+    private final Wakeups wakeups = new Wakeups();
+    private final ProxiedConnections connections = new ProxiedConnections(wakeups);
+    private final Map<InetSocketAddress, ServiceListener> listeners = new ConcurrentHashMap<>();
+
+    public ServiceProxy(String node, InetAddress nodeAddress, Consumer<NodeEvent> events) {
+        this.node = node;
+        this.nodeAddress = nodeAddress;
+        this.events = events;
+    }
+
+    /// Opens and closes ports, and changes their backends. For one thread.
+    ///
+    /// @return whether all ports are open; if not, call it again later
+    public boolean update(Collection<ObjectNode> services, Collection<ObjectNode> slices) {
+        Map<InetSocketAddress, ServiceRoute> routes = ServiceRoute.all(services, slices, node, nodeAddress);
+        listeners.forEach((address, listener) -> {
+            if (!routes.containsKey(address)) {
+                listeners.remove(address);
+                listener.close();
+            }
+        });
+        routes.forEach(this::listen);
+        wakeups.signal();
+        return listeners.size() == routes.size();
+    }
+
+    private void listen(InetSocketAddress address, ServiceRoute route) {
+        ServiceListener listener = listeners.get(address);
+        if (listener != null) {
+            listener.update(route);
+            return;
+        }
+        try {
+            listener = new ServiceListener(address, route, connections);
+            listeners.put(address, listener);
+            listener.start();
+        } catch (IOException e) {
+            events.accept(NodeEvent.warning(
+                    route.service(),
+                    "",
+                    "FailedToListen",
+                    "node " + node + " cannot listen on " + address.getAddress().getHostAddress() + ":"
+                            + address.getPort() + ": "
+                            + e.getMessage()
+                            + (address.getPort() < PRIVILEGED_PORTS
+                                    ? ". Use a port from 1024 on, or give the agent the right to bind lower ones"
+                                    : ". It tries again; the other addresses of the Service are not affected")));
+        }
+    }
+
+    /// Waits until no Service sends clients to some ports of this node, and their connections have ended.
+    public void drain(Collection<Integer> ports, Duration timeout) {
+        long startNanos = System.nanoTime();
+        Predicate<InetSocketAddress> isDrained =
+                each -> each.getAddress().equals(nodeAddress) && ports.contains(each.getPort());
+        if (!ports.isEmpty() && !listeners.isEmpty()) {
+            wakeups.await(
+                    () -> listeners.values().stream()
+                            .flatMap(each -> each.route().backends().stream())
+                            .noneMatch(isDrained),
+                    timeout);
+            Duration left = timeout.minusNanos(System.nanoTime() - startNanos);
+            wakeups.await(() -> false, left.compareTo(OTHER_NODES) < 0 ? left : OTHER_NODES);
+            wakeups.await(
+                    () -> connections.backendsInUse().noneMatch(isDrained),
+                    timeout.minusNanos(System.nanoTime() - startNanos));
+        }
+    }
+
+    @Override
+    public void close() {
+        listeners.values().forEach(ServiceListener::close);
+        listeners.clear();
+        connections.closeAll();
+    }
+}

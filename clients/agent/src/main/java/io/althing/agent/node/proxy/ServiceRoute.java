@@ -1,0 +1,86 @@
+package io.althing.agent.node.proxy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ServiceEndpoint;
+import io.althing.feature.kubernetes.object.ServiceRanges;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/// Where the connections to one port of a Service go.
+record ServiceRoute(ObjectNode service, List<InetSocketAddress> backends) {
+    /// Returns the routes of a node by the addresses that it must listen on.
+    static Map<InetSocketAddress, ServiceRoute> all(
+            Collection<ObjectNode> services, Collection<ObjectNode> slices, String node, InetAddress nodeAddress) {
+        Map<String, List<ObjectNode>> slicesByService = slices.stream()
+                .collect(Collectors.groupingBy(
+                        slice -> Metadata.namespace(slice) + "/" + ServiceEndpoint.serviceOf(slice)));
+        Map<InetSocketAddress, ServiceRoute> routes = new HashMap<>();
+        for (ObjectNode service : services) {
+            JsonNode spec = service.path("spec");
+            List<ServiceEndpoint> endpoints = ServiceEndpoint.of(slicesByService.getOrDefault(
+                    Metadata.namespace(service) + "/" + Metadata.name(service), List.of()));
+            for (JsonNode port : spec.path("ports")) {
+                if (!port.path("protocol").asText("TCP").equals("TCP")) {
+                    continue;
+                }
+                List<ServiceEndpoint> usable = endpoints.stream()
+                        .filter(each ->
+                                each.portName().equals(port.path("name").asText("")) && isSafe(each, nodeAddress))
+                        .toList();
+                String address = spec.path("clusterIP").asText();
+                if (ServiceRanges.hasAddress(address)) {
+                    routes.put(
+                            new InetSocketAddress(
+                                    InetAddress.ofLiteral(address),
+                                    port.path("port").asInt()),
+                            of(service, usable, spec.path("internalTrafficPolicy"), node));
+                }
+                if (ServiceRanges.hasNodePort(port.path("nodePort").asInt())) {
+                    routes.put(
+                            new InetSocketAddress(
+                                    nodeAddress, port.path("nodePort").asInt()),
+                            of(service, usable, spec.path("externalTrafficPolicy"), node));
+                }
+            }
+        }
+        return routes;
+    }
+
+    /// Users can write EndpointSlices. One must not open this machine's loopback ports to the network,
+    /// nor lead back to the proxy.
+    private static boolean isSafe(ServiceEndpoint endpoint, InetAddress nodeAddress) {
+        InetAddress address = endpoint.address();
+        return endpoint.port() > 0
+                && !address.isAnyLocalAddress()
+                && !address.isLinkLocalAddress()
+                && (nodeAddress.isLoopbackAddress() || !address.isLoopbackAddress())
+                && !ServiceRanges.hasAddress(address.getHostAddress())
+                && !(address.equals(nodeAddress) && ServiceRanges.hasNodePort(endpoint.port()));
+    }
+
+    /// Pods that stop get connections only if no other pod is ready.
+    private static ServiceRoute of(ObjectNode service, List<ServiceEndpoint> all, JsonNode policy, String node) {
+        List<ServiceEndpoint> allowed = all.stream()
+                .filter(each -> !policy.asText().equals("Local") || each.node().equals(node))
+                .toList();
+        boolean hasReady = allowed.stream().anyMatch(ServiceEndpoint::isReady);
+        return new ServiceRoute(
+                service,
+                allowed.stream()
+                        .filter(each -> hasReady ? each.isReady() : each.isServing())
+                        .map(each -> new InetSocketAddress(each.address(), each.port()))
+                        .distinct()
+                        .toList());
+    }
+
+    boolean keepsClients() {
+        return service.at("/spec/sessionAffinity").asText().equals("ClientIP");
+    }
+}

@@ -1,0 +1,192 @@
+package io.althing.agent.node.runtime;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// A process with all that it starts.
+final class ProcessContainer implements RunningContainer {
+    private static final System.Logger LOG = System.getLogger(ProcessContainer.class.getName());
+    private static final int EXEC_OUTPUT_BYTES_MAX = 1024;
+    private static final long POLL_MILLIS = 50;
+    private static final Duration OUTPUT_WAIT = Duration.ofSeconds(2);
+
+    /// The start time of a process is derived from that of the system, which moves with the clock.
+    private static final long START_TOLERANCE_MILLIS = 2_000;
+
+    private final Map<String, String> environment;
+    private final Path directory;
+    private final String marker;
+    private final Path record;
+    private final CompletableFuture<Integer> exit = new CompletableFuture<>();
+    private final CountDownLatch killed = new CountDownLatch(1);
+    private final Set<ProcessHandle> known = ConcurrentHashMap.newKeySet();
+    private volatile boolean isTerminating;
+    private volatile long pid;
+
+    /// @param record the file that names the process for the next agent
+    ProcessContainer(Map<String, String> environment, Path directory, String marker, Path record) {
+        this.environment = environment;
+        this.directory = directory;
+        this.marker = marker;
+        this.record = record;
+    }
+
+    void start(List<String> command, Consumer<InputStream> output) throws IOException {
+        // The JDK closes the pipe of a process when that ends, which would kill children that still
+        // shut down and print. The pipe of cat is open until the last of them has ended.
+        var copy = new ProcessBuilder("cat").redirectError(ProcessBuilder.Redirect.DISCARD);
+        copy.environment().clear();
+        List<Process> pipeline = ProcessBuilder.startPipeline(List.of(builder(command), copy));
+        Process main = pipeline.getFirst();
+        pid = main.pid();
+        known.add(main.toHandle());
+        try {
+            Files.writeString(record, pid + " " + startMillis(main.toHandle()));
+        } catch (IOException e) {
+            kill();
+            throw e;
+        }
+        Thread reader = reader(() -> output.accept(pipeline.getLast().getInputStream()));
+        Thread.startVirtualThread(() -> awaitEnd(main, pipeline.getLast(), reader));
+    }
+
+    /// A read of a pipe would block the carrier of a virtual thread.
+    private static Thread reader(Runnable task) {
+        return Thread.ofPlatform().name("container-output").daemon().start(task);
+    }
+
+    /// Returns the process of a record, unless its id now belongs to another one.
+    static Optional<ProcessHandle> recorded(String record) {
+        if (!record.matches("\\d{1,18} \\d{1,18}")) {
+            return Optional.empty();
+        }
+        int space = record.indexOf(' ');
+        long startMillis = Long.parseLong(record.substring(space + 1));
+        return ProcessHandle.of(Long.parseLong(record.substring(0, space)))
+                .filter(each -> startMillis > 0 && Math.abs(startMillis(each) - startMillis) < START_TOLERANCE_MILLIS);
+    }
+
+    private static long startMillis(ProcessHandle process) {
+        return process.info().startInstant().map(Instant::toEpochMilli).orElse(0L);
+    }
+
+    private ProcessBuilder builder(List<String> command) throws IOException {
+        List<String> resolved = new ArrayList<>(command);
+        resolved.set(0, program(command.getFirst()));
+        var builder = new ProcessBuilder(resolved)
+                .directory(directory.toFile())
+                .redirectInput(new File("/dev/null"))
+                .redirectErrorStream(true);
+        builder.environment().clear();
+        builder.environment().putAll(environment);
+        return builder;
+    }
+
+    /// The JDK would search the `PATH` of the agent.
+    private String program(String name) throws IOException {
+        String path = environment.getOrDefault("PATH", "");
+        boolean isSearched = !name.contains("/");
+        return (isSearched ? Stream.of(path.split(":")) : Stream.of(""))
+                .map(each -> directory.resolve(each).resolve(name))
+                .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
+                .findFirst()
+                .orElseThrow(() -> new IOException("exec: \"" + name + "\": executable file not found "
+                        + (isSearched ? "in $PATH (" + path + ")" : "on the node, or not executable")))
+                .toString();
+    }
+
+    private void awaitEnd(Process main, Process copy, Thread reader) {
+        int code = main.onExit().join().exitValue();
+        try {
+            boolean isKilled = false;
+            while (isTerminating && !isKilled && known.stream().anyMatch(ProcessTrees::isRunning)) {
+                isKilled = killed.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+            }
+            kill();
+            if (!reader.join(OUTPUT_WAIT)) {
+                copy.toHandle().destroyForcibly();
+                reader.join(OUTPUT_WAIT);
+            }
+            Files.deleteIfExists(record);
+        } catch (IOException | InterruptedException e) {
+            LOG.log(System.Logger.Level.WARNING, "event=process_not_cleaned_up reason=\"{0}\"", e.toString());
+        } finally {
+            exit.complete(code);
+        }
+    }
+
+    @Override
+    public String id() {
+        return "process://" + pid;
+    }
+
+    @Override
+    public CompletableFuture<Integer> exit() {
+        return exit;
+    }
+
+    @Override
+    public ExecResult exec(List<String> command, Duration timeout) throws IOException, InterruptedException {
+        if (command.isEmpty()) {
+            throw new IOException("the command is empty");
+        }
+        Process process = builder(command).start();
+        var output = new AtomicReference<>("");
+        Thread reader = reader(() -> {
+            try (InputStream in = process.getInputStream()) {
+                output.set(new String(in.readNBytes(EXEC_OUTPUT_BYTES_MAX), StandardCharsets.UTF_8));
+                in.transferTo(OutputStream.nullOutputStream());
+            } catch (IOException _) {
+                // The command was killed.
+            }
+        });
+        try {
+            if (!process.waitFor(timeout)) {
+                throw new IOException("command timed out: \"" + String.join(" ", command) + "\" timed out after "
+                        + timeout.toSeconds() + "s");
+            }
+            reader.join(Duration.ofMillis(POLL_MILLIS * 4));
+            return new ExecResult(
+                    process.exitValue(), String.valueOf(output.get()).strip());
+        } finally {
+            if (process.isAlive()) {
+                List<ProcessHandle> children = process.descendants().toList();
+                process.toHandle().destroyForcibly();
+                children.forEach(ProcessHandle::destroyForcibly);
+            }
+        }
+    }
+
+    @Override
+    public void terminate() {
+        Set<ProcessHandle> all = ProcessTrees.find(known, marker);
+        known.addAll(all);
+        isTerminating = true;
+        all.forEach(ProcessHandle::destroy);
+    }
+
+    @Override
+    public void kill() {
+        ProcessTrees.kill(known, marker);
+        killed.countDown();
+    }
+}

@@ -1,0 +1,120 @@
+package io.althing.agent.node.runtime;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// Runs the command of a container as a process of the agent's user, without isolation. The image is
+/// not used. Each `mountPath` is a link below the container's root, which is its working directory.
+public final class ProcessRuntime implements ContainerRuntime {
+    private static final System.Logger LOG = System.getLogger(ProcessRuntime.class.getName());
+
+    private final Path records;
+    private final String marker;
+    private final String searchPath;
+
+    /// @param records a directory for the ids of the running processes
+    /// @param searchPath the `PATH` of containers that set none
+    public ProcessRuntime(Path records, String searchPath) throws IOException {
+        this.records = Files.createDirectories(records).toRealPath();
+        this.marker = UUID.nameUUIDFromBytes(this.records.toString().getBytes(StandardCharsets.UTF_8)) + "/";
+        this.searchPath = searchPath;
+    }
+
+    @Override
+    public String name() {
+        return "process";
+    }
+
+    @Override
+    public RunningContainer start(ContainerSpec spec, Consumer<InputStream> output) throws ContainerException {
+        if (spec.command().isEmpty()) {
+            throw new ContainerException(
+                    "CreateContainerError",
+                    "no command specified: this node runs plain processes and does not pull the image \"" + spec.image()
+                            + "\". Set command to a program that is installed on the node");
+        }
+        try {
+            prepareRoot(spec);
+            String ownMarker = marker + spec.id() + "/";
+            Map<String, String> environment = new TreeMap<>(Map.of(
+                    "PATH",
+                    searchPath,
+                    "LANG",
+                    "C.UTF-8",
+                    "HOME",
+                    spec.root().toString(),
+                    "TMPDIR",
+                    spec.root().resolve("tmp").toString()));
+            environment.putAll(spec.environment());
+            environment.put(ProcessTrees.VARIABLE, ownMarker);
+            var container =
+                    new ProcessContainer(environment, workingDirectory(spec), ownMarker, records.resolve(spec.id()));
+            container.start(
+                    Stream.concat(spec.command().stream(), spec.arguments().stream())
+                            .toList(),
+                    output);
+            return container;
+        } catch (IOException | IllegalArgumentException e) {
+            throw new ContainerException(ContainerException.START_ERROR, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /// As in a container, only the volumes outlast a restart.
+    private static void prepareRoot(ContainerSpec spec) throws IOException {
+        PodFiles.delete(spec.root());
+        Files.createDirectories(spec.root());
+        List<Path> links = new ArrayList<>();
+        for (Map.Entry<String, Path> mount : new TreeMap<>(spec.mounts()).entrySet()) {
+            Path link = PodFiles.below(spec.root(), mount.getKey());
+            if (link.equals(spec.root()) || links.stream().anyMatch(link::startsWith)) {
+                throw new IOException("the mountPath " + mount.getKey() + " is / or within another mountPath,"
+                        + " which a node of plain processes cannot provide");
+            }
+            Files.createDirectories(link.getParent());
+            links.add(Files.createSymbolicLink(link, mount.getValue()));
+        }
+        if (!Files.exists(spec.root().resolve("tmp"))) {
+            Files.createDirectory(spec.root().resolve("tmp"));
+        }
+    }
+
+    /// A directory of a volume goes before one of the node.
+    private static Path workingDirectory(ContainerSpec spec) throws IOException {
+        Path own = PodFiles.below(spec.root(), spec.workingDirectory());
+        Path directory = Files.isDirectory(own) ? own : spec.root().resolve(spec.workingDirectory());
+        if (!Files.isDirectory(directory)) {
+            throw new IOException(
+                    "the workingDir " + spec.workingDirectory() + " is neither in a volume nor on the node");
+        }
+        return directory;
+    }
+
+    @Override
+    public int removeLeftovers() {
+        List<ProcessHandle> recorded = new ArrayList<>();
+        List<File> files = new ArrayList<>();
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(records)) {
+            for (Path file : entries) {
+                ProcessContainer.recorded(Files.readString(file)).ifPresent(recorded::add);
+                files.add(file.toFile());
+            }
+        } catch (IOException e) {
+            LOG.log(System.Logger.Level.WARNING, "event=process_ids_not_read reason=\"{0}\"", e.toString());
+        }
+        int count = ProcessTrees.kill(recorded, marker);
+        files.forEach(File::delete);
+        return count;
+    }
+}

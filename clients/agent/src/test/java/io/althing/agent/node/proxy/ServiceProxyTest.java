@@ -1,0 +1,141 @@
+package io.althing.agent.node.proxy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.agent.node.api.NodeEvent;
+import io.althing.feature.kubernetes.body.RequestBodies;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+@EnabledOnOs(OS.LINUX)
+class ServiceProxyTest {
+    private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
+    private static final String ADDRESS = "127.111.0.7";
+
+    private final List<NodeEvent> events = new ArrayList<>();
+    private final ServiceProxy proxy = new ServiceProxy("here", LOOPBACK, events::add);
+    private final List<ServerSocket> backends = new ArrayList<>();
+
+    /// Its port is free on the address of the Service.
+    private final ServerSocket first = backend("a");
+
+    ServiceProxyTest() throws IOException {}
+
+    @AfterEach
+    void close() {
+        proxy.close();
+        backends.forEach(ProxiedConnections::close);
+    }
+
+    /// Sends its name at once, and the request after its end.
+    private ServerSocket backend(String name) throws IOException {
+        var listener = new ServerSocket(0, 50, LOOPBACK);
+        backends.add(listener);
+        Thread.startVirtualThread(() -> {
+            while (!listener.isClosed()) {
+                try (Socket client = listener.accept()) {
+                    client.getOutputStream().write(name.getBytes(UTF_8));
+                    client.getOutputStream().write(client.getInputStream().readAllBytes());
+                } catch (IOException _) {
+                    // The test has closed it.
+                }
+            }
+        });
+        return listener;
+    }
+
+    private static ObjectNode yaml(String text) {
+        return (ObjectNode) RequestBodies.yaml(text.getBytes(UTF_8), _ -> {});
+    }
+
+    private List<ObjectNode> service(String more) {
+        return List.of(yaml("{metadata: {name: web}, spec: {clusterIP: %s, ports: [{port: %d}], %s}}"
+                .formatted(ADDRESS, first.getLocalPort(), more)));
+    }
+
+    private static ObjectNode slice(String address, int port, String more) {
+        return yaml(
+                "{metadata: {labels: {kubernetes.io/service-name: web}}, ports: [{port: %d}], endpoints: [{addresses: [%s], %s}]}"
+                        .formatted(port, address, more));
+    }
+
+    private static ObjectNode slice(ServerSocket backend) {
+        return slice("127.0.0.1", backend.getLocalPort(), "");
+    }
+
+    private String ask(int times) throws IOException {
+        var names = new StringBuilder();
+        for (int i = 0; i < times; i++) {
+            try (var client = new Socket(ADDRESS, first.getLocalPort())) {
+                client.shutdownOutput();
+                names.append(new String(client.getInputStream().readAllBytes(), UTF_8));
+            }
+        }
+        return names.toString();
+    }
+
+    @Test
+    void connectionsGoToBackendsInTurnAndPastThoseThatRefuse() throws IOException {
+        ObjectNode refusing = slice("127.0.0.9", first.getLocalPort(), "");
+        proxy.update(service(""), List.of(slice(first), slice(backend("b"))));
+        assertThat(ask(4)).isEqualTo("abab");
+        proxy.update(service(""), List.of(refusing, slice(first)));
+        assertThat(ask(4)).isEqualTo("aaaa");
+        proxy.update(service("sessionAffinity: ClientIP"), List.of(slice(first), slice(backend("b"))));
+        assertThat(ask(4)).isIn("aaaa", "bbbb");
+    }
+
+    @Test
+    void anOpenConnectionOutlastsItsEndpoint() throws IOException {
+        proxy.update(service(""), List.of(slice(first)));
+        try (var client = new Socket(ADDRESS, first.getLocalPort())) {
+            assertThat(client.getInputStream().read()).isEqualTo('a');
+            proxy.update(service(""), List.of(slice(backend("b"))));
+            assertThat(ask(2)).isEqualTo("bb");
+            client.getOutputStream().write(new byte[30_000]);
+            client.shutdownOutput();
+            assertThat(client.getInputStream().readAllBytes()).hasSize(30_000);
+        }
+    }
+
+    @Test
+    void aTakenPortIsReportedAndTriedAgain() throws IOException {
+        try (var _ = new ServerSocket(first.getLocalPort(), 1, InetAddress.ofLiteral(ADDRESS))) {
+            assertThat(proxy.update(service(""), List.of())).isFalse();
+        }
+        assertThat(events).singleElement().extracting(NodeEvent::reason).isEqualTo("FailedToListen");
+        assertThat(proxy.update(service(""), List.of())).isTrue();
+    }
+
+    private List<Integer> portsOf(String spec, ObjectNode... slices) {
+        Map<InetSocketAddress, ServiceRoute> routes =
+                ServiceRoute.all(service(spec), List.of(slices), "here", InetAddress.ofLiteral("10.0.0.1"));
+        return routes.values().iterator().next().backends().stream()
+                .map(InetSocketAddress::getPort)
+                .toList();
+    }
+
+    @Test
+    void onlyReadyAndSafeEndpointsAreBackends() {
+        ObjectNode ready = slice("10.0.0.2", 1, "nodeName: there");
+        ObjectNode stopping = slice("10.0.0.1", 2, "nodeName: here, conditions: {ready: false, serving: true}");
+        ObjectNode starting = slice("10.0.0.1", 3, "nodeName: here, conditions: {ready: false}");
+        assertThat(portsOf("", ready, stopping, starting)).containsExactly(1);
+        assertThat(portsOf("internalTrafficPolicy: Local", ready, stopping, starting))
+                .containsExactly(2);
+        assertThat(portsOf("", slice("127.0.0.1", 2379, ""), slice("0.0.0.0", 22, ""), slice("10.0.0.1", 30_001, "")))
+                .isEmpty();
+    }
+}

@@ -1,0 +1,129 @@
+package io.althing.feature.kubernetes.network;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ServiceEndpoint;
+import io.althing.feature.registry.state.Registered;
+import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.RegistryView;
+import io.althing.feature.registry.state.model.Instance;
+import io.althing.feature.registry.state.model.InstanceId;
+import io.althing.feature.registry.state.model.InstanceState;
+import io.althing.feature.registry.state.model.KubernetesNames;
+import io.althing.feature.registry.state.model.Node;
+import io.althing.feature.registry.state.model.ServiceInstance;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// What the registry has under the name of one Service. See [KubernetesNames].
+///
+/// @param isForeign whether a client of the registry has taken the name
+record RegisteredService(
+        String name, @Nullable Registered<Node> node, List<Registered<ServiceInstance>> instances, boolean isForeign) {
+    static RegisteredService read(RegistryView view, String name) {
+        Registered<Node> node = view.node(view.spellingOfNode(name));
+        boolean isForeign = node == null
+                ? !view.spellingsOfService(name).isEmpty()
+                : !node.value().name().equals(name)
+                        || !node.value().labels().containsKey(KubernetesNames.NAMESPACE_LABEL);
+        return new RegisteredService(name, node, isForeign ? List.of() : view.instancesOn(name), isForeign);
+    }
+
+    /// Returns the changes that make the registry show a Service. Each has the condition that its
+    /// record is as it was read, so a leader that was replaced overwrites nothing newer.
+    ///
+    /// @param service null if it is gone
+    List<RegistryOperation> changesFor(@Nullable JsonNode service, List<ServiceEndpoint> endpoints) {
+        if (service == null || isForeign) {
+            return node == null || isForeign
+                    ? List.of()
+                    : List.of(new RegistryOperation.DeleteNode(name, node.changeRevision()));
+        }
+        List<RegistryOperation> changes = new ArrayList<>();
+        Node wantedNode = nodeOf(service);
+        if (node == null || !node.value().equals(wantedNode)) {
+            changes.add(new RegistryOperation.PutNode(wantedNode, node == null ? 0 : node.changeRevision()));
+        }
+        Map<String, Instance> wanted = instancesOf(service, endpoints);
+        List<RegistryOperation> removals = new ArrayList<>();
+        for (Registered<ServiceInstance> each : instances) {
+            Instance old = each.value().definition();
+            Instance instance = wanted.remove(old.id().name());
+            if (instance == null) {
+                removals.add(new RegistryOperation.DeleteInstance(old.id(), each.changeRevision()));
+            } else if (!instance.equals(old)) {
+                changes.add(new RegistryOperation.PutInstance(instance, InstanceState.UP, 0, each.changeRevision()));
+            }
+        }
+        wanted.values().forEach(each -> changes.add(new RegistryOperation.PutInstance(each, InstanceState.UP, 0, 0)));
+        changes.addAll(removals);
+        return changes;
+    }
+
+    private Node nodeOf(JsonNode service) {
+        SortedMap<String, String> labels = new TreeMap<>();
+        labels.put(KubernetesNames.NAMESPACE_LABEL, Metadata.namespace(service));
+        for (JsonNode port : service.at("/spec/ports")) {
+            labels.put(
+                    KubernetesNames.portLabel(port.path("name").asText()),
+                    port.path("port").asInt() + "/"
+                            + port.path("protocol").asText("TCP").toLowerCase(Locale.ROOT));
+        }
+        boolean isExternal = service.at("/spec/type").asText().equals("ExternalName");
+        String address = service.at(isExternal ? "/spec/externalName" : "/spec/clusterIP")
+                .asText();
+        return new Node(name, "", address.equals("None") ? "" : address, Collections.emptySortedMap(), labels);
+    }
+
+    /// An instance has the first port of the Service, and all of them as labels.
+    private Map<String, Instance> instancesOf(JsonNode service, List<ServiceEndpoint> endpoints) {
+        String firstPort = service.at("/spec/ports/0/name").asText();
+        Map<String, List<ServiceEndpoint>> byHost = endpoints.stream()
+                .filter(ServiceEndpoint::isReady)
+                .collect(Collectors.groupingBy(
+                        each -> hostname(each) + "@" + each.address().getHostAddress(),
+                        TreeMap::new,
+                        Collectors.toList()));
+        Map<String, Instance> wanted = new TreeMap<>();
+        for (List<ServiceEndpoint> ports : byHost.values()) {
+            SortedMap<String, String> labels = new TreeMap<>();
+            ports.forEach(
+                    each -> labels.put(KubernetesNames.portLabel(each.portName()), Integer.toString(each.port())));
+            for (ServiceEndpoint each : ports) {
+                if (each.portName().equals(firstPort)) {
+                    String address = each.address().getHostAddress();
+                    var id = new InstanceId(name, address + ":" + each.port() + "@" + hostname(each));
+                    labels.put(KubernetesNames.HOSTNAME_LABEL, hostname(each));
+                    labels.put(KubernetesNames.portLabel(firstPort), Integer.toString(each.port()));
+                    wanted.put(
+                            id.name(),
+                            new Instance(
+                                    id,
+                                    name,
+                                    address,
+                                    each.port(),
+                                    List.of("kubernetes"),
+                                    labels,
+                                    Collections.emptySortedMap(),
+                                    1,
+                                    1,
+                                    false));
+                }
+            }
+        }
+        return wanted;
+    }
+
+    private static String hostname(ServiceEndpoint endpoint) {
+        return endpoint.name().matches("[a-z0-9.-]{1,253}")
+                ? endpoint.name()
+                : endpoint.address().getHostAddress().replaceAll("\\W", "-");
+    }
+}

@@ -1,0 +1,102 @@
+package io.althing.feature.kubernetes.network;
+
+import static io.althing.feature.kubernetes.object.ApiResource.ENDPOINT_SLICES;
+import static io.althing.feature.kubernetes.object.ApiResource.SERVICES;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.controller.ObjectReconciler;
+import io.althing.feature.kubernetes.controller.ReconcilerContext;
+import io.althing.feature.kubernetes.controller.ReconcilerSpec;
+import io.althing.feature.kubernetes.object.ObjectKey;
+import io.althing.feature.kubernetes.object.ServiceEndpoint;
+import io.althing.feature.registry.state.Registered;
+import io.althing.feature.registry.state.RegistryModule;
+import io.althing.feature.registry.state.RegistryOperation;
+import io.althing.feature.registry.state.RegistryRequest;
+import io.althing.feature.registry.state.RegistryResponse;
+import io.althing.feature.registry.state.RegistryView;
+import io.althing.feature.registry.state.model.KubernetesNames;
+import io.althing.feature.registry.state.model.Node;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps each Service and its ready endpoints in the registry, for DNS and for the clients of Consul,
+/// Nacos and the SDK.
+public final class ServiceRegistrar implements ObjectReconciler {
+    public static final ReconcilerSpec SPEC =
+            new ReconcilerSpec("service-registry", List.of(SERVICES, ENDPOINT_SLICES), ServiceRegistrar::new);
+
+    private static final int CHANGES_MAX = 200;
+
+    /// After this time, what a client of the registry has changed is put right.
+    private static final long RECHECK_MILLIS = 60_000;
+
+    private final ReconcilerContext context;
+
+    private ServiceRegistrar(ReconcilerContext context) {
+        this.context = context;
+        // The last leader may not have removed all Services that are gone.
+        for (Registered<Node> each : read(RegistryView::nodes)) {
+            String namespace = each.value().labels().get(KubernetesNames.NAMESPACE_LABEL);
+            if (namespace != null) {
+                context.enqueue(SERVICES.key(namespace, each.value().name().replaceFirst("\\..*", "")));
+            }
+        }
+    }
+
+    private <T> T read(Function<RegistryView, T> read) {
+        return context.platform().read(RegistryModule.MACHINE, keys -> read.apply(new RegistryView(keys)));
+    }
+
+    @Override
+    public void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current) {
+        if (SERVICES.isKindOf(key)) {
+            context.enqueue(key);
+        } else if (ENDPOINT_SLICES.isKindOf(key)) {
+            Stream.of(old, current)
+                    .filter(Objects::nonNull)
+                    .map(ServiceEndpoint::serviceOf)
+                    .forEach(service -> context.enqueue(SERVICES.key(key.namespace(), service)));
+        }
+    }
+
+    @Override
+    public CompletionStage<?> reconcile(ObjectKey key) {
+        ObjectNode service = context.cache().get(key);
+        String name = KubernetesNames.of(key.namespace(), key.name());
+        RegisteredService registered = read(view -> RegisteredService.read(view, name));
+        if (service != null) {
+            context.enqueueAfter(key, RECHECK_MILLIS);
+            if (registered.isForeign()) {
+                context.warning(
+                        service,
+                        "RegistryNameTaken",
+                        "the Service is not in the registry or in DNS, as a client of the registry has the name "
+                                + name);
+            }
+        }
+        List<RegistryOperation> changes = registered.changesFor(
+                service,
+                ServiceEndpoint.of(context.cache().list(ENDPOINT_SLICES, key.namespace()).stream()
+                        .filter(slice -> ServiceEndpoint.serviceOf(slice).equals(key.name()))
+                        .toList()));
+        if (changes.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        var request = new RegistryRequest(changes.subList(0, Math.min(changes.size(), CHANGES_MAX)));
+        return context.platform().write(RegistryModule.MACHINE, request).thenAccept(response -> {
+            if (response instanceof RegistryResponse.Refused refused
+                    && refused.reason() != RegistryResponse.Reason.CHANGED) {
+                throw refused.exception();
+            }
+            if (response.isRefusal() || changes.size() > CHANGES_MAX) {
+                context.enqueue(key);
+            }
+        });
+    }
+}
