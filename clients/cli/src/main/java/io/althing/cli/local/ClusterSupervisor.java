@@ -143,6 +143,8 @@ public final class ClusterSupervisor {
             throw LauncherException.failed(
                     "a node needs the Kubernetes API, whose port is taken; stopped the cluster.");
         }
+        // It outlives members that were stopped one by one.
+        stopNode();
         long position = node.log().toFile().length();
         Process process = launch(node, addresses);
         BooleanSupplier isRegistered = () -> node.logFrom(position).contains("event=node_registered");
@@ -172,7 +174,7 @@ public final class ClusterSupervisor {
     }
 
     /// The node stops before the members, so that it can report the end of its pods.
-    private void stopNode() throws IOException {
+    private synchronized void stopNode() throws IOException {
         var node = new LocalNode(folder.path());
         Process child = nodeChild;
         Optional<ProcessHandle> process = child == null ? node.process() : Optional.of(child.toHandle());

@@ -5,6 +5,7 @@ import io.althing.cli.local.ClusterSupervisor;
 import io.althing.cli.local.Launcher;
 import io.althing.cli.local.LauncherArguments;
 import io.althing.cli.local.LauncherException;
+import io.althing.cli.local.LocalProtocol;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -62,6 +63,11 @@ public final class Main {
             screen.print(
                     "Starting " + MEMBERS + " members; their data and all logs are in " + supervisor.folder() + " ...");
             supervisor.startAll();
+            if (supervisor.folder().servedAddresses().containsKey(LocalProtocol.KUBERNETES.label())) {
+                screen.print(
+                        "Starting a node of Kubernetes. Until the demo ends, programs on this machine can run pods as you.");
+                supervisor.startNode();
+            }
             screen.print("Open the console, or point a client of your own to the cluster:");
             supervisor.folder().clientSettings().forEach(screen::print);
             isPassed = new ShopRun(supervisor, screen).run(options);

@@ -2,6 +2,7 @@ package io.althing.example.demo;
 
 import static io.althing.cli.local.LocalProtocol.APOLLO;
 import static io.althing.cli.local.LocalProtocol.CONSUL;
+import static io.althing.cli.local.LocalProtocol.KUBERNETES;
 import static io.althing.cli.local.LocalProtocol.NACOS;
 import static io.althing.cli.local.LocalProtocol.ROCKETMQ;
 import static io.althing.cli.local.LocalProtocol.SEATA;
@@ -13,6 +14,7 @@ import io.althing.example.demo.client.ApolloClients;
 import io.althing.example.demo.client.ConsulApiKeys;
 import io.althing.example.demo.client.CuratorClients;
 import io.althing.example.demo.client.JetcdKeys;
+import io.althing.example.demo.client.KubernetesWebTier;
 import io.althing.example.demo.client.NacosClients;
 import io.althing.example.demo.client.RocketMqTopic;
 import io.althing.example.demo.client.SdkCalls;
@@ -21,6 +23,7 @@ import io.althing.example.demo.scene.CanaryScene;
 import io.althing.example.demo.scene.KeysScene;
 import io.althing.example.demo.scene.LockScene;
 import io.althing.example.demo.scene.OrdersScene;
+import io.althing.example.demo.scene.RolloutScene;
 import io.althing.example.demo.scene.Scene;
 import io.althing.example.demo.scene.ServicesScene;
 import io.althing.example.demo.scene.ShippingScene;
@@ -29,6 +32,7 @@ import java.util.List;
 /// The scenes of the demo. A new one is a subclass of [Scene], and an entry in [#ALL].
 final class Scenes {
     private static final String SDK = "SDK";
+    private static final String PLAIN_HTTP = "Kubernetes API";
 
     /// Connects the clients of a scene. After an exception it is called again.
     interface Setup {
@@ -39,7 +43,7 @@ final class Scenes {
     record Entry(String name, String client, Setup setup, List<LocalProtocol> protocols) {
         /// Whether it needs the client of another system, which the archive does not contain.
         boolean isForeign() {
-            return !client.equals(SDK);
+            return !client.equals(SDK) && !client.equals(PLAIN_HTTP);
         }
     }
 
@@ -57,7 +61,12 @@ final class Scenes {
             entry("keys", "jetcd", shop -> new KeysScene(new JetcdKeys(shop.endpoints), "shop/carts/web/")),
             entry("keys", "Curator", shop -> new KeysScene(curator(shop), "shop/carts/"), ZOOKEEPER),
             entry("keys", "consul-api", shop -> new KeysScene(consul(shop), "shop/carts/"), CONSUL),
-            entry("keys", SDK, shop -> new KeysScene(SdkCalls.keys(shop.althing), "shop/carts/app/")));
+            entry("keys", SDK, shop -> new KeysScene(SdkCalls.keys(shop.althing), "shop/carts/app/")),
+            entry(
+                    "rollout",
+                    PLAIN_HTTP,
+                    shop -> new RolloutScene(new KubernetesWebTier(shop.addresses(KUBERNETES))),
+                    KUBERNETES));
 
     private Scenes() {}
 

@@ -189,7 +189,10 @@ public final class NodeApi implements AutoCloseable {
         try {
             JsonNode status = ObjectJson.parse(body);
             return new ApiStatusException(
-                    code, status.path("reason").asText(), status.path("message").asText());
+                    code,
+                    status.path("reason").asText(),
+                    (code == 401 ? "Unauthorized: " : "")
+                            + status.path("message").asText());
         } catch (ApiStatusException _) {
             return new ApiStatusException(
                     code, "", "HTTP status " + code + ": is this the port of the Kubernetes API?");

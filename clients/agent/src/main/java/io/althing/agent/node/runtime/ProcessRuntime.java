@@ -59,6 +59,12 @@ public final class ProcessRuntime implements ContainerRuntime {
                     spec.root().resolve("tmp").toString()));
             environment.putAll(spec.environment());
             environment.put(ProcessTrees.VARIABLE, ownMarker);
+            for (Map.Entry<String, String> each : environment.entrySet()) {
+                // The JDK's message would have the value, which may be a secret.
+                if (each.getValue().indexOf(0) >= 0) {
+                    throw ContainerException.ofConfiguration("the variable " + each.getKey() + " has a zero byte");
+                }
+            }
             var container =
                     new ProcessContainer(environment, workingDirectory(spec), ownMarker, records.resolve(spec.id()));
             container.start(
