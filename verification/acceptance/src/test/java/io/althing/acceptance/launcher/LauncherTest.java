@@ -132,6 +132,7 @@ class LauncherTest {
                         "name server 127.0.0.1:8600 or 127.0.0.1:18600 or 127.0.0.1:28600\n",
                         "serverAddr=127.0.0.1:8848,127.0.0.1:18848,127.0.0.1:28848\n",
                         "apollo.meta=http://127.0.0.1:8080,http://127.0.0.1:18080,http://127.0.0.1:28080\n",
+                        "https://127.0.0.1:6443 or https://127.0.0.1:16443 or https://127.0.0.1:26443\n",
                         "grouplist=127.0.0.1:8091;127.0.0.1:18091;127.0.0.1:28091\n",
                         "endpoints 127.0.0.1:8081;127.0.0.1:18081;127.0.0.1:28081\n");
         ProcessCluster.await(
@@ -143,7 +144,7 @@ class LauncherTest {
                 .isZero();
         assertThat(launcher("ctl", "put", "without", "endpoints").out()).startsWith("written at revision");
         assertThat(launcher("ctl", "snapshot", "save", "any.db").out()).startsWith("saved any.db");
-        for (int port : List.of(2181, 8500, 8600, 8080, 8848, 9848, 8091, 8081)) {
+        for (int port : List.of(2181, 8500, 8600, 8080, 8848, 9848, 6443, 8091, 8081)) {
             new Socket("127.0.0.1", 10_000 + port).close();
             new Socket("127.0.0.1", 20_000 + port).close();
         }

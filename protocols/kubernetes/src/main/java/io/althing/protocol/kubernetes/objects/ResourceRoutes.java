@@ -100,7 +100,7 @@ public final class ResourceRoutes {
                     "Althing does not serve exec, attach, port-forward, cp or proxy: pods are processes of their node, so connect"
                             + " to the address of the pod or its service, or log in to the node");
         }
-        ObjectApi api = apis.forUser(withOrigin(call, path));
+        ObjectApi api = apis.forUser(withOrigin(call));
         Resource resource =
                 api.resolve(path.group(), path.version(), path.plural()).join();
         check(path, resource.type(), verb, verbsOf(resource, path.subresource()));
@@ -134,12 +134,9 @@ public final class ResourceRoutes {
         }
     }
 
-    /// Changes of roles and bindings are in the audit log.
-    private UserInfo withOrigin(KubernetesCall call, ResourcePath path) {
+    /// The audit log records the writes that change rules, such as those of roles.
+    private UserInfo withOrigin(KubernetesCall call) {
         UserInfo user = call.user();
-        if (!path.group().equals(Authorization.GROUP)) {
-            return user;
-        }
         Member member = context.member();
         var origin = new RequestOrigin(
                 member.majorityClock().millis(),
