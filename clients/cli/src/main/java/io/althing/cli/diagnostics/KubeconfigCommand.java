@@ -132,6 +132,9 @@ public final class KubeconfigCommand implements Callable<Integer>, HasArguments 
         Path certificate = commonOptions.certificate();
         Path key = commonOptions.key();
         if (certificate != null && key != null && forUser.isEmpty()) {
+            if (!access.has("token")) {
+                user.remove("token");
+            }
             user.addProperty("client-certificate-data", base64(Files.readAllBytes(certificate)));
             user.addProperty("client-key-data", base64(Files.readAllBytes(key)));
         } else if (certificate != null) {

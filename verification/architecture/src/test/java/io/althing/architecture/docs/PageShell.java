@@ -31,7 +31,8 @@ import java.util.stream.Collectors;
 /// them to this process.
 final class PageShell {
     private static final long SECONDS_MAX = 120;
-    private static final List<String> FOREIGN = List.of("etcdctl", "curl", "dig", "consul", "jq", "kubectl", "openssl", "python3");
+    private static final List<String> FOREIGN =
+            List.of("etcdctl", "curl", "dig", "consul", "jq", "kubectl", "openssl", "python3");
 
     /// Commands that create files or start programs need the shell's folder and output.
     private static final String LAUNCHER = """

@@ -218,7 +218,7 @@ public final class KubernetesCall {
     }
 
     void fail(Throwable failure) {
-        if (failure.getCause() instanceof ClosedChannelException) {
+        if (stream != null && failure.getCause() instanceof ClosedChannelException) {
             return;
         }
         ApiStatusException error = StatusResponses.of(failure);

@@ -37,7 +37,7 @@ public final class KubernetesRouter {
         threads.execute(() -> {
             try {
                 serve(call);
-            } catch (RuntimeException | StackOverflowError e) {
+            } catch (RuntimeException | Error e) {
                 call.fail(e);
             } finally {
                 call.end();

@@ -50,7 +50,7 @@ public final class StatusResponses {
     private static ApiStatusException ofPlatform(StatusRuntimeException error) {
         String text = GrpcErrors.plainText(error).replaceFirst("^althing: ", "");
         return switch (error.getStatus().getCode()) {
-            case UNAUTHENTICATED -> unauthorized(text);
+            case UNAUTHENTICATED -> unauthorized(text + "; `ctl kubeconfig --user NAME` prints a file with a token");
             case PERMISSION_DENIED -> new ApiStatusException(403, "Forbidden", text);
             case RESOURCE_EXHAUSTED ->
                 text.contains("stored-bytes") || text.contains("database space exceeded")

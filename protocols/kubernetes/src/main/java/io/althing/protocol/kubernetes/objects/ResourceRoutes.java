@@ -8,7 +8,6 @@ import io.althing.feature.kubernetes.api.ObjectWatch;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.UserInfo;
 import io.althing.feature.kubernetes.rbac.AccessRequest;
-import io.althing.feature.kubernetes.rbac.Authorization;
 import io.althing.feature.kubernetes.resource.Resource;
 import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;

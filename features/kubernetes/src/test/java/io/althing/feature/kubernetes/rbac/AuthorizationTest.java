@@ -1,0 +1,125 @@
+package io.althing.feature.kubernetes.rbac;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.api.LocalObjects;
+import io.althing.feature.kubernetes.builtin.BuiltinResources;
+import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.object.UserInfo;
+import io.althing.feature.kubernetes.resource.Resource;
+import io.althing.store.auth.AuthState;
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.User;
+import io.althing.store.auth.UserRole;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+class AuthorizationTest implements LocalObjects {
+    private final List<ObjectNode> objects = new ArrayList<>(DefaultRoles.all());
+    private AuthState auth = AuthState.OFF.with(new User("ann", "", 1, new TreeSet<>(Set.of("team")))).enabled(Bytes.utf8("key"));
+    private final Authorization authorization = new Authorization(() -> auth, this);
+
+    @Override
+    public List<ObjectNode> list(ApiResource type, String namespace) {
+        return objects.stream().filter(each -> each.path("kind").asText().equals(type.kind()) && Metadata.namespace(each).equals(namespace)).toList();
+    }
+
+    @Override
+    public Optional<ObjectNode> find(ApiResource type, String namespace, String name) {
+        return list(type, namespace).stream().filter(each -> Metadata.name(each).equals(name)).findFirst();
+    }
+
+    @Override
+    public List<Resource> resources() {
+        return BuiltinResources.all();
+    }
+
+    private ObjectNode add(ApiResource type, String namespace, String name, String fields) {
+        ObjectNode object = type.newObject(namespace, name).setAll(ObjectJson.parseObject(("{" + fields.replace('\'', '"') + "}").getBytes(UTF_8)));
+        objects.add(object);
+        return object;
+    }
+
+    private void bindInShop(String clusterRole) {
+        add(Authorization.BINDINGS, "shop", clusterRole, "'roleRef':{'kind':'ClusterRole','name':'" + clusterRole + "'},'subjects':[{'kind':'User','name':'ann'}]");
+    }
+
+    private void grant(RangePermission.Access access, String prefix) {
+        auth = auth.with(new UserRole("team", List.of(new RangePermission(access, KeyRange.prefix(Bytes.utf8(prefix))))));
+    }
+
+    private boolean may(String verb, String resource, String namespace, String name) {
+        String[] parts = resource.split("/", 3);
+        return authorization.allows(authorization.userOf(Caller.of("ann")), new AccessRequest(verb, parts[0], parts[1], parts.length > 2 ? parts[2] : "", namespace, name));
+    }
+
+    @Test
+    void aBindingInANamespaceGrantsNothingOutsideOfIt() {
+        bindInShop("cluster-admin");
+
+        assertThat(may("delete", "apps/deployments", "shop", "web")).isTrue();
+        assertThat(may("get", "apps/deployments", "other", "web")).isFalse();
+        assertThat(may("list", "apps/deployments", "", "")).isFalse();
+    }
+
+    @Test
+    void aRuleCoversOnlyItsNamesAndSubresources() {
+        add(Authorization.CLUSTER_ROLES, "", "some", "'rules':[{'verbs':['get','list'],'apiGroups':[''],'resources':['pods'],'resourceNames':['a']},"
+                + "{'verbs':['patch'],'apiGroups':['*'],'resources':['*/scale']}]");
+        bindInShop("some");
+
+        assertThat(may("get", "/pods", "shop", "a")).isTrue();
+        assertThat(may("get", "/pods", "shop", "b")).isFalse();
+        assertThat(may("list", "/pods", "shop", "")).isFalse();
+        assertThat(may("get", "/pods/log", "shop", "a")).isFalse();
+        assertThat(may("patch", "apps/deployments/scale", "shop", "web")).isTrue();
+        assertThat(may("patch", "apps/deployments", "shop", "web")).isFalse();
+    }
+
+    @Test
+    void aRoleThatIsAggregatedToViewCountsForAdmin() {
+        bindInShop("admin");
+        ObjectNode role = add(Authorization.CLUSTER_ROLES, "", "widgets", "'rules':[{'verbs':['get'],'apiGroups':['example.com'],'resources':['widgets']}]");
+        assertThat(may("get", "example.com/widgets", "shop", "a")).isFalse();
+
+        Metadata.of(role).putObject("labels").put("rbac.authorization.k8s.io/aggregate-to-view", "true");
+
+        assertThat(may("get", "example.com/widgets", "shop", "a")).isTrue();
+    }
+
+    @Test
+    void theKeysOfRolesDoNotAllowToEscalate() {
+        grant(RangePermission.Access.READ_WRITE, "kubernetes/shop/roles.rbac.authorization.k8s.io/");
+
+        assertThat(may("create", Authorization.GROUP + "/roles", "shop", "")).isTrue();
+        assertThat(may("escalate", Authorization.GROUP + "/roles", "shop", "a")).isFalse();
+    }
+
+    @Test
+    void theKeysWithoutANamespaceDoNotCoverAllNamespaces() {
+        grant(RangePermission.Access.READ, "kubernetes/_cluster/");
+
+        assertThat(may("list", "/nodes", "", "")).isTrue();
+        assertThat(may("delete", "/nodes", "", "a")).isFalse();
+        assertThat(may("list", "/secrets", "", "")).isFalse();
+    }
+
+    @Test
+    void aServiceAccountHasNoneOfTheRightsOfItsIssuer() {
+        grant(RangePermission.Access.READ_WRITE, "kubernetes/");
+        UserInfo account = authorization.named(Caller.of("ann"), "system:serviceaccount:shop:app");
+
+        assertThat(authorization.allows(account, AccessRequest.of("get", ApiResource.PODS, "shop", "a"))).isFalse();
+    }
+}
