@@ -129,14 +129,20 @@ class KubernetesAccessTest {
     @Test
     void neitherARestoreNorAnApplyEvadesTheChecks() {
         admin.ok("create rolebinding team --clusterrole=admin --user=" + team);
-        String revision = admin.ok("create rolebinding wide --clusterrole=cluster-admin --user=" + team + " -o jsonpath={.metadata.resourceVersion}");
+        String revision = admin.ok("create rolebinding wide --clusterrole=cluster-admin --user=" + team
+                + " -o jsonpath={.metadata.resourceVersion}");
         admin.ok("delete rolebinding wide");
         String restore = "/apis/rbac.authorization.k8s.io/v1/namespaces/" + team + "/rolebindings/wide/restore";
-        assertThat(send(token(), "POST", restore, "{\"revision\":" + revision + "}").body()).contains("not currently held");
+        assertThat(send(token(), "POST", restore, "{\"revision\":" + revision + "}")
+                        .body())
+                .contains("not currently held");
 
         admin.ok("create role patcher --verb=patch --resource=configmaps");
         admin.ok("create rolebinding patcher --role=patcher --user=other");
-        assertThat(admin.input("{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}".replaceAll("(\\w+)", "\"$1\"")).run("apply --server-side --as=other -f -").failed()).contains("cannot create resource");
+        assertThat(admin.input("{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}".replaceAll("(\\w+)", "\"$1\""))
+                        .run("apply --server-side --as=other -f -")
+                        .failed())
+                .contains("cannot create resource");
     }
 
     @Test

@@ -27,17 +27,24 @@ import org.junit.jupiter.api.Test;
 
 class AuthorizationTest implements LocalObjects {
     private final List<ObjectNode> objects = new ArrayList<>(DefaultRoles.all());
-    private AuthState auth = AuthState.OFF.with(new User("ann", "", 1, new TreeSet<>(Set.of("team")))).enabled(Bytes.utf8("key"));
+    private AuthState auth = AuthState.OFF
+            .with(new User("ann", "", 1, new TreeSet<>(Set.of("team"))))
+            .enabled(Bytes.utf8("key"));
     private final Authorization authorization = new Authorization(() -> auth, this);
 
     @Override
     public List<ObjectNode> list(ApiResource type, String namespace) {
-        return objects.stream().filter(each -> each.path("kind").asText().equals(type.kind()) && Metadata.namespace(each).equals(namespace)).toList();
+        return objects.stream()
+                .filter(each -> each.path("kind").asText().equals(type.kind())
+                        && Metadata.namespace(each).equals(namespace))
+                .toList();
     }
 
     @Override
     public Optional<ObjectNode> find(ApiResource type, String namespace, String name) {
-        return list(type, namespace).stream().filter(each -> Metadata.name(each).equals(name)).findFirst();
+        return list(type, namespace).stream()
+                .filter(each -> Metadata.name(each).equals(name))
+                .findFirst();
     }
 
     @Override
@@ -46,22 +53,31 @@ class AuthorizationTest implements LocalObjects {
     }
 
     private ObjectNode add(ApiResource type, String namespace, String name, String fields) {
-        ObjectNode object = type.newObject(namespace, name).setAll(ObjectJson.parseObject(("{" + fields.replace('\'', '"') + "}").getBytes(UTF_8)));
+        ObjectNode object = type.newObject(namespace, name)
+                .setAll(ObjectJson.parseObject(("{" + fields.replace('\'', '"') + "}").getBytes(UTF_8)));
         objects.add(object);
         return object;
     }
 
     private void bindInShop(String clusterRole) {
-        add(Authorization.BINDINGS, "shop", clusterRole, "'roleRef':{'kind':'ClusterRole','name':'" + clusterRole + "'},'subjects':[{'kind':'User','name':'ann'}]");
+        add(
+                Authorization.BINDINGS,
+                "shop",
+                clusterRole,
+                "'roleRef':{'kind':'ClusterRole','name':'" + clusterRole
+                        + "'},'subjects':[{'kind':'User','name':'ann'}]");
     }
 
     private void grant(RangePermission.Access access, String prefix) {
-        auth = auth.with(new UserRole("team", List.of(new RangePermission(access, KeyRange.prefix(Bytes.utf8(prefix))))));
+        auth = auth.with(
+                new UserRole("team", List.of(new RangePermission(access, KeyRange.prefix(Bytes.utf8(prefix))))));
     }
 
     private boolean may(String verb, String resource, String namespace, String name) {
         String[] parts = resource.split("/", 3);
-        return authorization.allows(authorization.userOf(Caller.of("ann")), new AccessRequest(verb, parts[0], parts[1], parts.length > 2 ? parts[2] : "", namespace, name));
+        return authorization.allows(
+                authorization.userOf(Caller.of("ann")),
+                new AccessRequest(verb, parts[0], parts[1], parts.length > 2 ? parts[2] : "", namespace, name));
     }
 
     @Test
@@ -75,8 +91,12 @@ class AuthorizationTest implements LocalObjects {
 
     @Test
     void aRuleCoversOnlyItsNamesAndSubresources() {
-        add(Authorization.CLUSTER_ROLES, "", "some", "'rules':[{'verbs':['get','list'],'apiGroups':[''],'resources':['pods'],'resourceNames':['a']},"
-                + "{'verbs':['patch'],'apiGroups':['*'],'resources':['*/scale']}]");
+        add(
+                Authorization.CLUSTER_ROLES,
+                "",
+                "some",
+                "'rules':[{'verbs':['get','list'],'apiGroups':[''],'resources':['pods'],'resourceNames':['a']},"
+                        + "{'verbs':['patch'],'apiGroups':['*'],'resources':['*/scale']}]");
         bindInShop("some");
 
         assertThat(may("get", "/pods", "shop", "a")).isTrue();
@@ -90,7 +110,11 @@ class AuthorizationTest implements LocalObjects {
     @Test
     void aRoleThatIsAggregatedToViewCountsForAdmin() {
         bindInShop("admin");
-        ObjectNode role = add(Authorization.CLUSTER_ROLES, "", "widgets", "'rules':[{'verbs':['get'],'apiGroups':['example.com'],'resources':['widgets']}]");
+        ObjectNode role = add(
+                Authorization.CLUSTER_ROLES,
+                "",
+                "widgets",
+                "'rules':[{'verbs':['get'],'apiGroups':['example.com'],'resources':['widgets']}]");
         assertThat(may("get", "example.com/widgets", "shop", "a")).isFalse();
 
         Metadata.of(role).putObject("labels").put("rbac.authorization.k8s.io/aggregate-to-view", "true");
@@ -120,6 +144,7 @@ class AuthorizationTest implements LocalObjects {
         grant(RangePermission.Access.READ_WRITE, "kubernetes/");
         UserInfo account = authorization.named(Caller.of("ann"), "system:serviceaccount:shop:app");
 
-        assertThat(authorization.allows(account, AccessRequest.of("get", ApiResource.PODS, "shop", "a"))).isFalse();
+        assertThat(authorization.allows(account, AccessRequest.of("get", ApiResource.PODS, "shop", "a")))
+                .isFalse();
     }
 }

@@ -16,7 +16,9 @@ class LockKindTest {
             String objectName = LockKind.objectName(Bytes.wrap(name));
 
             assertThat(objectName).matches("[!-~&&[^/%,=\\\\]]+").doesNotStartWith(".");
-            assertThat(LockKind.lockName(objectName).array()).as("seed 1: %s", objectName).isEqualTo(name);
+            assertThat(LockKind.lockName(objectName).array())
+                    .as("seed 1: %s", objectName)
+                    .isEqualTo(name);
         }
     }
 }

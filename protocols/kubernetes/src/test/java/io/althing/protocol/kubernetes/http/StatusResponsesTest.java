@@ -5,13 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.node.Outcome;
 import io.althing.platform.grpc.GrpcErrors;
+import io.althing.store.command.CommandResult.Failure;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
 class StatusResponsesTest {
     private static String shown(Throwable failure) {
         ApiStatusException error = StatusResponses.of(new CompletionException(failure));
-        return error.code() + " " + error.reason() + (error.status().at("/details/retryAfterSeconds").isNumber() ? " retry" : "");
+        return error.code() + " " + error.reason()
+                + (error.status().at("/details/retryAfterSeconds").isNumber() ? " retry" : "");
     }
 
     private static String shown(Outcome.Reason reason, boolean hadNoEffect) {
