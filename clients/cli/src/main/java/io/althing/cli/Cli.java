@@ -19,12 +19,7 @@ import io.althing.cli.coordination.ElectCommand;
 import io.althing.cli.coordination.IdCommands;
 import io.althing.cli.coordination.LockCommand;
 import io.althing.cli.coordination.SessionCommands;
-import io.althing.cli.diagnostics.CheckCommands;
-import io.althing.cli.diagnostics.DoctorCommand;
-import io.althing.cli.diagnostics.KubeconfigCommand;
-import io.althing.cli.diagnostics.ProtocolsCommand;
-import io.althing.cli.diagnostics.SlowCommand;
-import io.althing.cli.diagnostics.TopCommand;
+import io.althing.cli.diagnostics.DiagnosticCommands;
 import io.althing.cli.importer.ImportCommand;
 import io.althing.cli.kv.DelCommand;
 import io.althing.cli.kv.EditCommand;
@@ -306,34 +301,7 @@ public final class Cli {
                                 + " root, or permission"
                                 + " to read althing/audit/.")));
         all.addAll(MaintenanceCommands.all(terminal));
-        all.addAll(List.of(
-                Subcommand.of(
-                        "doctor",
-                        () -> new DoctorCommand(terminal),
-                        "Check every member, and show problems and what to do about them.",
-                        "Exit code: 0 without problems, 3 with warnings, 1 with errors."),
-                Subcommand.of(
-                        "top",
-                        () -> new TopCommand(terminal),
-                        "Show members, throughput, latency and queues live, until Ctrl-C.",
-                        "Rates and latencies cover the time since the previous update."),
-                Subcommand.of(
-                        "protocols",
-                        () -> new ProtocolsCommand(terminal),
-                        "Show each protocol with its addresses, connections, requests and errors, over all members.",
-                        "Errors are requests that the cluster could not serve, since the members started."),
-                Subcommand.of(
-                        "slow",
-                        () -> new SlowCommand(terminal),
-                        "Show slow requests, the newest last: their key, their user, and how the time of a"
-                                + " write was spent. Each member keeps its latest 256 since it started."
-                                + " --warning-unary-request-duration defines slow."),
-                Subcommand.of(
-                        "kubeconfig",
-                        () -> new KubeconfigCommand(terminal),
-                        "Print a file with which kubectl and Helm reach the cluster.",
-                        "While authentication is on, it has a token of the user: keep it secret."),
-                Subcommand.of("check", () -> CheckCommands.of(terminal), "Load tests: perf.")));
+        all.addAll(DiagnosticCommands.all(terminal));
         return all;
     }
 

@@ -11,7 +11,7 @@ public interface OwnPorts {
     /// Returns the addresses that a protocol listens on, in the order of its URLs.
     List<InetSocketAddress> addresses(String protocol);
 
-    /// Returns the certificate that clients are shown, followed by those of intermediate authorities.
-    /// Without one from the operator, the member signs its own.
+    /// Returns the certificate that clients are shown, followed by those of intermediate
+    /// authorities. Without one from the operator, the member signs its own.
     CompletableFuture<List<X509Certificate>> certificates();
 }

@@ -144,8 +144,8 @@ public final class KubeconfigCommand implements Callable<Integer>, HasArguments 
         return user;
     }
 
-    /// The file trusts what this command trusts. Over a connection without TLS, that is the certificate which the
-    /// member names.
+    /// The file trusts what this command trusts. Over a connection without TLS, that is the
+    /// certificate which the member names.
     private JsonObject cluster(String endpoint, JsonObject access) throws IOException, GeneralSecurityException {
         String host = UnixSocketRequest.isFor(endpoint)
                 ? "localhost"

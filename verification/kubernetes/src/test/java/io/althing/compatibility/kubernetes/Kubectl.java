@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// Runs the real `kubectl`, or another program that reads `KUBECONFIG`. It skips the test if the program
-/// is not installed. Immutable.
+/// Runs the real `kubectl`, or another program that reads `KUBECONFIG`. It skips the test if the
+/// program is not installed. Immutable.
 public record Kubectl(
         String program, Path kubeconfig, List<String> options, Map<String, String> environment, String input) {
     private static final long RUN_SECONDS_MAX = 120;

@@ -116,8 +116,8 @@ class KubernetesAccessTest {
         user.ok("create rolebinding reader --role=reader --user=other");
         assertThat(user.run("create role wide --verb=* --resource=secrets").failed())
                 .contains("attempting to grant RBAC permissions not currently held");
-        assertThat(user.run(
-                                "patch role reader --type=json -p [{\"op\":\"add\",\"path\":\"/rules/0/resources/-\",\"value\":\"nodes\"}]")
+        assertThat(user.run("patch role reader --type=json -p "
+                                + "[{\"op\":\"add\",\"path\":\"/rules/0/resources/-\",\"value\":\"nodes\"}]")
                         .failed())
                 .contains("not currently held");
         assertThat(user.run("create rolebinding wide --clusterrole=cluster-admin --user=" + team)

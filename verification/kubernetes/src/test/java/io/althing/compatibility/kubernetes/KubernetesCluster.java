@@ -28,8 +28,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster in this process that serves Kubernetes' API, with the clients for it. Tests use [#shared],
-/// each in a [#newNamespace].
+/// A cluster in this process that serves Kubernetes' API, with the clients for it. Tests use
+/// [#shared], each in a [#newNamespace].
 public final class KubernetesCluster implements AutoCloseable {
     private static final AtomicInteger NAMESPACES = new AtomicInteger();
     private static final HttpClient HTTP =

@@ -66,7 +66,7 @@ class KubernetesWireTest {
         400 | GET    | ~/a%2Fb                                       |
         400 | POST   | ~                                             | {
         400 | POST   | ~                                             | {"metadata":{"name":"a","namespace":"default"}}
-        400 | POST   | ~                                             | {"kind":"Secret","apiVersion":"v1","metadata":{"name":"a"}}
+        400 | POST   | ~ | {"kind":"Secret","apiVersion":"v1","metadata":{"name":"a"}}
         400 | POST   | ~?fieldValidation=Strict                      | {"metadata":{"name":"a","name":"b"}}
         400 | PUT    | ~/a                                           | {"metadata":{"name":"b"}}
         415 | PATCH  | ~/a                                           | {}

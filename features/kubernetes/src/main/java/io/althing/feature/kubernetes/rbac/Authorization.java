@@ -180,7 +180,8 @@ public final class Authorization {
         return role.map(this::aggregatedRules);
     }
 
-    /// No controller copies the rules of the roles that an `aggregationRule` selects: they count here.
+    /// No controller copies the rules of the roles that an `aggregationRule` selects: they count
+    /// here.
     private List<JsonNode> aggregatedRules(ObjectNode role) {
         List<JsonNode> rules = new ArrayList<>();
         Set<String> seen = new TreeSet<>(Set.of(Metadata.name(role)));

@@ -57,12 +57,17 @@ public final class DefaultRoles {
                 rule(
                         READ,
                         "",
-                        "bindings configmaps endpoints events limitranges namespaces namespaces/status persistentvolumeclaims persistentvolumeclaims/status pods pods/log pods/status"
-                                + " replicationcontrollers replicationcontrollers/scale replicationcontrollers/status resourcequotas resourcequotas/status serviceaccounts services services/status"),
+                        "bindings configmaps endpoints events limitranges namespaces namespaces/status "
+                                + "persistentvolumeclaims persistentvolumeclaims/status pods pods/log pods/status"
+                                + " replicationcontrollers replicationcontrollers/scale "
+                                + "replicationcontrollers/status resourcequotas resourcequotas/status "
+                                + "serviceaccounts services services/status"),
                 rule(
                         READ,
                         "apps",
-                        "controllerrevisions daemonsets daemonsets/status deployments deployments/scale deployments/status replicasets replicasets/scale replicasets/status statefulsets statefulsets/scale statefulsets/status"),
+                        "controllerrevisions daemonsets daemonsets/status deployments deployments/scale "
+                                + "deployments/status replicasets replicasets/scale replicasets/status statefulsets"
+                                + " statefulsets/scale statefulsets/status"),
                 rule(READ, "autoscaling", "horizontalpodautoscalers horizontalpodautoscalers/status"),
                 rule(READ, "batch", "cronjobs cronjobs/status jobs jobs/status"),
                 rule(READ, "discovery.k8s.io", "endpointslices"),
@@ -79,11 +84,13 @@ public final class DefaultRoles {
                 rule(
                         WRITE,
                         "",
-                        "configmaps events persistentvolumeclaims pods replicationcontrollers replicationcontrollers/scale secrets serviceaccounts services"),
+                        "configmaps events persistentvolumeclaims pods replicationcontrollers "
+                                + "replicationcontrollers/scale secrets serviceaccounts services"),
                 rule(
                         WRITE,
                         "apps",
-                        "daemonsets deployments deployments/scale replicasets replicasets/scale statefulsets statefulsets/scale"),
+                        "daemonsets deployments deployments/scale replicasets "
+                                + "replicasets/scale statefulsets statefulsets/scale"),
                 rule(WRITE, "autoscaling", "horizontalpodautoscalers"),
                 rule(WRITE, "batch", "cronjobs jobs"),
                 rule(READ + " " + WRITE, "coordination.k8s.io", "leases"),

@@ -6,8 +6,8 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import java.util.Set;
 
-/// Translates requests into ranges of keys, which the cluster's roles grant. The key of an object is
-/// `kubernetes/NAMESPACE/PLURAL.GROUP/NAME`, with `_cluster` for a kind without namespaces.
+/// Translates requests into ranges of keys, which the cluster's roles grant. The key of an object
+/// is `kubernetes/NAMESPACE/PLURAL.GROUP/NAME`, with `_cluster` for a kind without namespaces.
 final class KeyPermissions {
     private static final String ALL = "kubernetes/";
     private static final String NO_NAMESPACE = "_cluster";

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The checks of permissions that need the object: a user can grant only what it holds, and an update
-/// or a patch that creates an object needs the verb `create`.
+/// The checks of permissions that need the object: a user can grant only what it holds, and an
+/// update or a patch that creates an object needs the verb `create`.
 public final class RbacAdmission implements Admission {
     private final Authorization authorization;
 

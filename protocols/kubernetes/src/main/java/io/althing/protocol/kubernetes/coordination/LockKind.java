@@ -34,8 +34,8 @@ record LockKind(ApiResource type, ResourceType resourceType) implements Resource
             beyond = "further ones are only counted")
     private static final int OWNERS_MAX = 20;
 
-    /// Returns the name of the object for a lock. A path cannot have a slash, so that becomes a colon;
-    /// other special bytes become `~` and two hexadecimal digits.
+    /// Returns the name of the object for a lock. A path cannot have a slash, so that becomes a
+    /// colon; other special bytes become `~` and two hexadecimal digits.
     static String objectName(Bytes name) {
         var text = new StringBuilder();
         for (byte each : name.array()) {

@@ -35,8 +35,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The locks or elections that one request may see: those whose names the cluster's roles let its user
-/// read. No binding and no token of a service account opens them.
+/// The locks or elections that one request may see: those whose names the cluster's roles let its
+/// user read. No binding and no token of a service account opens them.
 public final class LockObjects implements ObjectSource {
     private static final int PART_OBJECTS = 200;
     private static final Pattern NAME = Pattern.compile("metadata\\.name==?([^,]*)");
@@ -104,7 +104,8 @@ public final class LockObjects implements ObjectSource {
                 && access.mayRead(named, permission);
     }
 
-    /// Each part shows the latest state. All have the revision of the first, so a watch from there misses nothing.
+    /// Each part shows the latest state. All have the revision of the first, so a watch from there
+    /// misses nothing.
     @Override
     public CompletableFuture<ListPart> list(ListOptions options) {
         if (options.resourceVersionMatch().equals("Exact")) {

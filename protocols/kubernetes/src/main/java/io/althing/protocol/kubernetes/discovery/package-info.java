@@ -1,4 +1,5 @@
-/// What clients read to learn about the server: its version, its health, its kinds and their schemas.
+/// What clients read to learn about the server: its version, its health, its kinds and their
+/// schemas.
 @NullMarked
 package io.althing.protocol.kubernetes.discovery;
 

@@ -21,7 +21,8 @@ public final class BodyReader {
         this.queue = queue;
     }
 
-    /// Returns the media type of the body, without parameters. As in Kubernetes, the default is JSON.
+    /// Returns the media type of the body, without parameters. As in Kubernetes, the default is
+    /// JSON.
     public static String mediaType(KubernetesCall call) {
         String type = call.header("Content-Type").split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
         return type.isEmpty() ? ResponseFormat.JSON : type;

@@ -186,12 +186,14 @@ public final class KubernetesCall {
         }
     }
 
-    /// Begins a response of unknown length. It ends when the handler returns, and before the member stops.
+    /// Begins a response of unknown length. It ends when the handler returns, and before the member
+    /// stops.
     public HttpStream stream(String contentType) {
         return open(contentType, false);
     }
 
-    /// As [#stream], for a response that waits for changes: the request no longer counts as in progress.
+    /// As [#stream], for a response that waits for changes: the request no longer counts as in
+    /// progress.
     ///
     /// @param mayUpgrade whether a client that asks for a WebSocket gets one
     public HttpStream follow(String contentType, boolean mayUpgrade) {

@@ -9,7 +9,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Takes each request off the event loop, finds its user and its route, and turns failures into a `Status`.
+/// Takes each request off the event loop, finds its user and its route, and turns failures into a
+/// `Status`.
 public final class KubernetesRouter {
     private final HttpRouter<KubernetesRoute> router;
     private final Executor threads;

@@ -10,7 +10,8 @@ import java.util.function.BiConsumer;
 /// @param subresource empty for the resource itself
 /// @param responseType the kind that discovery names
 /// @param verbs others are refused
-/// @param handler is called once the request is authorised. It may block, and responds before it returns
+/// @param handler is called once the request is authorised. It may block, and responds before it
+///     returns
 public record ResourceHandler(
         ApiResource type,
         String subresource,

@@ -46,7 +46,8 @@ public final class StatusResponses {
         };
     }
 
-    /// Clients repeat a request whose response has `Retry-After`, so only one without effect gets it.
+    /// Clients repeat a request whose response has `Retry-After`, so only one without effect gets
+    /// it.
     private static ApiStatusException ofPlatform(StatusRuntimeException error) {
         String text = GrpcErrors.plainText(error).replaceFirst("^althing: ", "");
         return switch (error.getStatus().getCode()) {

@@ -50,8 +50,8 @@ public final class ResourceRoutes {
         this.apis = ObjectApis.of(context);
     }
 
-    /// Returns the permission that a request needs. The history of an object needs the same as reading
-    /// it, and a restore the same as an update.
+    /// Returns the permission that a request needs. The history of an object needs the same as
+    /// reading it, and a restore the same as an update.
     public static AccessRequest accessOf(KubernetesCall call, ResourcePath path) {
         String verb = verbOf(call, path);
         String name = path.name();
@@ -96,7 +96,8 @@ public final class ResourceRoutes {
         }
         if (INTERACTIVE.contains(path.subresource()) && path.group().isEmpty()) {
             throw StatusResponses.methodNotAllowed(
-                    "Althing does not serve exec, attach, port-forward, cp or proxy: pods are processes of their node, so connect"
+                    "Althing does not serve exec, attach, port-forward, cp or proxy: pods are"
+                            + " processes of their node, so connect"
                             + " to the address of the pod or its service, or log in to the node");
         }
         ObjectApi api = apis.forUser(withOrigin(call));

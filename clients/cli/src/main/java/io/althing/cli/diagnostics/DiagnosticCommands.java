@@ -1,0 +1,41 @@
+package io.althing.cli.diagnostics;
+
+import io.althing.cli.command.Subcommand;
+import io.althing.cli.terminal.Terminal;
+import java.util.List;
+
+/// The commands that ask single members about themselves.
+public final class DiagnosticCommands {
+    private DiagnosticCommands() {}
+
+    public static List<Subcommand> all(Terminal terminal) {
+        return List.of(
+                Subcommand.of(
+                        "doctor",
+                        () -> new DoctorCommand(terminal),
+                        "Check every member, and show problems and what to do about them.",
+                        "Exit code: 0 without problems, 3 with warnings, 1 with errors."),
+                Subcommand.of(
+                        "top",
+                        () -> new TopCommand(terminal),
+                        "Show members, throughput, latency and queues live, until Ctrl-C.",
+                        "Rates and latencies cover the time since the previous update."),
+                Subcommand.of(
+                        "protocols",
+                        () -> new ProtocolsCommand(terminal),
+                        "Show each protocol with its addresses, connections, requests and errors, over all members.",
+                        "Errors are requests that the cluster could not serve, since the members started."),
+                Subcommand.of(
+                        "slow",
+                        () -> new SlowCommand(terminal),
+                        "Show slow requests, the newest last: their key, their user, and how the time of a"
+                                + " write was spent. Each member keeps its latest 256 since it started."
+                                + " --warning-unary-request-duration defines slow."),
+                Subcommand.of(
+                        "kubeconfig",
+                        () -> new KubeconfigCommand(terminal),
+                        "Print a file with which kubectl and Helm reach the cluster.",
+                        "While authentication is on, it has a token of the user: keep it secret."),
+                Subcommand.of("check", () -> CheckCommands.of(terminal), "Load tests: perf."));
+    }
+}
