@@ -1,0 +1,120 @@
+package io.althing.feature.kubernetes.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.althing.feature.kubernetes.state.ObjectOperation.Condition;
+import io.althing.feature.kubernetes.state.ObjectOutcome.Refused;
+import io.althing.platform.state.RefusalException;
+import io.althing.store.Store;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.command.Command;
+import io.althing.store.command.CommandResult;
+import io.althing.store.command.ModuleResponse;
+import io.althing.store.data.Bytes;
+import io.althing.store.engine.MemoryDirectory;
+import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.StateMachineModules;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class ObjectStateTest {
+    private static final long TERM = 5;
+    private static final Condition ABSENT = new Condition(0, 0, 0);
+
+    private final Store store = Store.open(new MemoryDirectory().open(), StateMachineModules.of(ObjectState.MACHINE));
+    private long index;
+    private long timeMillis = 1_000;
+
+    @BeforeEach
+    void raiseLevel() {
+        store.apply(TERM, ++index, List.of(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST)));
+    }
+
+    @AfterEach
+    void check() {
+        ObjectState.MACHINE.checkInvariants(keys());
+        store.close();
+    }
+
+    private KeyspaceView keys() {
+        store.publish();
+        return store.keys(ObjectState.NUMBER);
+    }
+
+    private ModuleResponse apply(ObjectOperation operation) {
+        return ((CommandResult.ModuleResult)
+                        store.apply(TERM, ++index, timeMillis, List.of(ObjectState.MACHINE.command(operation)))
+                                .getFirst())
+                .response();
+    }
+
+    private static StoredKey key(String name) {
+        return new StoredKey("", "nodes", "", name);
+    }
+
+    private ModuleResponse put(StoredKey key, Condition condition, long lifeMillis, String... claims) {
+        return apply(new ObjectOperation.Put(
+                key,
+                condition,
+                "",
+                new ObjectContent("v1", Bytes.utf8("{}"), null, false, List.of(claims)),
+                lifeMillis,
+                null));
+    }
+
+    private static Condition after(ModuleResponse applied) {
+        return new Condition(((ObjectOutcome.Applied) applied).revision(), 0, 0);
+    }
+
+    @Test
+    void aControllerOfAnEarlierTermCannotWrite() {
+        assertThat(put(key("a"), new Condition(0, 0, TERM - 1), 0)).isEqualTo(Refused.FENCED);
+        long revision = after(put(key("a"), new Condition(0, 0, TERM), 0)).revision();
+        assertThat(apply(new ObjectOperation.Remove(key("a"), new Condition(revision, 0, TERM - 1), "")))
+                .isEqualTo(Refused.FENCED);
+    }
+
+    @Test
+    void aWriteThatWasComputedBeforeAChangeOfTheRulesOrWithoutItsNamespaceIsRefused() {
+        assertThat(put(new StoredKey("", "pods", "absent", "p"), ABSENT, 0)).isEqualTo(Refused.OUTDATED);
+        after(put(new StoredKey("apiextensions.k8s.io", "customresourcedefinitions", "", "d"), ABSENT, 0));
+        assertThat(put(key("a"), ABSENT, 0)).isEqualTo(Refused.OUTDATED);
+    }
+
+    @Test
+    void aClaimBelongsToOneObjectUntilThatReleasesIt() {
+        Condition held = after(put(key("a"), after(put(key("a"), ABSENT, 0, "port/1")), 0, "port/1", "port/2"));
+        assertThat(put(key("b"), ABSENT, 0, "port/2")).isEqualTo(Refused.OUTDATED);
+        apply(new ObjectOperation.Remove(key("a"), held, ""));
+        assertThat(put(key("b"), ABSENT, 0, "port/2")).isInstanceOf(ObjectOutcome.Applied.class);
+    }
+
+    @Test
+    void anObjectExpiresItsLifeAfterItsLastChange() {
+        Condition first = after(put(key("renewed"), ABSENT, 100));
+        put(key("old"), ABSENT, 100);
+        timeMillis += 50;
+        put(key("renewed"), first, 100);
+        timeMillis += 50;
+        apply(new ObjectOperation.Expire());
+        assertThat(ObjectTables.OBJECTS.all().keys(keys(), 5)).containsExactly(key("renewed"));
+    }
+
+    @Test
+    void aListFromBeforeAForgottenDeletionExpires() {
+        long first = after(put(key("kept"), ABSENT, 0)).revision();
+        for (int i = 0; i <= ObjectState.DELETIONS_MAX; i++) {
+            apply(new ObjectOperation.Remove(key("n" + i), after(put(key("n" + i), ABSENT, 0)), ""));
+        }
+        assertThat(ObjectTables.DELETIONS.all().count(keys())).isEqualTo(ObjectState.DELETIONS_MAX);
+        var past = new PastObjects(keys(), -1);
+        var nodes = new ObjectScope("", "nodes", "", null);
+        assertThatThrownBy(() -> past.list(nodes, null, first + 1, 10, 1_000)).isInstanceOf(RefusalException.class);
+        assertThat(past.list(nodes, null, first + 3, 10, 1_000).objects())
+                .map(each -> each.key().name())
+                .containsExactly("kept", "n1");
+    }
+}
