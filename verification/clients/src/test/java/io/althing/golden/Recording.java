@@ -32,13 +32,14 @@ final class Recording {
 
     /// Runs all scenarios on a new member, and stops it.
     static void run(Path dataDirectory) {
-        try (var cluster = TestCluster.start(1, "--data-dir=" + dataDirectory)) {
+        try (var cluster = TestCluster.start(1, "--data-dir=" + dataDirectory, "--kubernetes-controllers=none")) {
             var recording = new Recording(cluster.member(0));
             var core = new CoreScenario(recording);
             core.keysAndLeases();
             new ConfigScenario(recording).run();
             new ConsulScenario(recording).run();
             new CoordinationScenario(recording).run();
+            new KubernetesScenario(recording).run();
             new MessagingScenario(recording).run();
             new RegistryScenario(recording).run();
             new TransactionsScenario(recording).run();

@@ -1,5 +1,10 @@
 package io.althing.cli.local;
 
+import java.security.SecureRandom;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.Base64;
+import java.nio.file.StandardOpenOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -21,6 +26,7 @@ public record ClusterFolder(Path path) {
     public static final String DEMO_PREFIX = "althing-demo";
 
     private static final String MEMBERS = "members=";
+    private static final String SECRET_KEYS = "secret-keys";
 
     public static ClusterFolder at(String path) {
         Path absolute = Path.of(path).toAbsolutePath();
@@ -48,6 +54,20 @@ public record ClusterFolder(Path path) {
     /// Exists while the members are stopped on purpose, which an `up` in the foreground must not report.
     Path stoppingMarker() {
         return path.resolve("stopping");
+    }
+
+    /// Returns the file with the cluster's master key, which the first call creates. Only its owner can read it.
+    Path secretKeys() throws IOException {
+        Path file = path.resolve(SECRET_KEYS);
+        if (!Files.exists(file)) {
+            byte[] key = new byte[32];
+            new SecureRandom().nextBytes(key);
+            // A temporary file has those permissions from the start.
+            Path next = Files.createTempFile(path, SECRET_KEYS, "");
+            String line = LocalDate.now(ZoneOffset.UTC) + " " + Base64.getEncoder().encodeToString(key) + "\n";
+            Files.move(Files.writeString(next, line, StandardOpenOption.SYNC), file);
+        }
+        return file;
     }
 
     /// Returns no members if the folder has no cluster, or if its marker is damaged.
@@ -138,6 +158,7 @@ public record ClusterFolder(Path path) {
         deleteTree(node.dataDirectory());
         Files.deleteIfExists(node.log());
         Files.deleteIfExists(stoppingMarker());
+        Files.deleteIfExists(path.resolve(SECRET_KEYS));
         Files.deleteIfExists(marker());
         return path.toFile().delete();
     }

@@ -122,6 +122,9 @@ public final class ClusterSupervisor {
         for (LocalMember member : members) {
             List<String> command = new ArrayList<>(List.of(launcher.script().toString(), "member"));
             command.addAll(commandLine.flags(member, notes));
+            if (System.getenv("ALTHING_SECRET_KEYS") == null) {
+                command.add("--secret-keys=file:" + folder.secretKeys());
+            }
             Process process = new ProcessBuilder(command)
                     .redirectInput(new File("/dev/null"))
                     .redirectOutput(
