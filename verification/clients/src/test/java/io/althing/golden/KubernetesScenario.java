@@ -1,11 +1,12 @@
 package io.althing.golden;
 
 import static io.althing.store.data.Bytes.utf8;
+
+import io.althing.feature.kubernetes.state.ObjectContent;
+import io.althing.feature.kubernetes.state.ObjectOperation;
 import io.althing.feature.kubernetes.state.ObjectOperation.Condition;
 import io.althing.feature.kubernetes.state.ObjectOperation.Put;
 import io.althing.feature.kubernetes.state.ObjectOperation.Remove;
-import io.althing.feature.kubernetes.state.ObjectContent;
-import io.althing.feature.kubernetes.state.ObjectOperation;
 import io.althing.feature.kubernetes.state.ObjectState;
 import io.althing.feature.kubernetes.state.StoredKey;
 import java.util.List;
@@ -29,16 +30,28 @@ record KubernetesScenario(Recording log) {
         long term = log.member.status().term();
         StoredKey event = key("events", "started");
         refuse(put(event, new Condition(0, 0, term + 1), false));
-        write(new Put(event, new Condition(0, 0, term), "controller", content(event, null, false), Recording.LONG.toMillis(), SERVICE));
+        write(new Put(
+                event,
+                new Condition(0, 0, term),
+                "controller",
+                content(event, null, false),
+                Recording.LONG.toMillis(),
+                SERVICE));
         write(new ObjectOperation.Expire());
 
         StoredKey secret = key("secrets", "password");
         var sealed = new ObjectContent.Sealed("2027-01-01", utf8("wrapped"), utf8("encrypted"));
-        write(new Remove(secret, new Condition(write(new Put(secret, ABSENT, "ann", content(secret, sealed, false), 0, null)), 0, 0), "ann"));
+        write(new Remove(
+                secret,
+                new Condition(write(new Put(secret, ABSENT, "ann", content(secret, sealed, false), 0, null)), 0, 0),
+                "ann"));
 
         write(put(NAMESPACE, new Condition(namespace, 0, 0), true));
         refuse(put(key("configmaps", "late"), ABSENT, false));
-        long rules = write(put(new StoredKey("admissionregistration.k8s.io", "validatingwebhookconfigurations", "", "none"), ABSENT, false));
+        long rules = write(put(
+                new StoredKey("admissionregistration.k8s.io", "validatingwebhookconfigurations", "", "none"),
+                ABSENT,
+                false));
         var other = new StoredKey("", "namespaces", "", "other");
         refuse(put(other, ABSENT, false));
         write(put(other, new Condition(0, rules, 0), false));
@@ -60,8 +73,10 @@ record KubernetesScenario(Recording log) {
         return new Put(key, condition, "ann", content(key, null, isDeleting, claims), 0, null);
     }
 
-    private static ObjectContent content(StoredKey key, ObjectContent.@Nullable Sealed sealed, boolean isDeleting, String... claims) {
-        String json = "{\"metadata\":{\"name\":\"%s\",\"namespace\":\"%s\",\"uid\":\"%s\"}}".formatted(key.name(), key.namespace(), key.path());
+    private static ObjectContent content(
+            StoredKey key, ObjectContent.@Nullable Sealed sealed, boolean isDeleting, String... claims) {
+        String json = "{\"metadata\":{\"name\":\"%s\",\"namespace\":\"%s\",\"uid\":\"%s\"}}"
+                .formatted(key.name(), key.namespace(), key.path());
         return new ObjectContent("v1", utf8(json), sealed, isDeleting, List.of(claims));
     }
 }
