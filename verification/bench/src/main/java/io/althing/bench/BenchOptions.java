@@ -44,11 +44,14 @@ record BenchOptions(
                ./althing bench --endpoints HOST:PORT,... [--workload W,...] [flags]
                ./althing bench --sdk
                ./althing bench --messages
+                   ./althing bench kubernetes [--objects N] [--watches N] [--writers N] [--seconds S] [--rate R]
+                                              [--peers etcd|etcd36|none]
 
         The first form starts Althing and the other systems for each run, one after the other, and compares them.
         The second form compares Althing and ZooKeeper with the same client, that of ZooKeeper's protocol.
         The third form measures a running cluster. The fourth form measures the overhead of the Java SDK.
-        The last form measures the CPU time that a member needs to apply messages.
+        The fifth form measures the CPU time that a member needs to apply messages.
+            The last form compares the Kubernetes API with kube-apiserver on etcd.
 
           --peers P,...         etcd (as installed), etcd36 (built with Go), zookeeper, limit (a gRPC server that
                                 does nothing), or none (default: all that are installed);

@@ -1,5 +1,6 @@
 package io.althing.bench;
 
+import io.althing.bench.kubernetes.ApiComparison;
 import io.althing.bench.load.BenchConnection;
 import io.althing.bench.load.BenchOperation;
 import io.althing.bench.load.LoadGenerator;
@@ -68,6 +69,10 @@ public final class Main {
                 MessageCost.measure(System.out::println);
                 return 0;
             }
+            if (!arguments.isEmpty() && arguments.getFirst().equals("kubernetes")) {
+                ApiComparison.run(arguments.subList(1, arguments.size()), program(), jvmOptions(), peerSources(), System.out::println);
+                return 0;
+            }
             BenchOptions benchOptions = BenchOptions.parse(arguments);
             if (benchOptions.endpoints().isEmpty()) {
                 compare(benchOptions);
@@ -85,6 +90,14 @@ public final class Main {
         }
     }
 
+    private static Path program() {
+        return Path.of(System.getProperty("althing.program", "server/target/althing"));
+    }
+
+    private static Path peerSources() {
+        return Path.of(System.getProperty("althing.sources", "."), "verification/bench/peers");
+    }
+
     /// The same additional options as in the launcher.
     private static List<String> jvmOptions() {
         String more = System.getenv("ALTHING_JVM_OPTIONS");
@@ -93,7 +106,7 @@ public final class Main {
 
     private static void compare(BenchOptions benchOptions) throws IOException {
         List<ComparedSystem> comparedSystems = new ArrayList<>();
-        Path sources = Path.of(System.getProperty("althing.sources", "."), "verification/bench/peers");
+        Path sources = peerSources();
         List<ComparedSystem> peers = List.of(
                 EtcdSystem.installed(),
                 EtcdSystem.current(sources.resolve("etcd36")),
@@ -103,7 +116,7 @@ public final class Main {
                 new KafkaSystem(sources, false),
                 new RocketMqSystem(sources));
         ComparedSystem althing = new AlthingSystem(
-                Path.of(System.getProperty("althing.program", "server/target/althing")),
+                program(),
                 benchOptions.api(),
                 jvmOptions());
         althing.unavailableReason().ifPresent(lack -> {

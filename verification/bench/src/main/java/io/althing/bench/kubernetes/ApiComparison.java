@@ -1,0 +1,89 @@
+package io.althing.bench.kubernetes;
+
+import io.althing.bench.trial.Measurement;
+import io.althing.bench.system.ApiServerProcesses;
+import io.althing.bench.system.EtcdSystem;
+import io.althing.testkit.process.FileTrees;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// `./althing bench kubernetes`: one server after the other, each on a new folder.
+public final class ApiComparison {
+    private static final Map<String, String> DEFAULTS = Map.of("--objects", "10000", "--watches", "500", "--writers", "32", "--seconds", "20", "--rate", "200", "--peers", "etcd");
+
+    private interface Starter {
+        ApiServerProcesses start(Path folder) throws IOException;
+    }
+
+    private ApiComparison() {}
+
+    /// @param arguments those after the word `kubernetes`
+    /// @param peers the folder with the sources of other systems
+    /// @throws IllegalArgumentException if an argument is wrong
+    public static void run(List<String> arguments, Path program, List<String> jvmOptions, Path peers, Consumer<String> out) throws IOException {
+        Map<String, String> flags = new TreeMap<>(DEFAULTS);
+        for (int i = 0; i < arguments.size(); i += 2) {
+            if (i + 1 == arguments.size() || flags.put(arguments.get(i), arguments.get(i + 1)) == null) {
+                throw new IllegalArgumentException(arguments.get(i) + " is unknown or needs a value");
+            }
+        }
+        int objects = number(flags, "--objects");
+        var size = new ApiLoad.Size(objects, number(flags, "--watches"), Math.min(objects, number(flags, "--writers")), number(flags, "--seconds"), number(flags, "--rate"));
+        var servers = new LinkedHashMap<String, Starter>();
+        servers.put("Althing", folder -> ApiServerProcesses.althing(program, jvmOptions, folder));
+        String peer = flags.getOrDefault("--peers", "");
+        if (!peer.equals("none")) {
+            EtcdSystem etcd = switch (peer) {
+                case "etcd" -> EtcdSystem.installed();
+                case "etcd36" -> EtcdSystem.current(peers.resolve("etcd36"));
+                default -> throw new IllegalArgumentException("--peers must be etcd, etcd36 or none, not " + peer);
+            };
+            if (etcd.unavailableReason().orElse(null) instanceof String lack) {
+                throw new IOException(peer + " cannot run: " + lack);
+            }
+            servers.put("kube-apiserver on " + etcd.version(), folder -> ApiServerProcesses.kubernetes(etcd, folder));
+        }
+        var columns = new ArrayList<List<Measurement>>();
+        for (Starter each : servers.values()) {
+            columns.add(measure(each, size));
+        }
+        out.accept("| " + size.objects() + " objects, " + size.watches() + " watches, " + size.writers() + " writers | " + String.join(" | ", servers.keySet()) + " |");
+        out.accept("|---|" + "---:|".repeat(columns.size()));
+        for (int row = 0; row < columns.getFirst().size(); row++) {
+            var line = new StringBuilder("| " + columns.getFirst().get(row).name() + " |");
+            for (List<Measurement> column : columns) {
+                double value = column.get(row).value();
+                line.append(String.format(Locale.ROOT, value < 100 ? " %.2f |" : " %,.0f |", value));
+            }
+            out.accept(line.toString());
+        }
+    }
+
+    private static int number(Map<String, String> flags, String name) {
+        String text = flags.getOrDefault(name, "");
+        if (!text.matches("[1-9][0-9]{0,6}")) {
+            throw new IllegalArgumentException(name + " must be a number from 1 to 9999999, not " + text);
+        }
+        return Integer.parseInt(text);
+    }
+
+    private static List<Measurement> measure(Starter starter, ApiLoad.Size size) throws IOException {
+        Path folder = Files.createTempDirectory("althing-bench");
+        try {
+            ApiServerProcesses server = starter.start(folder);
+            try (var _ = server.processes(); var load = new ApiLoad(server, size)) {
+                return load.run();
+            }
+        } finally {
+            FileTrees.delete(folder);
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package io.althing.bench.kubernetes;
+
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import java.io.BufferedInputStream;
+import java.io.EOFException;
+import java.net.InetAddress;
+import java.net.Socket;
+import javax.net.ssl.SSLContext;
+import io.althing.bench.system.ApiServerProcesses;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.util.Locale;
+
+/// One connection with HTTP/1.1 over TLS. It parses no JSON and inflates nothing, as the client shares the
+/// processors with the server. For one thread, but any may close it.
+final class ApiConnection implements AutoCloseable {
+    private static final int BUFFER_BYTES = 16 << 10;
+    private static final int ERROR_CHARACTERS_MAX = 400;
+
+    /// Takes a part of a response's body.
+    interface BodyReader {
+        void take(byte[] bytes, int length);
+    }
+
+    private final Socket plain;
+    private final Socket socket;
+    private final InputStream in;
+    private final String headers;
+    private final byte[] buffer = new byte[BUFFER_BYTES];
+
+    ApiConnection(ApiServerProcesses server, SSLContext tls) throws IOException {
+        plain = new Socket(InetAddress.getLoopbackAddress(), server.port());
+        plain.setTcpNoDelay(true);
+        socket = tls.getSocketFactory().createSocket(plain, "127.0.0.1", server.port(), true);
+        in = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
+        headers = "Host: 127.0.0.1:" + server.port() + "\r\nUser-Agent: bench\r\nAccept: application/json\r\nContent-Type: application/json\r\n"
+                + (server.token().isEmpty() ? "" : "Authorization: Bearer " + server.token() + "\r\n");
+    }
+
+    /// Returns what accepts any certificate: the servers were started here, and have signed their own.
+    static SSLContext trustingAll() throws IOException {
+        try {
+            var tls = SSLContext.getInstance("TLS");
+            tls.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
+            return tls;
+        } catch (GeneralSecurityException e) {
+            throw new IOException("TLS is not available", e);
+        }
+    }
+
+    /// Returns the body of a successful response.
+    ///
+    /// @param body in ASCII
+    String call(String method, String path, String body) throws IOException {
+        return text(begin(method, path, body));
+    }
+
+    private String text(long length) throws IOException {
+        var text = new StringBuilder();
+        read(length, (bytes, count) -> text.append(new String(bytes, 0, count, StandardCharsets.ISO_8859_1)));
+        return text.toString();
+    }
+
+    /// Sends a request, and returns the length of its successful response; -1 for one in chunks.
+    long begin(String method, String path, String body) throws IOException {
+        String request = method + " " + path + " HTTP/1.1\r\n" + headers + "Content-Length: " + body.length() + "\r\n\r\n" + body;
+        socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
+        String status = line();
+        long length = -1;
+        for (String header = line(); !header.isEmpty(); header = line()) {
+            if (header.toLowerCase(Locale.ROOT).startsWith("content-length:")) {
+                length = Long.parseLong(header.substring(header.indexOf(':') + 1).strip());
+            }
+        }
+        if (!status.startsWith("HTTP/1.1 20")) {
+            String error = text(length);
+            throw new IOException(method + " " + path + ": " + status + " " + error.substring(0, Math.min(error.length(), ERROR_CHARACTERS_MAX)));
+        }
+        return length;
+    }
+
+    /// @param length from [#begin]
+    void read(long length, BodyReader reader) throws IOException {
+        if (length >= 0) {
+            pass(length, reader);
+            return;
+        }
+        for (long size = -1; size != 0; line()) {
+            size = Long.parseLong(line(), 16);
+            pass(size, reader);
+        }
+    }
+
+    private void pass(long length, BodyReader reader) throws IOException {
+        for (long left = length; left > 0; ) {
+            int count = in.read(buffer, 0, (int) Math.min(left, buffer.length));
+            if (count < 0) {
+                throw new EOFException("the server has closed the connection");
+            }
+            reader.take(buffer, count);
+            left -= count;
+        }
+    }
+
+    private String line() throws IOException {
+        var line = new StringBuilder();
+        for (int next = in.read(); next != '\n'; next = in.read()) {
+            if (next < 0) {
+                throw new EOFException("the server has closed the connection");
+            }
+            line.append((char) next);
+        }
+        return line.toString().strip();
+    }
+
+    @Override
+    public void close() throws IOException {
+        plain.close();
+    }
+}
