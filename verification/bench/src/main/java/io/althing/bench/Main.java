@@ -70,7 +70,12 @@ public final class Main {
                 return 0;
             }
             if (!arguments.isEmpty() && arguments.getFirst().equals("kubernetes")) {
-                ApiComparison.run(arguments.subList(1, arguments.size()), program(), jvmOptions(), peerSources(), System.out::println);
+                ApiComparison.run(
+                        arguments.subList(1, arguments.size()),
+                        program(),
+                        jvmOptions(),
+                        peerSources(),
+                        System.out::println);
                 return 0;
             }
             BenchOptions benchOptions = BenchOptions.parse(arguments);
@@ -115,10 +120,7 @@ public final class Main {
                 new KafkaSystem(sources, true),
                 new KafkaSystem(sources, false),
                 new RocketMqSystem(sources));
-        ComparedSystem althing = new AlthingSystem(
-                program(),
-                benchOptions.api(),
-                jvmOptions());
+        ComparedSystem althing = new AlthingSystem(program(), benchOptions.api(), jvmOptions());
         althing.unavailableReason().ifPresent(lack -> {
             throw new IllegalArgumentException(lack);
         });

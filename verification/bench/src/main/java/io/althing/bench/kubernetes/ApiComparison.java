@@ -1,8 +1,8 @@
 package io.althing.bench.kubernetes;
 
-import io.althing.bench.trial.Measurement;
 import io.althing.bench.system.ApiServerProcesses;
 import io.althing.bench.system.EtcdSystem;
+import io.althing.bench.trial.Measurement;
 import io.althing.testkit.process.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +17,19 @@ import java.util.function.Consumer;
 
 /// `./althing bench kubernetes`: one server after the other, each on a new folder.
 public final class ApiComparison {
-    private static final Map<String, String> DEFAULTS = Map.of("--objects", "10000", "--watches", "500", "--writers", "32", "--seconds", "20", "--rate", "200", "--peers", "etcd");
+    private static final Map<String, String> DEFAULTS = Map.of(
+            "--objects",
+            "10000",
+            "--watches",
+            "500",
+            "--writers",
+            "32",
+            "--seconds",
+            "20",
+            "--rate",
+            "200",
+            "--peers",
+            "etcd");
 
     private interface Starter {
         ApiServerProcesses start(Path folder) throws IOException;
@@ -28,7 +40,9 @@ public final class ApiComparison {
     /// @param arguments those after the word `kubernetes`
     /// @param peers the folder with the sources of other systems
     /// @throws IllegalArgumentException if an argument is wrong
-    public static void run(List<String> arguments, Path program, List<String> jvmOptions, Path peers, Consumer<String> out) throws IOException {
+    public static void run(
+            List<String> arguments, Path program, List<String> jvmOptions, Path peers, Consumer<String> out)
+            throws IOException {
         Map<String, String> flags = new TreeMap<>(DEFAULTS);
         for (int i = 0; i < arguments.size(); i += 2) {
             if (i + 1 == arguments.size() || flags.put(arguments.get(i), arguments.get(i + 1)) == null) {
@@ -36,7 +50,12 @@ public final class ApiComparison {
             }
         }
         int objects = number(flags, "--objects");
-        var size = new ApiLoad.Size(objects, number(flags, "--watches"), Math.min(objects, number(flags, "--writers")), number(flags, "--seconds"), number(flags, "--rate"));
+        var size = new ApiLoad.Size(
+                objects,
+                number(flags, "--watches"),
+                Math.min(objects, number(flags, "--writers")),
+                number(flags, "--seconds"),
+                number(flags, "--rate"));
         var servers = new LinkedHashMap<String, Starter>();
         servers.put("Althing", folder -> ApiServerProcesses.althing(program, jvmOptions, folder));
         String peer = flags.getOrDefault("--peers", "");
@@ -55,7 +74,8 @@ public final class ApiComparison {
         for (Starter each : servers.values()) {
             columns.add(measure(each, size));
         }
-        out.accept("| " + size.objects() + " objects, " + size.watches() + " watches, " + size.writers() + " writers | " + String.join(" | ", servers.keySet()) + " |");
+        out.accept("| " + size.objects() + " objects, " + size.watches() + " watches, " + size.writers() + " writers | "
+                + String.join(" | ", servers.keySet()) + " |");
         out.accept("|---|" + "---:|".repeat(columns.size()));
         for (int row = 0; row < columns.getFirst().size(); row++) {
             var line = new StringBuilder("| " + columns.getFirst().get(row).name() + " |");
@@ -79,7 +99,8 @@ public final class ApiComparison {
         Path folder = Files.createTempDirectory("althing-bench");
         try {
             ApiServerProcesses server = starter.start(folder);
-            try (var _ = server.processes(); var load = new ApiLoad(server, size)) {
+            try (var _ = server.processes();
+                    var load = new ApiLoad(server, size)) {
                 return load.run();
             }
         } finally {

@@ -1,17 +1,17 @@
 package io.althing.bench.kubernetes;
 
+import io.althing.bench.system.ApiServerProcesses;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
-import java.net.InetAddress;
-import java.net.Socket;
-import javax.net.ssl.SSLContext;
-import io.althing.bench.system.ApiServerProcesses;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Locale;
+import javax.net.ssl.SSLContext;
 
 /// One connection with HTTP/1.1 over TLS. It parses no JSON and inflates nothing, as the client shares the
 /// processors with the server. For one thread, but any may close it.
@@ -35,7 +35,8 @@ final class ApiConnection implements AutoCloseable {
         plain.setTcpNoDelay(true);
         socket = tls.getSocketFactory().createSocket(plain, "127.0.0.1", server.port(), true);
         in = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
-        headers = "Host: 127.0.0.1:" + server.port() + "\r\nUser-Agent: bench\r\nAccept: application/json\r\nContent-Type: application/json\r\n"
+        headers = "Host: 127.0.0.1:" + server.port()
+                + "\r\nUser-Agent: bench\r\nAccept: application/json\r\nContent-Type: application/json\r\n"
                 + (server.token().isEmpty() ? "" : "Authorization: Bearer " + server.token() + "\r\n");
     }
 
@@ -65,18 +66,21 @@ final class ApiConnection implements AutoCloseable {
 
     /// Sends a request, and returns the length of its successful response; -1 for one in chunks.
     long begin(String method, String path, String body) throws IOException {
-        String request = method + " " + path + " HTTP/1.1\r\n" + headers + "Content-Length: " + body.length() + "\r\n\r\n" + body;
+        String request = method + " " + path + " HTTP/1.1\r\n" + headers + "Content-Length: " + body.length()
+                + "\r\n\r\n" + body;
         socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
         String status = line();
         long length = -1;
         for (String header = line(); !header.isEmpty(); header = line()) {
             if (header.toLowerCase(Locale.ROOT).startsWith("content-length:")) {
-                length = Long.parseLong(header.substring(header.indexOf(':') + 1).strip());
+                length =
+                        Long.parseLong(header.substring(header.indexOf(':') + 1).strip());
             }
         }
         if (!status.startsWith("HTTP/1.1 20")) {
             String error = text(length);
-            throw new IOException(method + " " + path + ": " + status + " " + error.substring(0, Math.min(error.length(), ERROR_CHARACTERS_MAX)));
+            throw new IOException(method + " " + path + ": " + status + " "
+                    + error.substring(0, Math.min(error.length(), ERROR_CHARACTERS_MAX)));
         }
         return length;
     }

@@ -1,27 +1,27 @@
 package io.althing.bench.kubernetes;
 
-import io.althing.bench.trial.Measurement;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.LockSupport;
-import javax.net.ssl.SSLContext;
-import org.HdrHistogram.ConcurrentHistogram;
-import org.HdrHistogram.Histogram;
 import io.althing.bench.system.ApiServerProcesses;
 import io.althing.bench.system.ProcessUsage;
+import io.althing.bench.trial.Measurement;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import javax.net.ssl.SSLContext;
+import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the same requests against one server: ConfigMaps of 1 KB in namespaces that have five watches each.
@@ -75,14 +75,19 @@ final class ApiLoad implements AutoCloseable {
                 write(connection, object, true);
             }
         }));
-        results.add(Measurement.higher("creations per second, from a cold start", size.objects * 1e9 / (System.nanoTime() - startNanos)));
+        results.add(Measurement.higher(
+                "creations per second, from a cold start", size.objects * 1e9 / (System.nanoTime() - startNanos)));
         // The first round is the warm-up.
         update(0);
         measureUpdates();
         eventMicros.reset();
         update(size.writers * 1_000_000_000L / size.rate);
-        results.add(Measurement.lower("write to event at " + size.rate + " writes/s, median, ms", eventMicros.getValueAtPercentile(50) / 1e3));
-        results.add(Measurement.lower("write to event at " + size.rate + " writes/s, 99th percentile, ms", eventMicros.getValueAtPercentile(99) / 1e3));
+        results.add(Measurement.lower(
+                "write to event at " + size.rate + " writes/s, median, ms",
+                eventMicros.getValueAtPercentile(50) / 1e3));
+        results.add(Measurement.lower(
+                "write to event at " + size.rate + " writes/s, 99th percentile, ms",
+                eventMicros.getValueAtPercentile(99) / 1e3));
         measureLists();
         return results;
     }
@@ -139,7 +144,8 @@ final class ApiLoad implements AutoCloseable {
                 for (int end = text.indexOf("\n"); end >= 0; end = text.indexOf("\n")) {
                     int at = text.indexOf(SENT);
                     if (at >= 0 && at < end) {
-                        eventMicros.recordValue((System.nanoTime() - Long.parseLong(valueAfter(text, at + SENT.length()))) / 1000);
+                        eventMicros.recordValue(
+                                (System.nanoTime() - Long.parseLong(valueAfter(text, at + SENT.length()))) / 1000);
                         events.increment();
                     }
                     text.delete(0, end + 1);
@@ -153,8 +159,12 @@ final class ApiLoad implements AutoCloseable {
 
     private void write(ApiConnection connection, int object, boolean isNew) throws IOException {
         int namespace = object % namespaces;
-        String body = "{\"apiVersion\":\"v1\",\"kind\":\"ConfigMap\",\"metadata\":{\"name\":\"m" + object + "\",\"labels\":{\"app\":\"bench\"}},\"data\":{\"filling\":\"" + FILLING + "\"," + SENT + System.nanoTime() + "\"}}";
-        connection.read(connection.begin(isNew ? "POST" : "PUT", pathOf(namespace) + (isNew ? "" : "/m" + object), body), (_, _) -> {});
+        String body = "{\"apiVersion\":\"v1\",\"kind\":\"ConfigMap\",\"metadata\":{\"name\":\"m" + object
+                + "\",\"labels\":{\"app\":\"bench\"}},\"data\":{\"filling\":\"" + FILLING + "\"," + SENT
+                + System.nanoTime() + "\"}}";
+        connection.read(
+                connection.begin(isNew ? "POST" : "PUT", pathOf(namespace) + (isNew ? "" : "/m" + object), body),
+                (_, _) -> {});
         writes.increment();
         expectedEvents.add(Math.ceilDiv(size.watches - namespace, namespaces));
     }
@@ -168,13 +178,16 @@ final class ApiLoad implements AutoCloseable {
         long endNanos = startNanos + size.seconds * 1_000_000_000L;
         finish(start(size.writers, (writer, connection) -> {
             long dueNanos = startNanos + periodNanos * writer / size.writers;
-            for (int object = writer; System.nanoTime() < endNanos; object = object + size.writers < size.objects ? object + size.writers : writer) {
+            for (int object = writer;
+                    System.nanoTime() < endNanos;
+                    object = object + size.writers < size.objects ? object + size.writers : writer) {
                 LockSupport.parkNanos(dueNanos - System.nanoTime());
                 write(connection, object, false);
                 dueNanos += periodNanos;
             }
         }));
-        if (!Polling.isTrueWithin(LIMIT, () -> watchFailure != null || events.sum() == expectedEvents.sum()) || watchFailure != null) {
+        if (!Polling.isTrueWithin(LIMIT, () -> watchFailure != null || events.sum() == expectedEvents.sum())
+                || watchFailure != null) {
             throw new IOException(events + " of " + expectedEvents + " events have arrived: " + watchFailure);
         }
         return (writes.sum() - before) * 1e9 / (System.nanoTime() - startNanos);
@@ -185,7 +198,8 @@ final class ApiLoad implements AutoCloseable {
         long earlier = writes.sum();
         results.add(Measurement.higher("updates per second, with all events delivered", update(0)));
         ProcessUsage used = server.processes().usage().since(before);
-        results.add(Measurement.lower("processor time of the server for each update, ms", used.cpuNanos() / 1e6 / (writes.sum() - earlier)));
+        results.add(Measurement.lower(
+                "processor time of the server for each update, ms", used.cpuNanos() / 1e6 / (writes.sum() - earlier)));
     }
 
     private void measureLists() throws IOException {
@@ -194,29 +208,37 @@ final class ApiLoad implements AutoCloseable {
         List<Future<?>> listers = start(LISTERS, (_, connection) -> {
             for (int i = 0; i < LISTS_EACH; i++) {
                 var bytes = new AtomicLong();
-                connection.read(connection.begin("GET", "/api/v1/configmaps", ""), (_, count) -> bytes.addAndGet(count));
+                connection.read(
+                        connection.begin("GET", "/api/v1/configmaps", ""), (_, count) -> bytes.addAndGet(count));
                 if (bytes.get() < (long) size.objects * FILLING.length()) {
                     throw new IOException("a list of all objects has only " + bytes + " bytes");
                 }
             }
         });
         long peak = before;
-        while (!Polling.isTrueWithin(Duration.ofMillis(20), () -> listers.stream().allMatch(Future::isDone))) {
+        while (!Polling.isTrueWithin(
+                Duration.ofMillis(20), () -> listers.stream().allMatch(Future::isDone))) {
             peak = Math.max(peak, server.processes().usage().residentBytes());
         }
         finish(listers);
-        results.add(Measurement.lower("list of all objects, " + LISTERS + " at a time, ms", (System.nanoTime() - startNanos) / 1e6 / LISTS_EACH));
+        results.add(Measurement.lower(
+                "list of all objects, " + LISTERS + " at a time, ms",
+                (System.nanoTime() - startNanos) / 1e6 / LISTS_EACH));
         results.add(Measurement.lower("resident memory, MiB", before / MEGA));
-        results.add(Measurement.lower("most resident memory during the lists, MiB", Math.max(peak, server.processes().usage().residentBytes()) / MEGA));
+        results.add(Measurement.lower(
+                "most resident memory during the lists, MiB",
+                Math.max(peak, server.processes().usage().residentBytes()) / MEGA));
     }
 
     private List<Future<?>> start(int count, Task task) {
-        return IntStream.range(0, count).<Future<?>>mapToObj(number -> threads.submit(() -> {
-            try (ApiConnection connection = connect()) {
-                task.run(number, connection);
-            }
-            return true;
-        })).toList();
+        return IntStream.range(0, count)
+                .<Future<?>>mapToObj(number -> threads.submit(() -> {
+                    try (ApiConnection connection = connect()) {
+                        task.run(number, connection);
+                    }
+                    return true;
+                }))
+                .toList();
     }
 
     private static void finish(List<Future<?>> tasks) throws IOException {

@@ -1,12 +1,12 @@
 package io.althing.bench.system;
 
-import java.security.KeyPairGenerator;
 import io.althing.testkit.FreePorts;
 import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyPairGenerator;
 import java.util.Base64;
 import java.util.List;
 import java.util.UUID;
@@ -31,22 +31,37 @@ public record ApiServerProcesses(BenchCluster processes, int port, String token)
         Files.writeString(folder.resolve("tokens"), token + ",admin,admin,system:masters\n");
         Files.writeString(folder.resolve("key"), privateKey());
         BenchCluster processes = etcd.start(folder, 1);
-        var server = new ProcessBuilder("kube-apiserver", "--etcd-servers=http://" + processes.endpoints().getFirst(), "--cert-dir=.", "--bind-address=127.0.0.1",
-                "--secure-port=" + port, "--advertise-address=192.0.2.1", "--endpoint-reconciler-type=none", "--service-account-key-file=apiserver.key",
-                "--service-account-signing-key-file=key", "--service-account-issuer=https://localhost", "--token-auth-file=tokens", "--service-cluster-ip-range=10.96.0.0/16");
+        var server = new ProcessBuilder(
+                "kube-apiserver",
+                "--etcd-servers=http://" + processes.endpoints().getFirst(),
+                "--cert-dir=.",
+                "--bind-address=127.0.0.1",
+                "--secure-port=" + port,
+                "--advertise-address=192.0.2.1",
+                "--endpoint-reconciler-type=none",
+                "--service-account-key-file=apiserver.key",
+                "--service-account-signing-key-file=key",
+                "--service-account-issuer=https://localhost",
+                "--token-auth-file=tokens",
+                "--service-cluster-ip-range=10.96.0.0/16");
         try {
             processes.add("127.0.0.1:" + port, server.directory(folder.toFile()));
         } catch (IOException e) {
             processes.close();
-            throw new IOException("cannot start kube-apiserver, which must be on the path (conda-forge: kubernetes-server)", e);
+            throw new IOException(
+                    "cannot start kube-apiserver, which must be on the path (conda-forge: kubernetes-server)", e);
         }
         return new ApiServerProcesses(processes, port, token);
     }
 
     private static String privateKey() throws IOException {
         try {
-            byte[] key = KeyPairGenerator.getInstance("EC").generateKeyPair().getPrivate().getEncoded();
-            return "-----BEGIN %s-----\n%s\n-----END %1$s-----\n".formatted("PRIVATE KEY", Base64.getMimeEncoder().encodeToString(key));
+            byte[] key = KeyPairGenerator.getInstance("EC")
+                    .generateKeyPair()
+                    .getPrivate()
+                    .getEncoded();
+            return "-----BEGIN %s-----\n%s\n-----END %1$s-----\n"
+                    .formatted("PRIVATE KEY", Base64.getMimeEncoder().encodeToString(key));
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot make a key for service accounts", e);
         }

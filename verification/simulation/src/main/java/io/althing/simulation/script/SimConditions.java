@@ -59,7 +59,8 @@ public record SimConditions(
         int kubernetesNodes) {
     private static final long MILLI = 1_000_000;
 
-    static SimConditions draw(RandomGenerator random) {
+    /// @param isLate whether the seed may have clients of the Kubernetes API
+    static SimConditions draw(RandomGenerator random, boolean isLate) {
         LinkConditions link = new LinkConditions(
                 random.nextLong(50_000, 5 * MILLI),
                 random.nextLong(50_000, 20 * MILLI),
@@ -94,7 +95,7 @@ public record SimConditions(
                 random.nextInt(6) == 0 ? 2 : 0,
                 random.nextInt(5) == 0 ? 3 : 0,
                 0,
-                0,
+                isLate && random.nextInt(8) == 0 ? 3 : 0,
                 random.nextInt(10) == 5 ? 3 : 0);
     }
 

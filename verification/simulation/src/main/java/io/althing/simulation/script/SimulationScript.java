@@ -9,6 +9,9 @@ public record SimulationScript(long seed, SimConditions simConditions, List<Sche
     /// One of so many runs has only this fault.
     private static final int EARLY_WIPES = 30;
 
+    /// Only seeds from here on have `kubernetesClients`, so that those that tests name keep their runs.
+    private static final long FIRST_LATE_SEED = 2_000;
+
     public SimulationScript {
         scheduledFaults = List.copyOf(scheduledFaults);
     }
@@ -16,7 +19,7 @@ public record SimulationScript(long seed, SimConditions simConditions, List<Sche
     /// Returns the script of a seed.
     public static SimulationScript draw(long seed) {
         Randomness randomness = new Randomness(seed);
-        SimConditions simConditions = SimConditions.draw(randomness.of("conditions", 0));
+        SimConditions simConditions = SimConditions.draw(randomness.of("conditions", 0), seed >= FIRST_LATE_SEED);
         RandomGenerator early = randomness.of("early wipe", 0);
         List<ScheduledFault> faults = early.nextInt(EARLY_WIPES) == 0
                 ? FaultGenerator.drawEarlyWipe(early, simConditions)

@@ -1,8 +1,7 @@
 package io.althing.simulation.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+
 import io.althing.simulation.Simulation;
 import io.althing.simulation.run.SimulationResult;
 import io.althing.simulation.run.TraceListener;
@@ -10,6 +9,8 @@ import io.althing.simulation.script.ScriptText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Clients of the Kubernetes API in a small cluster whose leader is cut off for a while.
 class KubernetesApiWorkloadTest {
@@ -22,6 +23,6 @@ class KubernetesApiWorkloadTest {
                 .replace("clients 3\nlockers 1\nwatchers 1", "clients 1\nlockers 0\nwatchers 0");
         SimulationResult result = Simulation.run(ScriptText.parse(script), TraceListener.NONE);
         assertThat(result.failure()).isNull();
-        assertThat(result.requests()).isGreaterThan(300);
+        assertThat(result.operations()).isGreaterThan(300);
     }
 }

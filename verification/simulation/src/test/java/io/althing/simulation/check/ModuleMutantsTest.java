@@ -47,11 +47,22 @@ class ModuleMutantsTest {
     }
 
     @Test
+    void theModelOfTheKubernetesApiNoticesEachBug() throws ReflectiveOperationException {
+        assertThat(unnoticed(
+                        "kubernetes-api-",
+                        6,
+                        KubernetesApiWorkloadTest.class,
+                        "writesListsAndWatchesDoWhatTheModelSays"))
+                .isEmpty();
+    }
+
+    @Test
     void eachBugThatIsLeftToATestIsRunHere() {
         assertThat(PatchFile.of(Patch.Kind.MUTANT))
                 .filteredOn(mutant -> !mutant.test().isEmpty())
                 .isEqualTo(MUTANTS)
-                .allMatch(mutant -> mutant.name().matches("(configuration|transaction|messaging|consul)-.*"));
+                .allMatch(
+                        mutant -> mutant.name().matches("(configuration|transaction|messaging|consul|kubernetes)-.*"));
     }
 
     private static List<String> unnoticed(String prefix, int mutantsMin, Class<?> test, String method)

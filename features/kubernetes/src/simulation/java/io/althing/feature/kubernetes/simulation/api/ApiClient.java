@@ -2,9 +2,7 @@ package io.althing.feature.kubernetes.simulation.api;
 
 import static io.althing.feature.kubernetes.object.ApiResource.CONFIG_MAPS;
 import static io.althing.feature.kubernetes.object.ApiResource.NAMESPACES;
-import io.althing.feature.kubernetes.simulation.api.ApiObservation.Period;
-import io.althing.feature.kubernetes.simulation.api.ApiObservation.Verb;
-import io.althing.feature.kubernetes.simulation.api.ApiObservation.Write;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.api.EncodedObject;
 import io.althing.feature.kubernetes.api.ListOptions;
@@ -16,6 +14,9 @@ import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.service.storage.ApiErrors;
+import io.althing.feature.kubernetes.simulation.api.ApiObservation.Period;
+import io.althing.feature.kubernetes.simulation.api.ApiObservation.Verb;
+import io.althing.feature.kubernetes.simulation.api.ApiObservation.Write;
 import io.althing.feature.kubernetes.state.ObjectState;
 import io.althing.simulation.WorkloadContext;
 import io.althing.simulation.cluster.SimMember;
@@ -57,7 +58,11 @@ final class ApiClient {
     private long watchedRevision;
     private int writes;
 
-    ApiClient(WorkloadContext context, Function<SimMember, ObjectApi> apis, Consumer<ApiObservation> observations, int number) {
+    ApiClient(
+            WorkloadContext context,
+            Function<SimMember, ObjectApi> apis,
+            Consumer<ApiObservation> observations,
+            int number) {
         this.context = context;
         this.apis = apis;
         this.observations = observations;
@@ -85,7 +90,10 @@ final class ApiClient {
 
     private long newestRevision() {
         var changes = context.history(ObjectState.NUMBER).history();
-        long applied = context.cluster().up().stream().mapToLong(each -> each.member().store().revision()).max().orElse(0);
+        long applied = context.cluster().up().stream()
+                .mapToLong(each -> each.member().store().revision())
+                .max()
+                .orElse(0);
         return Math.max(applied, changes.isEmpty() ? 0 : changes.lastKey());
     }
 
@@ -98,7 +106,7 @@ final class ApiClient {
             case 0 -> get(api, namespace, name, period);
             case 1, 2 -> list(api, ListOptions.selecting(selector, "").page(1, ""), new ArrayList<>(), period);
             case 3 -> changeNamespace(api);
-            case int other -> write(api, Verb.values()[other % Verb.values().length], namespace, name, period);
+            default -> write(api, Verb.values()[random.nextInt(Verb.values().length)], namespace, name, period);
         };
         var ended = new CompletableFuture<Void>();
         result.whenComplete((_, failure) -> {
@@ -130,11 +138,13 @@ final class ApiClient {
         });
     }
 
-    private CompletableFuture<?> write(ObjectApi api, Verb verb, String namespace, String name, Supplier<Period> period) {
+    private CompletableFuture<?> write(
+            ObjectApi api, Verb verb, String namespace, String name, Supplier<Period> period) {
         String key = namespace + "/" + name;
         ObjectNode last = known.get(key);
         boolean isConditional = last != null && (verb == Verb.UPDATE || verb == Verb.DELETE);
-        var write = new Write(verb, key, number + "-" + ++writes, last != null && isConditional ? Metadata.revision(last) : 0);
+        var write = new Write(
+                verb, key, number + "-" + ++writes, last != null && isConditional ? Metadata.revision(last) : 0);
         ObjectNode object = CONFIG_MAPS.newObject(namespace, name);
         Metadata.of(object).putObject("labels").put("color", random.nextBoolean() ? "red" : "blue");
         object.putObject("data").put("of-" + number, write.token());
@@ -146,8 +156,11 @@ final class ApiClient {
         CompletableFuture<ObjectNode> result = switch (verb) {
             case CREATE -> api.create(CONFIG_MAPS, object, OPTIONS).thenApply(ObjectApi.Written::object);
             case UPDATE -> api.update(CONFIG_MAPS, object, OPTIONS).thenApply(ObjectApi.Written::object);
-            case PATCH -> api.patch(CONFIG_MAPS, namespace, name, ObjectApi.PatchType.MERGE, object, OPTIONS).thenApply(ObjectApi.Written::object);
-            case DELETE -> api.delete(CONFIG_MAPS, namespace, name, deleteOptions, OPTIONS).thenApply(ObjectApi.Deleted::object);
+            case PATCH ->
+                api.patch(CONFIG_MAPS, namespace, name, ObjectApi.PatchType.MERGE, object, OPTIONS)
+                        .thenApply(ObjectApi.Written::object);
+            case DELETE ->
+                api.delete(CONFIG_MAPS, namespace, name, deleteOptions, OPTIONS).thenApply(ObjectApi.Deleted::object);
         };
         return result.whenComplete((written, failure) -> {
             if (failure == null) {
@@ -171,7 +184,8 @@ final class ApiClient {
     }
 
     /// Reads each page at another member, after a pause.
-    private CompletableFuture<?> list(ObjectApi api, ListOptions options, List<ObjectNode> items, Supplier<Period> period) {
+    private CompletableFuture<?> list(
+            ObjectApi api, ListOptions options, List<ObjectNode> items, Supplier<Period> period) {
         return api.list(CONFIG_MAPS, "", options).thenCompose(part -> {
             part.items().stream().map(EncodedObject::tree).forEach(each -> {
                 items.add(each);
@@ -185,17 +199,20 @@ final class ApiClient {
                 }
                 var next = new CompletableFuture<ObjectApi>();
                 later(next::complete);
-                return next.thenCompose(other -> list(other, options.page(1, last.continueToken()), items, period)).thenRun(() -> {});
+                return next.thenCompose(other -> list(other, options.page(1, last.continueToken()), items, period))
+                        .thenRun(() -> {});
             });
         });
     }
 
     private static CompletableFuture<ListPart> rest(ListPart part, List<ObjectNode> items) {
         var next = part.next();
-        return next == null ? CompletableFuture.completedFuture(part) : next.get().thenCompose(following -> {
-            following.items().forEach(each -> items.add(each.tree()));
-            return rest(following, items);
-        });
+        return next == null
+                ? CompletableFuture.completedFuture(part)
+                : next.get().thenCompose(following -> {
+                    following.items().forEach(each -> items.add(each.tree()));
+                    return rest(following, items);
+                });
     }
 
     private void watch(ObjectApi api) {
@@ -205,14 +222,15 @@ final class ApiClient {
         long nanos = random.nextLong(WATCH_NANOS_MAX);
         context.scheduler().after(nanos, () -> ended.complete(null));
         if (from > 0) {
-            api.watch(CONFIG_MAPS, "", ListOptions.selecting(selector, "").at(from, "")).whenComplete((watch, failure) -> {
-                expectOnlyErrorsOfTheApi(failure);
-                if (failure == null) {
-                    context.scheduler().after(nanos / 2, watch::requestBookmark);
-                    follow(watch, ended);
-                    ended.thenRun(watch::close);
-                }
-            });
+            api.watch(CONFIG_MAPS, "", ListOptions.selecting(selector, "").at(from, ""))
+                    .whenComplete((watch, failure) -> {
+                        expectOnlyErrorsOfTheApi(failure);
+                        if (failure == null) {
+                            context.scheduler().after(nanos / 2, watch::requestBookmark);
+                            follow(watch, ended);
+                            ended.thenRun(watch::close);
+                        }
+                    });
         }
     }
 
@@ -229,7 +247,10 @@ final class ApiClient {
             long through = Metadata.revision(events.getLast().object().tree());
             List<String> seen = events.stream()
                     .filter(each -> each.type() != ObjectWatch.EventType.BOOKMARK)
-                    .map(each -> ApiObservation.eventOf(each.type(), each.object().tree(), Metadata.revision(each.object().tree())))
+                    .map(each -> ApiObservation.eventOf(
+                            each.type(),
+                            each.object().tree(),
+                            Metadata.revision(each.object().tree())))
                     .toList();
             observations.accept(new ApiObservation.Watched(selector, watchedRevision, through, seen));
             watchedRevision = through;

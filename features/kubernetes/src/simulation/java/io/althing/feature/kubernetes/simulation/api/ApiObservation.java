@@ -12,7 +12,12 @@ sealed interface ApiObservation {
     /// @param ceiling the newest revision when the response arrived
     record Period(long floor, long ceiling) {}
 
-    enum Verb { CREATE, UPDATE, PATCH, DELETE }
+    enum Verb {
+        CREATE,
+        UPDATE,
+        PATCH,
+        DELETE
+    }
 
     /// @param token is in the data of the version that this write makes, and in no earlier one
     /// @param ifRevision the `resourceVersion` of an update or a deletion

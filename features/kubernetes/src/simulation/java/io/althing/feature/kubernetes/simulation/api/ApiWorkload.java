@@ -1,7 +1,7 @@
 package io.althing.feature.kubernetes.simulation.api;
 
-import io.althing.feature.kubernetes.simulation.member.SimulatedServices;
 import io.althing.feature.kubernetes.controller.ControllerSettings;
+import io.althing.feature.kubernetes.simulation.member.SimulatedServices;
 import io.althing.feature.kubernetes.state.ObjectState;
 import io.althing.simulation.Workload;
 import io.althing.simulation.WorkloadContext;
@@ -22,7 +22,7 @@ public final class ApiWorkload implements Workload {
 
     public ApiWorkload(WorkloadContext context) {
         this.context = context;
-        this.services = new SimulatedServices(context);
+        this.services = new SimulatedServices(context.scheduler());
     }
 
     @Override
@@ -32,7 +32,9 @@ public final class ApiWorkload implements Workload {
 
     @Override
     public <T> @Nullable T provide(Class<T> type, SimMember member) {
-        return type == ControllerSettings.class ? type.cast(new ControllerSettings(Collections.emptySet(), Duration.ZERO)) : services.provide(type, member);
+        return type == ControllerSettings.class
+                ? type.cast(new ControllerSettings(Collections.emptySet(), Duration.ZERO))
+                : services.provide(type, member);
     }
 
     @Override
@@ -50,7 +52,8 @@ public final class ApiWorkload implements Workload {
     @Override
     public long check() {
         if (!observations.isEmpty()) {
-            observations.forEach(new ApiModel(context.history(ObjectState.NUMBER).history())::check);
+            observations.forEach(
+                    new ApiModel(context.history(ObjectState.NUMBER).history())::check);
         }
         return observations.size();
     }
