@@ -10,6 +10,8 @@ import io.althing.simulation.WorkloadContext;
 public final class KubernetesSimulation implements FeatureSimulation {
     @Override
     public Workload workload(WorkloadContext context) {
-        return context.conditions().kubernetesNodes() > 0 ? new ControlPlaneWorkload(context) : new ApiWorkload(context);
+        return context.conditions().kubernetesNodes() > 0
+                ? new ControlPlaneWorkload(context)
+                : new ApiWorkload(context);
     }
 }
