@@ -19,7 +19,6 @@ import io.althing.cli.coordination.ElectCommand;
 import io.althing.cli.coordination.IdCommands;
 import io.althing.cli.coordination.LockCommand;
 import io.althing.cli.coordination.SessionCommands;
-import io.althing.cli.diagnostics.DiagnosticCommands;
 import io.althing.cli.importer.ImportCommand;
 import io.althing.cli.kv.DelCommand;
 import io.althing.cli.kv.EditCommand;

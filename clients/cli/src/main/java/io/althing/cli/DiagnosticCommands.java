@@ -1,14 +1,20 @@
-package io.althing.cli.diagnostics;
+package io.althing.cli;
 
 import io.althing.cli.command.Subcommand;
+import io.althing.cli.diagnostics.CheckCommands;
+import io.althing.cli.diagnostics.DoctorCommand;
+import io.althing.cli.diagnostics.KubeconfigCommand;
+import io.althing.cli.diagnostics.ProtocolsCommand;
+import io.althing.cli.diagnostics.SlowCommand;
+import io.althing.cli.diagnostics.TopCommand;
 import io.althing.cli.terminal.Terminal;
 import java.util.List;
 
 /// The commands that ask single members about themselves.
-public final class DiagnosticCommands {
+final class DiagnosticCommands {
     private DiagnosticCommands() {}
 
-    public static List<Subcommand> all(Terminal terminal) {
+    static List<Subcommand> all(Terminal terminal) {
         return List.of(
                 Subcommand.of(
                         "doctor",
