@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param written those that were added or got another value
 record FieldChanges(FieldSet written, FieldSet removed) {
-    static FieldChanges between(JsonNode before, JsonNode after, TypeSchema schema, List<String> ignoredFields) {
+    static FieldChanges between(JsonNode before, JsonNode after, TypeSchema schema, List<List<String>> ignoredFields) {
         return new FieldChanges(
                 news(before, after, schema, true).withoutFields(ignoredFields),
                 news(after, before, schema, false).withoutFields(ignoredFields));

@@ -134,7 +134,7 @@ public final class FieldManager {
                     merged, appliedBefore, owners.owned(_ -> true).union(UNOWNED), schema);
             owners.put(own.with(FieldSet.EMPTY));
             return changes(before, pruned, owners).thenApply(changes -> {
-                boolean isKubectl = manager.equals(LastApplied.MANAGER);
+                boolean isKubectl = manager.equals(LastApplied.MANAGER) && !subresource.equals("scale");
                 if (!isForced) {
                     owners.refuseConflicts(
                             changes, isKubectl ? LastApplied.unchangedFields(before, schema) : FieldSet.EMPTY);
@@ -205,11 +205,14 @@ public final class FieldManager {
     }
 
     /// Returns the fields that this endpoint does not write.
-    private List<String> ignoredFields() {
-        if (subresource.equals("status")) {
-            return resource.isCustom() ? List.of("metadata", "spec") : List.of("spec");
+    private List<List<String>> ignoredFields() {
+        if (!subresource.equals("status")) {
+            return subresource.isEmpty() && resource.hasStatus() ? List.of(List.of("status")) : List.of();
         }
-        return subresource.isEmpty() && resource.hasStatus() ? List.of("status") : List.of();
+        Stream<List<String>> metadata = resource.isCustom()
+                ? Stream.of(List.of("metadata"))
+                : resource.metadataKeptByStatus().stream().map(field -> List.of("metadata", field));
+        return Stream.concat(Stream.of(List.of("spec")), metadata).toList();
     }
 
     private Optional<Resource> otherVersion(String apiVersion) {

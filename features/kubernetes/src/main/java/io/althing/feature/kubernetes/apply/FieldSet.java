@@ -139,11 +139,23 @@ final class FieldSet {
         return rest.build(hasSelf() && !subset.hasSelf());
     }
 
-    /// Returns the set without these fields and all that is below them.
-    FieldSet withoutFields(List<String> names) {
-        Builder rest = toBuilder();
-        names.forEach(name -> rest.put(FieldStep.field(name), EMPTY));
-        return rest.build(false);
+    /// Returns the set without the fields at these paths, and all that is below them.
+    FieldSet withoutFields(List<List<String>> paths) {
+        FieldSet rest = this;
+        for (List<String> path : paths) {
+            rest = rest.withoutField(path);
+        }
+        return rest;
+    }
+
+    private FieldSet withoutField(List<String> path) {
+        if (path.isEmpty() || isEmpty()) {
+            return EMPTY;
+        }
+        String step = FieldStep.field(path.getFirst());
+        return toBuilder()
+                .put(step, child(step).withoutField(path.subList(1, path.size())))
+                .build(hasSelf());
     }
 
     /// Adds paths such as `.spec.ports[port=80].name` until the list has `max`, shorter ones first.

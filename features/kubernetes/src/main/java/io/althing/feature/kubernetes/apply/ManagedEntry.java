@@ -39,8 +39,9 @@ record ManagedEntry(
     }
 
     /// A manager that applies is the same in all versions; one that updates has an entry for each.
+    /// The texts sort as Kubernetes lists conflicts.
     String identity() {
-        return manager + "\0" + operation() + "\0" + (isApply ? "" : apiVersion) + "\0" + subresource;
+        return manager + "\0" + operation() + "\0" + (isApply ? "" : apiVersion) + "\0" + subresource + "~";
     }
 
     ManagedEntry with(FieldSet others) {

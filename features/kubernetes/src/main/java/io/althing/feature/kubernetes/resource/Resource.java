@@ -73,6 +73,13 @@ public interface Resource {
         return false;
     }
 
+    /// Returns the fields of `metadata` that a write of a built-in kind's `status` cannot change.
+    default List<String> metadataKeptByStatus() {
+        return type().equals(ApiResource.DEPLOYMENTS)
+                ? List.of("labels")
+                : type().equals(ApiResource.PODS) ? List.of("ownerReferences") : List.of();
+    }
+
     /// Returns whether a creation may set `status` although it is a subresource, as that of a node does.
     default boolean keepsStatusAtCreation() {
         return false;

@@ -15,6 +15,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -34,8 +35,17 @@ final class CanonicalValues {
 
     /// Keeps the family of the suffix, and takes the largest one with which the number is whole.
     static @Nullable JsonNode quantity(String text) {
+        return quantity(text, 9);
+    }
+
+    /// Rounds a canonical quantity up, as in all lists of resources.
+    static JsonNode inThousandths(JsonNode quantity) {
+        return Objects.requireNonNullElse(quantity(quantity.asText(), 3), quantity);
+    }
+
+    private static @Nullable JsonNode quantity(String text, int digits) {
         BigDecimal value = Quantity.parse(text)
-                .map(each -> each.value().setScale(9, RoundingMode.UP).stripTrailingZeros())
+                .map(each -> each.value().setScale(digits, RoundingMode.UP).stripTrailingZeros())
                 .orElse(null);
         if (value == null) {
             return null;

@@ -155,6 +155,9 @@ final class SchemaDecoder {
                 unknown(entry.getKey());
             } else if (!entry.getValue().isNull() || schema.structure().isBuiltin() || keepsNull(field)) {
                 JsonNode value = part(entry.getKey(), entry.getValue(), field);
+                if (field.type() == ValueType.QUANTITY) {
+                    value = CanonicalValues.inThousandths(value);
+                }
                 decoded.set(
                         entry.getKey(),
                         value.isNull() && field.type() == ValueType.BYTES ? TextNode.valueOf("") : value);

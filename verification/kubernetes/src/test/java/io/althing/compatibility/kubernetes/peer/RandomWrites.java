@@ -135,22 +135,31 @@ final class RandomWrites {
 
     /// @param live null if the object does not exist
     Write next(@Nullable ObjectNode live) {
-        Subject subject = base.isCustom() && random.nextInt(4) == 0 ? base.inVersion("example.com/v2") : base;
-        ObjectNode object = subject.instance(name, random);
-        String subresource = live == null || subject.subresources().isEmpty() || random.nextInt(4) > 0
+        String subresource = live == null || base.subresources().isEmpty() || random.nextInt(4) > 0
                 ? ""
-                : "/" + oneOf(subject.subresources());
+                : "/" + oneOf(base.subresources());
+        if (subresource.equals("/scale") && !ownsReplicas(live)) {
+            subresource = "";
+        }
+        boolean isOtherVersion = base.isCustom() && subresource.isEmpty() && random.nextInt(4) == 0;
+        Subject subject = isOtherVersion ? base.inVersion("example.com/v2") : base;
+        ObjectNode object = subject.instance(name, random);
+        if (isOtherVersion) {
+            object.remove("status");
+        }
         String options = "?fieldManager=" + oneOf(MANAGERS);
         String path = subject.path() + "/" + name + subresource + options;
-        if (subresource.equals("/scale")) {
+        if (live != null && subresource.equals("/scale")) {
             object = ObjectJson.object().put("apiVersion", "autoscaling/v1").put("kind", "Scale");
             Metadata.of(object).put("name", name);
-            object.putObject("spec").put("replicas", 1 + random.nextInt(3));
+            // For an unchanged number, the real server writes two entries for one manager.
+            object.putObject("spec").put("replicas", live.at("/spec/replicas").asInt() + 1);
         } else if (subresource.equals("/status")) {
             object.remove("spec");
             Metadata.of(object).retain("name");
         }
-        if (random.nextBoolean()) {
+        // The real server cannot apply the scale of a custom object.
+        if (random.nextBoolean() && !(subject.isCustom() && subresource.equals("/scale"))) {
             return new Write("PATCH", path + (random.nextBoolean() ? "&force=true" : ""), APPLY, object);
         }
         if (live == null) {
@@ -161,7 +170,7 @@ final class RandomWrites {
             return new Write("POST", subject.path() + options, JSON, object);
         }
         return switch (subresource.equals("/scale") ? random.nextInt(2) : random.nextInt(subject.isCustom() ? 3 : 5)) {
-            case 0 -> new Write("PUT", path, JSON, object);
+            case 0 -> new Write("PUT", path, JSON, subject.isCustom() ? withRest(object, live, subresource) : object);
             case 1 -> new Write("PATCH", path, "application/merge-patch+json", asPatch(object, null));
             case 2 -> new Write("PATCH", path, "application/json-patch+json", operations(live, object, subresource));
             default ->
@@ -171,6 +180,27 @@ final class RandomWrites {
                         "application/strategic-merge-patch+json",
                         asPatch(object, TypeSchema.published(subject.apiVersion(), subject.kind())));
         };
+    }
+
+    /// The real server records no manager for a scale whose number has none.
+    private static boolean ownsReplicas(@Nullable ObjectNode live) {
+        return live != null
+                && ObjectJson.stream(live.at("/metadata/managedFields"))
+                        .anyMatch(entry -> entry.at("/fieldsV1/f:spec").has("f:replicas"));
+    }
+
+    /// The real server takes the parts that an endpoint ignores from managers of other versions.
+    private static ObjectNode withRest(ObjectNode object, ObjectNode live, String subresource) {
+        for (String part : subresource.isEmpty()
+                ? List.of("status")
+                : subresource.equals("/status") ? List.of("spec", "metadata") : List.<String>of()) {
+            object.remove(part);
+            if (live.has(part)) {
+                object.set(part, live.get(part).deepCopy());
+            }
+        }
+        Metadata.of(object).remove("managedFields");
+        return object;
     }
 
     /// Makes deletions and, with a schema, directives of some parts below the top.
@@ -241,6 +271,9 @@ final class RandomWrites {
         collect(live, "", pointers);
         pointers.removeIf(each -> !each.matches(
                 subresource.isEmpty() ? "/(?!metadata|status)\\w+/.+|/metadata/(labels|finalizers).*" : "/status/.+"));
+        // We have no IPv6, and with a duplicate the real server drops the managers of other versions.
+        pointers.removeIf(each ->
+                each.matches("/spec/(ipFamil|clusterIP).*") || (base.isCustom() && each.contains("finalizers")));
         ArrayNode operations = ObjectJson.array();
         for (int i = random.nextInt(3); i >= 0 && !pointers.isEmpty(); i--) {
             String pointer = oneOf(pointers);

@@ -60,20 +60,20 @@ subjects:
     pattern:
       spec!:
         clusterIP!: None
-        selector: {app: {any: [web, db]}, tier: *text}
+        selector!: {app!: {any: [web, db]}, tier: *text}
         publishNotReadyAddresses: {any: [true, false]}
         ports:
           - {name!: http, port!: 80, targetPort: {any: [8080, web]}}
           - {name!: dns, port!: 53, protocol!: UDP}
           - {name!: tls, port!: 443, protocol: TCP, appProtocol: https}
 
-  - apiVersion: rbac.authorization.k8s.io/v1
-    kind: Role
-    plural: roles
+  - apiVersion: v1
+    kind: ServiceAccount
+    plural: serviceaccounts
     pattern:
-      rules:
-        - {apiGroups!: ["", apps], resources!: [pods, jobs], verbs!: [get, list]}
-        - {apiGroups!: [batch], resources!: [jobs], verbs!: [create], resourceNames: [a, b]}
+      automountServiceAccountToken: {any: [true, false]}
+      secrets: [{name!: a}, {name!: b}, {name!: c}]
+      imagePullSecrets: [{name!: a}, {name!: b}]
 
   - apiVersion: example.com/v1
     kind: Gadget

@@ -118,7 +118,7 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
                         Metadata.name(sent),
                         List.of(FieldError.invalid("metadata.resourceVersion", 0, "must be specified for an update")));
             }
-            return replace(steps, sent);
+            return replace(steps, decode(steps, sent, options.subresource().equals(Scales.NAME)));
         });
     }
 
@@ -144,15 +144,31 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
             ObjectNode old = isScale
                     ? Scales.of(resource, steps.target().existing())
                     : steps.target().existing();
-            return replace(
-                    steps,
-                    patchType == PatchType.JSON
-                            ? Patches.json(old, patch)
-                            : patchType == PatchType.MERGE
-                                    ? Patches.merge(old, patch)
-                                    : Patches.strategic(
-                                            old, patch, isScale ? schemaOf(Scales.TYPE) : resource.schema()));
+            ObjectNode patched = patchType == PatchType.JSON
+                    ? Patches.json(old, patch)
+                    : patchType == PatchType.MERGE
+                            ? Patches.merge(old, patch)
+                            : Patches.strategic(old, patch, isScale ? schemaOf(Scales.TYPE) : resource.schema());
+            return replace(steps, decodePatched(steps, patched, isScale));
         });
+    }
+
+    /// The body was readable, so a result that does not fit the schema is invalid, not a bad request.
+    private static ObjectNode decodePatched(WriteSteps steps, ObjectNode patched, boolean isScale) {
+        try {
+            return decode(steps, patched, isScale);
+        } catch (ApiStatusException e) {
+            throw e.code() != 400
+                    ? e
+                    : ApiStatusException.invalid(
+                            steps.target().type(),
+                            steps.target().key().name(),
+                            List.of(new FieldError("FieldValueInvalid", "patch", "Invalid value: " + e.getMessage())));
+        }
+    }
+
+    private static ObjectNode decode(WriteSteps steps, ObjectNode sent, boolean isScale) {
+        return isScale ? steps.decode(schemaOf(Scales.TYPE), Scales.TYPE, sent) : steps.decode(sent);
     }
 
     private static CompletableFuture<PlannedWrite> apply(WriteSteps steps, JsonNode config) {
@@ -176,14 +192,13 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
                 });
     }
 
-    private static CompletableFuture<PlannedWrite> replace(WriteSteps steps, ObjectNode sent) {
+    private static CompletableFuture<PlannedWrite> replace(WriteSteps steps, ObjectNode decoded) {
         if (!steps.options().subresource().equals(Scales.NAME)) {
-            return steps.manage(steps.decode(sent));
+            return steps.manage(decoded);
         }
-        ObjectNode scale = steps.decode(schemaOf(Scales.TYPE), Scales.TYPE, sent);
-        steps.identify(scale);
+        steps.identify(decoded);
         return steps.manage(
-                Scales.apply(steps.target().resource(), steps.target().existing(), scale));
+                Scales.apply(steps.target().resource(), steps.target().existing(), decoded));
     }
 
     private static TypeSchema schemaOf(ApiResource type) {

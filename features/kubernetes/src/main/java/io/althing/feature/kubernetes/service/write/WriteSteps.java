@@ -263,8 +263,10 @@ record WriteSteps(MemberObjects objects, StoreLink link, UserInfo user, WriteOpt
         // Kubernetes' controllers set annotations together with the status.
         List<String> fields = target.resource().isCustom()
                 ? List.of("managedFields")
-                : List.of("managedFields", "annotations", "labels");
-        fields.forEach(field -> MetadataRules.copy(sent.path("metadata"), field, Metadata.of(object)));
+                : List.of("managedFields", "annotations", "labels", "finalizers", "ownerReferences");
+        fields.stream()
+                .filter(field -> !target.resource().metadataKeptByStatus().contains(field))
+                .forEach(field -> MetadataRules.copy(sent.path("metadata"), field, Metadata.of(object)));
         return object;
     }
 
