@@ -7,6 +7,7 @@ import { Coordination } from '../coordination/Coordination';
 import { Health } from '../health/Health';
 import { Keys } from '../keys/Keys';
 import { Leases } from '../keys/Leases';
+import { Kubernetes } from '../kubernetes/Kubernetes';
 import { Lab } from '../lab/Lab';
 import { Overview } from '../overview/Overview';
 import { Services } from '../services/Services';
@@ -37,6 +38,7 @@ export const VIEWS: Record<Page, PageEntry> = {
   configs: { view: Configs, group: 'applications', icon: 'M2 4h12M2 8h12M2 12h12M10 2.5v3M5 6.5v3M11 10.5v3' },
   topics: { view: Topics, group: 'applications', icon: 'M2 3.5h12v9H2zM2 4l6 5 6-5' },
   transactions: { view: Transactions, group: 'applications', icon: 'M2 5h12l-3-3M14 11H2l3 3' },
+  kubernetes: { view: Kubernetes, group: 'applications', icon: 'M8 1.5 14 5v6l-6 3.5L2 11V5zM2 5l6 3 6-3M8 8v6.5' },
   cluster: { view: Cluster, group: 'operations', icon: ring(8, 4, 2.2) + ring(3.7, 12, 2.2) + ring(12.3, 12, 2.2) },
   health: { view: Health, group: 'operations', icon: 'M1.5 8h3l2-5 3 10 2-5h3' },
   access: { view: Access, group: 'operations', icon: `${ring(8, 5, 3)}M2.5 14.5a5.5 4 0 0 1 11 0` },

@@ -24,6 +24,10 @@ export const COMMANDS = {
     '{ctl} topic create shipments',
     `curl {origin}/althing/v1/transactions/begin -d '${JSON.stringify(SAGA)}'`,
   ],
+  kubernetes: [
+    '{ctl} kubeconfig > kubeconfig.yaml',
+    'kubectl --kubeconfig kubeconfig.yaml create configmap shop --from-literal=greeting=hello',
+  ],
   topics: ['{ctl} topic create orders'],
   messages: ['{ctl} topic publish {name} hello'],
   groups: ['{ctl} group create billing'],

@@ -20,6 +20,11 @@ const LINKS = {
   barrier: resource('BARRIER'),
   counter: () => address('coordination'),
   transaction: (id: string) => address('transactions', { id }),
+  object: (path: string) => {
+    const [resource = '', ...rest] = path.split('/');
+    const name = rest.pop() ?? '';
+    return address('kubernetes', { namespace: rest[0] ?? '', resource, name });
+  },
   user: () => address('access'),
   role: () => address('access'),
 };

@@ -2,6 +2,7 @@ import { configsEn } from './configs';
 import { coordinationEn } from './coordination';
 import { emptyEn } from './empty';
 import { spacesEn } from './spaces';
+import { kubernetesEn } from './kubernetes';
 import { limitsEn } from './limits';
 import { overviewEn } from './overview';
 import { servicesEn } from './services';
@@ -13,6 +14,7 @@ export const en = {
   ...servicesEn,
   ...configsEn,
   ...transactionsEn,
+  ...kubernetesEn,
   ...limitsEn,
   ...spacesEn,
   ...emptyEn,

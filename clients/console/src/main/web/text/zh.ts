@@ -3,6 +3,7 @@ import { configsZh } from './configs';
 import { coordinationZh } from './coordination';
 import { emptyZh } from './empty';
 import { spacesZh } from './spaces';
+import { kubernetesZh } from './kubernetes';
 import { limitsZh } from './limits';
 import { overviewZh } from './overview';
 import { servicesZh } from './services';
@@ -14,6 +15,7 @@ export const zh: Record<keyof typeof en, string> = {
   ...servicesZh,
   ...configsZh,
   ...transactionsZh,
+  ...kubernetesZh,
   ...limitsZh,
   ...spacesZh,
   ...emptyZh,

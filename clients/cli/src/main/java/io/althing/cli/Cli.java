@@ -32,6 +32,7 @@ import io.althing.cli.kv.TxnCommand;
 import io.althing.cli.kv.WatchCommand;
 import io.althing.cli.messaging.GroupCommands;
 import io.althing.cli.messaging.TopicCommands;
+import io.althing.cli.object.ObjectCommands;
 import io.althing.cli.services.AgentsCommand;
 import io.althing.cli.services.DatacentersCommand;
 import io.althing.cli.services.ServiceCommands;
@@ -239,6 +240,7 @@ public final class Cli {
                         () -> ConfigCommands.of(terminal),
                         "Configuration of applications: publish, get, list, show, history, diff, rollback, remove,"
                                 + " end-canary, edit, review, release, render, export, import."),
+                Subcommand.of("object", () -> ObjectCommands.of(terminal), "Objects of Kubernetes: history, restore."),
                 Subcommand.of(
                         "tx",
                         () -> TransactionCommands.of(terminal),

@@ -6,6 +6,7 @@ import io.althing.client.admin.ConsulKeys;
 import io.althing.client.admin.CoordinationAdmin;
 import io.althing.client.admin.Maintenance;
 import io.althing.client.admin.Membership;
+import io.althing.client.admin.ObjectHistory;
 import io.althing.client.admin.Znodes;
 import io.althing.client.config.ConfigAdmin;
 import io.althing.client.config.Configs;
@@ -253,6 +254,14 @@ public final class Althing implements AutoCloseable {
     /// The log of administrative changes to the cluster.
     public AuditLog audit() {
         return new AuditLog(rpc);
+    }
+
+    /// The history of a Kubernetes object.
+    ///
+    /// @param resource as for kubectl, such as `deployments.apps` or `cm`
+    /// @param namespace is ignored for a kind without namespaces
+    public ObjectHistory objectHistory(String resource, String namespace, String name) {
+        return new ObjectHistory(rpc, resource, namespace, name);
     }
 
     /// Holders and waiters of the whole cluster, for operators.

@@ -59,6 +59,7 @@ final class MemberCommandLine {
                 "--protocols=" + protocols,
                 "--protocol-port-offset=" + member.portOffset(),
                 "--health-check-networks=" + LOOPBACK,
+                "--webhook-networks=" + LOOPBACK,
                 "--participant-networks=" + LOOPBACK));
         if (!off.contains(LocalProtocol.ROCKETMQ)) {
             flags.add("--rocketmq-create-topics");

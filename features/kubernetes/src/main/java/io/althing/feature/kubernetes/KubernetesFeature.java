@@ -5,6 +5,8 @@ import io.althing.feature.kubernetes.controller.ControllerSettings;
 import io.althing.feature.kubernetes.controller.ReconcilerMetrics;
 import io.althing.feature.kubernetes.controller.RootCertificate;
 import io.althing.feature.kubernetes.controller.all.KubernetesControllers;
+import io.althing.feature.kubernetes.nativeapi.KubernetesService;
+import io.althing.feature.kubernetes.nativeapi.ObjectNames;
 import io.althing.feature.kubernetes.service.ObjectService;
 import io.althing.feature.kubernetes.state.ObjectOperation;
 import io.althing.feature.kubernetes.state.ObjectState;
@@ -19,12 +21,10 @@ import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.search.NameSource;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
-import io.althing.platform.state.Row;
-import io.althing.store.data.Bytes;
 import io.althing.store.module.StateMachineModule;
+import io.grpc.BindableService;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// The objects of the Kubernetes API, their rules and their controllers.
 public final class KubernetesFeature implements Feature {
@@ -64,21 +64,9 @@ public final class KubernetesFeature implements Feature {
                         context -> context.provided(HistorySize.class).bytes()));
     }
 
-    /// A name is the key of its permission without `kubernetes/`.
     @Override
     public List<NameSource> nameSources() {
-        return List.of(NameSource.of(
-                "kubernetes",
-                ObjectState.NUMBER,
-                (keys, prefix) -> !prefix.isEmpty()
-                        ? Stream.empty()
-                        : ObjectTables.OBJECTS
-                                .all()
-                                .scan(keys)
-                                .map(Row::key)
-                                .map(key -> (key.namespace().isEmpty() ? "_cluster" : key.namespace()) + "/"
-                                        + key.resource() + "/" + key.name()),
-                name -> Bytes.utf8("kubernetes/" + name)));
+        return List.of(ObjectNames.SOURCE);
     }
 
     @Override
@@ -103,10 +91,16 @@ public final class KubernetesFeature implements Feature {
         context.provide(ReconcilerMetrics.class, reconcilers);
         context.provide(ControllerSettings.class, ControllerSettings.of(settings));
         context.provide(RootCertificate.class, RootCertificate.of(context));
-        return new Running(service, reconcilers);
+        return new Running(new KubernetesService(context), service, reconcilers);
     }
 
-    private record Running(ObjectService service, ReconcilerMetrics reconcilers) implements RunningFeature {
+    private record Running(KubernetesService nativeApi, ObjectService service, ReconcilerMetrics reconcilers)
+            implements RunningFeature {
+        @Override
+        public List<BindableService> nativeServices() {
+            return List.of(nativeApi);
+        }
+
         @Override
         public void writeMetrics(PrometheusText out) {
             service.writeMetrics(out);

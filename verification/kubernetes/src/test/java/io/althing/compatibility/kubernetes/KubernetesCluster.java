@@ -64,7 +64,7 @@ public final class KubernetesCluster implements AutoCloseable {
     /// Returns the cluster of this JVM: one member, with authentication off and all controllers on.
     public static synchronized KubernetesCluster shared() {
         if (shared == null) {
-            shared = new KubernetesCluster(1);
+            shared = new KubernetesCluster(1, "--webhook-networks=127.0.0.0/8");
             Runtime.getRuntime().addShutdownHook(new Thread(shared::close));
         }
         return shared;

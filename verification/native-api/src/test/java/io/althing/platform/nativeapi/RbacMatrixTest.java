@@ -421,6 +421,10 @@ class RbacMatrixTest {
         rules.put(
                 "althing.v1.Search/Find",
                 new Rule(Needs.LOGIN, FindNamesRequest.newBuilder().setText("k").build()));
+        // Roles of Kubernetes can grant these, too. ObjectHistoryTest tries who may see what.
+        for (String call : List.of("Kinds", "List", "History", "Restore", "Rollout")) {
+            rules.put("althing.v1.Kubernetes/" + call, new Rule(Needs.LOGIN, Empty.getDefaultInstance()));
+        }
         serviceRules(rules);
         configRules(rules);
         rules.put("althing.v1.Audit/List", new Rule(Needs.ROOT, ListAuditRequest.getDefaultInstance()));

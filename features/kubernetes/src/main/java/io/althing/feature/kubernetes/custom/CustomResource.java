@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.builtin.table.CellTexts;
 import io.althing.feature.kubernetes.object.ApiResource;
-import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.FieldError;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.NameFormat;
@@ -139,10 +138,6 @@ final class CustomResource implements Resource {
 
     @Override
     public List<FieldError> validate(ObjectWrite write, ObjectNode object) {
-        if (write.operation() == ObjectWrite.Operation.CREATE && Metadata.isDeleting(definition)) {
-            throw new ApiStatusException(
-                    405, "MethodNotAllowed", "create not allowed while custom resource definition is terminating");
-        }
         List<FieldError> errors = new ArrayList<>(ValueCheck.errorsOf(
                 object,
                 write.old() == null ? MissingNode.getInstance() : write.old(),

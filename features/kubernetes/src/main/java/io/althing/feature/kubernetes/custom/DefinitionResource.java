@@ -78,9 +78,6 @@ record DefinitionResource(LocalObjects objects) implements Resource {
 
     @Override
     public void prepare(ObjectWrite write, ObjectNode object) {
-        if (!Metadata.isDeleting(object) && !Metadata.finalizers(object).contains(CustomResources.CLEANUP_FINALIZER)) {
-            Metadata.of(object).withArrayProperty("finalizers").add(CustomResources.CLEANUP_FINALIZER);
-        }
         ObjectNode status = StatusConditions.statusOf(object);
         object.set("status", status);
         String storage = CustomResources.storedType(object).version();

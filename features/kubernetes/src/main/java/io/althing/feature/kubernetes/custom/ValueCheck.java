@@ -11,7 +11,6 @@ import io.althing.feature.kubernetes.object.FieldError;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.platform.program.ProgramException;
 import io.althing.platform.program.Steps;
-import io.althing.store.data.Limit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +24,8 @@ import java.util.function.Supplier;
 /// accepted
 /// ("ratcheting"), so that a stricter schema does not freeze the stored objects.
 final class ValueCheck {
-    @Limit(of = "causes in the error for an invalid custom object", beyond = "the others are left out")
-    static final int ERRORS_MAX = 1_000;
+    /// A response has no more causes.
+    static final int ERRORS_MAX = 100;
 
     private static final int VALUE_STEPS = 30;
     private static final JsonNode NONE = MissingNode.getInstance();

@@ -2,14 +2,12 @@ package io.althing.feature.kubernetes.webhook;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.cel.CelException;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.FieldError;
-import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.patch.Patches;
 import io.althing.feature.kubernetes.resource.ObjectWrite;
@@ -19,7 +17,6 @@ import io.althing.platform.program.Steps;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /// One call of an admission webhook for one write.
@@ -27,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 /// @param requested the version of the write
 /// @param wanted the version that the webhook gets
 record AdmissionCall(JsonNode hook, ObjectWrite write, Resource requested, Resource wanted) {
-    private static final ApiResource SCALE = new ApiResource("autoscaling", "v1", "scales", "Scale", true);
     private static final int TIMEOUT_SECONDS = 10;
 
     /// Returns the object with the webhook's patch, or unchanged.
@@ -59,7 +55,7 @@ record AdmissionCall(JsonNode hook, ObjectWrite write, Resource requested, Resou
     }
 
     private CompletableFuture<List<ObjectNode>> converted(List<ObjectNode> objects, Resource target) {
-        return wanted.type().equals(requested.type())
+        return !isOfKind() || wanted.type().equals(requested.type())
                 ? completedFuture(objects)
                 : target.convert(objects, target.type()).toCompletableFuture();
     }
@@ -127,8 +123,12 @@ record AdmissionCall(JsonNode hook, ObjectWrite write, Resource requested, Resou
 
     private ObjectNode request(List<ObjectNode> seen) {
         ObjectNode request = ObjectJson.object();
-        describe(wanted.type(), request.putObject("kind"), request.putObject("resource"));
-        describe(requested.type(), request.putObject("requestKind"), request.putObject("requestResource"));
+        describe(wanted.type(), seen.getFirst(), request.putObject("kind"), request.putObject("resource"));
+        describe(
+                requested.type(),
+                seen.getFirst(),
+                request.putObject("requestKind"),
+                request.putObject("requestResource"));
         if (!write.subresource().isEmpty()) {
             request.put("subResource", write.subresource()).put("requestSubResource", write.subresource());
         }
@@ -142,8 +142,8 @@ record AdmissionCall(JsonNode hook, ObjectWrite write, Resource requested, Resou
                 .forEach(request.putObject("userInfo")
                         .put("username", write.user().name())
                         .putArray("groups")::add);
-        request.set("object", write.operation() == ObjectWrite.Operation.DELETE ? null : shown(seen.getFirst()));
-        request.set("oldObject", write.operation() == ObjectWrite.Operation.CREATE ? null : shown(seen.getLast()));
+        request.set("object", write.operation() == ObjectWrite.Operation.DELETE ? null : seen.getFirst());
+        request.set("oldObject", write.operation() == ObjectWrite.Operation.CREATE ? null : seen.getLast());
         ObjectNode options = request.putObject("options")
                 .put("apiVersion", "meta.k8s.io/v1")
                 .put("kind", operation.charAt(0) + operation.substring(1).toLowerCase(Locale.ROOT) + "Options");
@@ -153,27 +153,19 @@ record AdmissionCall(JsonNode hook, ObjectWrite write, Resource requested, Resou
         return request;
     }
 
-    private void describe(ApiResource type, ObjectNode kind, ObjectNode resource) {
-        ApiResource ofBody = scale().isPresent() ? SCALE : type;
-        kind.put("group", ofBody.group()).put("version", ofBody.version()).put("kind", ofBody.kind());
+    private void describe(ApiResource type, JsonNode body, ObjectNode kind, ObjectNode resource) {
+        String apiVersion =
+                isOfKind() ? type.apiVersion() : body.path("apiVersion").asText();
+        int slash = apiVersion.indexOf('/');
+        kind.put("group", apiVersion.substring(0, Math.max(0, slash)))
+                .put("version", apiVersion.substring(slash + 1))
+                .put("kind", body.path("kind").asText());
         resource.put("group", type.group()).put("version", type.version()).put("resource", type.plural());
     }
 
-    private Optional<Resource.ScalePaths> scale() {
-        return wanted.scale().filter(_ -> write.subresource().equals("scale"));
-    }
-
-    /// A write to `scale` is checked as one of its object, but a webhook expects the `Scale`.
-    private ObjectNode shown(ObjectNode object) {
-        return scale().map(paths -> {
-                    ObjectNode scale = SCALE.newObject(Metadata.namespace(object), Metadata.name(object));
-                    scale.putObject("spec")
-                            .put("replicas", object.at(paths.specReplicas()).asLong());
-                    scale.putObject("status")
-                            .put("replicas", object.at(paths.statusReplicas()).asLong());
-                    return scale;
-                })
-                .orElse(object);
+    /// Returns false if the body of the write is a `Scale`, a `Binding` or an `Eviction`.
+    private boolean isOfKind() {
+        return !List.of("scale", "binding", "eviction").contains(write.subresource());
     }
 
     private ObjectNode patched(ObjectNode object, JsonNode response) {
@@ -186,22 +178,16 @@ record AdmissionCall(JsonNode hook, ObjectWrite write, Resource requested, Resou
                 throw ApiStatusException.badRequest(
                         "it attempted to modify the object, which is not supported for this operation");
             }
-            ObjectNode result = Patches.json(shown(object), patch);
-            if (scale().isPresent()) {
-                var replicas = JsonPointer.compile(scale().get().specReplicas());
-                ObjectNode scaled = object.deepCopy();
-                scaled.withObject(replicas.head())
-                        .put(
-                                replicas.last().getMatchingProperty(),
-                                result.at("/spec/replicas").asLong());
-                return scaled;
-            } else if (!wanted.type().keyOf(result).equals(wanted.type().keyOf(object))
+            ObjectNode result = Patches.json(object, patch);
+            if (!wanted.type().keyOf(result).equals(wanted.type().keyOf(object))
                     || !result.path("apiVersion").equals(object.path("apiVersion"))
                     || !result.path("kind").equals(object.path("kind"))) {
                 throw ApiStatusException.badRequest("it changes the kind, the namespace or the name");
             }
-            result = wanted.schema().decode(result, _ -> {});
-            wanted.setDefaults(result);
+            if (isOfKind()) {
+                result = wanted.schema().decode(result, _ -> {});
+                wanted.setDefaults(result);
+            }
             return result;
         } catch (ApiStatusException | IllegalArgumentException e) {
             throw ApiStatusException.internal(

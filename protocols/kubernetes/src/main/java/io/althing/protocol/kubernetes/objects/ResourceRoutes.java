@@ -103,6 +103,7 @@ public final class ResourceRoutes {
         ObjectApi api = apis.forUser(withOrigin(call));
         Resource resource =
                 api.resolve(path.group(), path.version(), path.plural()).join();
+        resource.deprecation().ifPresent(call::warn);
         check(path, resource.type(), verb, verbsOf(resource, path.subresource()));
         if (verb.equals("list") || verb.equals("watch")) {
             try (WatchCounter counter = context.userMeters().watchCounter()) {

@@ -2,6 +2,7 @@ package io.althing.feature.kubernetes.service.write;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.custom.CustomResources;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.FieldError;
@@ -97,6 +98,9 @@ final class DeletionRules {
         if (!policy.isEmpty()) {
             require(finalizers, ORPHAN, policy.equals("Orphan"));
             require(finalizers, FOREGROUND, policy.equals("Foreground"));
+        }
+        if (type.equals(ApiResource.DEFINITIONS) && !Metadata.isDeleting(old)) {
+            require(finalizers, CustomResources.CLEANUP_FINALIZER, true);
         }
         return finalizers;
     }

@@ -1,0 +1,146 @@
+package io.althing.cli.object;
+
+import com.google.gson.JsonObject;
+import io.althing.cli.command.Arguments;
+import io.althing.cli.command.ClusterCommand;
+import io.althing.cli.command.CommandGroup;
+import io.althing.cli.terminal.EscapedText;
+import io.althing.cli.terminal.InstantFormat;
+import io.althing.cli.terminal.Json;
+import io.althing.cli.terminal.LineDiff;
+import io.althing.cli.terminal.Terminal;
+import io.althing.client.Althing;
+import io.althing.client.admin.ObjectHistory;
+import io.althing.client.kv.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+
+/// What kubectl cannot do: show the changes of any object, and take them back.
+public final class ObjectCommands {
+    private ObjectCommands() {}
+
+    public static CommandLine of(Terminal terminal) {
+        return CommandGroup.of(new History(terminal), new Restore(terminal));
+    }
+
+    private abstract static class AboutObject extends ClusterCommand {
+        String resource = "";
+        String name = "";
+        private String namespace = "default";
+
+        AboutObject(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        public void declare(Arguments arguments) {
+            super.declare(arguments);
+            arguments.parameter("KIND", "as for kubectl, such as deployment or cm", value -> resource = value);
+            arguments.parameter("NAME", value -> name = value);
+            arguments.option(
+                    "-n,--namespace",
+                    "NAME",
+                    "the namespace of the object (default: default)",
+                    value -> namespace = value);
+        }
+
+        ObjectHistory object(Althing althing) {
+            return althing.objectHistory(resource, namespace, name);
+        }
+    }
+
+    private static final class History extends AboutObject {
+        private int limit = 10;
+
+        History(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        public void declare(Arguments arguments) {
+            super.declare(arguments);
+            arguments.name(
+                    "history",
+                    "Show who changed an object and how, the newest change first. The object may be deleted.");
+            arguments.option(
+                    "--limit", "N", "the most changes to show (default: 10)", Integer.class, value -> limit = value);
+        }
+
+        @Override
+        protected void execute(Althing althing) {
+            List<ObjectHistory.Change> changes = new ArrayList<>();
+            // One more than is shown, for the differences of the oldest.
+            while (changes.size() <= limit) {
+                var page = object(althing)
+                        .changes(
+                                changes.isEmpty() ? 0 : changes.getLast().revision(),
+                                Math.min(999, limit - changes.size()) + 1)
+                        .await();
+                if (!changes.addAll(page)) {
+                    break;
+                }
+            }
+            for (int i = 0; i < Math.min(limit, changes.size()); i++) {
+                print(changes.get(i), i + 1 < changes.size() ? changes.get(i + 1) : null);
+            }
+        }
+
+        private void print(ObjectHistory.Change change, ObjectHistory.@Nullable Change earlier) {
+            if (commonOptions.isStructured()) {
+                JsonObject json = Json.object(
+                        "revision",
+                        change.revision(),
+                        "type",
+                        change.type(),
+                        "time",
+                        change.time(),
+                        "user",
+                        change.user(),
+                        "yaml",
+                        change.yaml());
+                commonOptions.print(json);
+                return;
+            }
+            commonOptions.print("revision " + change.revision() + ": "
+                    + change.type().toLowerCase(Locale.ROOT) + " " + InstantFormat.of(change.time())
+                    + (change.user().isEmpty() ? "" : " by " + EscapedText.cell(change.user())));
+            if (!change.type().equals("DELETED")) {
+                String before = earlier == null || earlier.type().equals("DELETED") ? "" : earlier.yaml();
+                LineDiff.between(Bytes.of(before), Bytes.of(change.yaml())).forEach(commonOptions::print);
+            }
+            commonOptions.print("");
+        }
+    }
+
+    private static final class Restore extends AboutObject {
+        private long revision;
+
+        Restore(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        public void declare(Arguments arguments) {
+            super.declare(arguments);
+            arguments.name(
+                    "restore",
+                    "Write an object again as it was at a revision, except for its status. The object may be deleted.");
+            arguments.parameter("REVISION", "one that `object history` shows", Long.class, value -> revision = value);
+        }
+
+        @Override
+        protected void execute(Althing althing) {
+            ObjectHistory.Restored restored = object(althing).restore(revision).await();
+            if (commonOptions.isStructured()) {
+                commonOptions.print(Json.object("revision", restored.revision(), "created", restored.isCreated()));
+            } else {
+                commonOptions.print(
+                        resource + " " + name + (restored.isCreated() ? " is created again" : " is restored")
+                                + " as it was at revision " + revision + "; its revision is " + restored.revision());
+            }
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.althing.feature.kubernetes.nativeapi;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.api.LocalObjects;
+import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.rbac.AccessRequest;
+import io.althing.feature.kubernetes.rbac.Authorization;
+import io.althing.feature.kubernetes.resource.Resource;
+import io.althing.feature.kubernetes.state.ObjectState;
+import io.althing.feature.kubernetes.state.ObjectTables;
+import io.althing.feature.kubernetes.state.StoredKey;
+import io.althing.feature.kubernetes.state.StoredObject;
+import io.althing.platform.search.NameSource;
+import io.althing.store.data.Bytes;
+import io.althing.store.module.KeyspaceView;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Lets the search find objects, as `deployments.apps/default/web`, for users who may list them.
+public final class ObjectNames {
+    public static final NameSource SOURCE = new NameSource("object", ObjectNames::names, ObjectNames::isVisible);
+
+    private ObjectNames() {}
+
+    private static Stream<Bytes> names(NameSource.Scope scope, String prefix) {
+        KeyspaceView keys = scope.keys(ObjectState.NUMBER);
+        // Events repeat the names of their objects.
+        var events = ObjectTables.OBJECTS.where("", "events");
+        return !prefix.isEmpty()
+                ? Stream.empty()
+                : Stream.concat(
+                                ObjectTables.OBJECTS.all().before("", "events").scan(keys),
+                                ObjectTables.OBJECTS.all().beyond(events).scan(keys))
+                        .map(row -> Bytes.utf8(row.key().path()));
+    }
+
+    private static boolean isVisible(NameSource.Scope scope, Bytes name) {
+        String[] path = NameSource.text(name).split("/", -1);
+        String[] resource = (path[0] + (path[0].contains(".") ? "" : ".")).split("\\.", 2);
+        var authorization = new Authorization(scope.store()::auth, new StoredRoles(scope.keys(ObjectState.NUMBER)));
+        return authorization.allows(
+                authorization.userOf(scope.caller()),
+                new AccessRequest("list", resource[1], resource[0], "", path.length == 3 ? path[1] : "", ""));
+    }
+
+    /// Reads roles and bindings within the budget of the search.
+    private record StoredRoles(KeyspaceView keys) implements LocalObjects {
+        @Override
+        public List<ObjectNode> list(ApiResource type, String namespace) {
+            var slice = namespace.isEmpty()
+                    ? ObjectTables.OBJECTS.where(type.group(), type.plural())
+                    : ObjectTables.OBJECTS.where(type.group(), type.plural(), namespace);
+            return slice.scan(keys).map(row -> parsed(row.value())).toList();
+        }
+
+        @Override
+        public Optional<ObjectNode> find(ApiResource type, String namespace, String name) {
+            return Optional.ofNullable(ObjectTables.OBJECTS.get(
+                            keys,
+                            new StoredKey(type.group(), type.plural(), type.isNamespaced() ? namespace : "", name)))
+                    .map(StoredRoles::parsed);
+        }
+
+        private static ObjectNode parsed(StoredObject stored) {
+            return ObjectJson.parseObject(stored.content().json().array());
+        }
+
+        @Override
+        public List<Resource> resources() {
+            return List.of();
+        }
+    }
+}
