@@ -33,7 +33,7 @@ public final class KubernetesFeature implements Feature {
             2048,
             0,
             Integer.MAX_VALUE,
-            "after writes of so many MiB of Kubernetes objects, the store is compacted to the later half of them; 0 for never");
+            "MiB of written Kubernetes objects after which the store is compacted to their later half; 0 for never");
 
     /// How much the feature writes between two compactions; 0 for no compaction.
     public record HistorySize(long bytes) {}
