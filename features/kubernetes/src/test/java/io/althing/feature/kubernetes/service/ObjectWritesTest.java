@@ -198,8 +198,8 @@ class ObjectWritesTest {
 
     @Test
     void aDefinitionIsServedAtOnceInEachOfItsVersions() {
-        String version =
-                "{'name':'%s','served':true,'storage':%s," + "'schema':{'openAPIV3Schema':{'type':'object','x-kubernetes-preserve-unknown-fields':true}}}";
+        String version = "{'name':'%s','served':true,'storage':%s,"
+                + "'schema':{'openAPIV3Schema':{'type':'object','x-kubernetes-preserve-unknown-fields':true}}}";
         solo.create(
                 ApiResource.DEFINITIONS,
                 "cats.a.io",

@@ -139,7 +139,9 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
                 throw new ApiStatusException(
                         415,
                         "UnsupportedMediaType",
-                        "the body of the request was in an unknown format - accepted media types include:" + " application/json-patch+json," + " application/merge-patch+json, application/apply-patch+yaml");
+                        "the body of the request was in an unknown format - accepted media types include:"
+                                + " application/json-patch+json,"
+                                + " application/merge-patch+json, application/apply-patch+yaml");
             }
             ObjectNode old = isScale
                     ? Scales.of(resource, steps.target().existing())
