@@ -24,8 +24,8 @@ USER 10001:10001
 VOLUME /var/lib/althing
 # Clients of etcd and the native API; other members.
 EXPOSE 2379 2380
-# ZooKeeper, Consul, DNS, Nacos, Apollo, Seata and RocketMQ, if --protocols and their addresses are given.
-EXPOSE 2181 8500 8600 8600/udp 8848 9848 8080 8091 8081
+# ZooKeeper, Consul, DNS, Nacos, Apollo, Seata, Redis and RocketMQ, if --protocols and their addresses are given.
+EXPOSE 2181 8500 8600 8600/udp 8848 9848 8080 8091 6379 8081
 # Kubernetes' API.
 EXPOSE 6443
 STOPSIGNAL SIGTERM

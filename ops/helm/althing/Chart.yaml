@@ -1,6 +1,6 @@
 apiVersion: v2
 name: althing
-description: A replicated coordination platform for clients of etcd, ZooKeeper, Consul, DNS, Nacos, Apollo, Seata and RocketMQ
+description: A replicated coordination platform for clients of etcd, ZooKeeper, Consul, DNS, Nacos, Apollo, Seata, Redis and RocketMQ
 type: application
 version: 0.1.0
 appVersion: 0.1.0

@@ -29,6 +29,7 @@ protocols:
   kubernetes: {enabled: false, requireTls: false}
   # Seata's clients have no TLS of their own: with requireTls, each needs a proxy.
   seata: {enabled: false, requireTls: false}
+  redis: {enabled: false, requireTls: false}
   rocketmq: {enabled: false, requireTls: false}
 
 tls:

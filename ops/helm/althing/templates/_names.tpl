@@ -53,6 +53,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
   (dict "of" "apollo" "name" "apollo" "port" 8080 "flag" "apollo-listen-urls")
   (dict "of" "kubernetes" "name" "kubernetes" "port" 6443 "flag" "kubernetes-listen-urls")
   (dict "of" "seata" "name" "seata" "port" 8091 "flag" "seata-listen-urls")
+  (dict "of" "redis" "name" "redis" "port" 6379 "flag" "redis-listen-urls")
   (dict "of" "rocketmq" "name" "rocketmq" "port" 8081 "flag" "rocketmq-listen-urls") }}
 {{- $all := list }}
 {{- range $known }}
@@ -98,6 +99,9 @@ KUBERNETES_SERVER: https://{{ $any }}:6443
 {{- end }}
 {{- if $protocols.seata.enabled }}
 SEATA_GROUPLIST: {{ include "althing.forEachMember" (list . (printf "%s:8091" $member) ";") }}
+{{- end }}
+{{- if $protocols.redis.enabled }}
+REDIS_SENTINEL_NODES: {{ include "althing.forEachMember" (list . (printf "%s:6379" $member) ",") }}
 {{- end }}
 {{- if $protocols.rocketmq.enabled }}
 ROCKETMQ_ENDPOINTS: {{ $any }}:8081

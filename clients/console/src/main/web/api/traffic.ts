@@ -59,7 +59,7 @@ export interface Finding {
 /** The built-in protocols with their names for people. Their order gives them their colours. */
 const TITLES: Record<string, string> = {
   etcd: 'etcd', zookeeper: 'ZooKeeper', consul: 'Consul', dns: 'DNS', nacos: 'Nacos', apollo: 'Apollo',
-  seata: 'Seata', rocketmq: 'RocketMQ', native: 'Althing SDK', kubernetes: 'Kubernetes',
+  seata: 'Seata', redis: 'Redis', rocketmq: 'RocketMQ', native: 'Althing SDK', kubernetes: 'Kubernetes',
 };
 const KNOWN = Object.keys(TITLES);
 

@@ -14,9 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/// Passwords that clients send with every request, instead of logging in. Comparing one takes long
+/// Passwords that clients send with every request, or on many connections. Comparing one takes long
 /// on purpose, so a correct one is remembered until the user gets another. Any thread.
-final class PasswordLogins {
+public final class PasswordLogins {
     private static final int SALT_BYTES = 32;
 
     /// @param passwordHash of the user at that time
@@ -29,7 +29,7 @@ final class PasswordLogins {
     /// By digest of user and password. Wrong passwords are not kept.
     private final Map<Bytes, Login> logins = new ConcurrentHashMap<>();
 
-    PasswordLogins(Member member, ClientAuthentication authentication) {
+    public PasswordLogins(Member member, ClientAuthentication authentication) {
         this.member = member;
         this.authentication = authentication;
         new SecureRandom().nextBytes(salt);
@@ -38,7 +38,7 @@ final class PasswordLogins {
     /// Does what [ClientAuthentication#checkPassword] does.
     ///
     /// @param address IP address of the client
-    void check(String user, String password, String address, Consumer<Outcome<PasswordCheck>> then) {
+    public void check(String user, String password, String address, Consumer<Outcome<PasswordCheck>> then) {
         Bytes digest = digest(user, password);
         User known = member.store().auth().user(user);
         var login = new Login(known == null ? "" : known.passwordHash(), new CompletableFuture<>());

@@ -32,9 +32,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Sends a request to every route that a member declares: first as three callers without the right to it,
-/// who must read, change and learn nothing, and then as the victim, for whom it must work. The requests
-/// are in `access-matrix.txt`, which also describes their form.
+/// Sends a request to every route that a member declares: first as three callers without the right
+/// to it, who must read, change and learn nothing, and then as the victim, for whom it must work.
+/// The requests are in `access-matrix.txt`, which also describes their form.
 class AccessMatrixTest {
     private static final Pattern MARKER = Pattern.compile("hidden[a-z]*");
     private static final Pattern ENCODED = Pattern.compile("[A-Za-z0-9+/_-]{8,}");
@@ -50,6 +50,7 @@ class AccessMatrixTest {
             "nacos",
             "rocketmq",
             "seata",
+            "redis",
             "zookeeper");
 
     private SecuredCluster cluster;
@@ -211,8 +212,8 @@ class AccessMatrixTest {
         return reply;
     }
 
-    /// Controllers go on with the victim's messages and transactions at any time. A change of such rows counts
-    /// if it comes again with each repetition of the request.
+    /// Controllers go on with the victim's messages and transactions at any time. A change of such
+    /// rows counts if it comes again with each repetition of the request.
     private static boolean isBackgroundWork(List<String> changes) {
         return !changes.isEmpty()
                 && changes.stream()
@@ -257,6 +258,7 @@ class AccessMatrixTest {
             case "rocketmq" -> rocketMq;
             case "nacos" -> nacos;
             case "seata" -> new SeataWire(cluster.port("seata"));
+            case "redis" -> new RedisWire(cluster.port("redis"));
             case "dns" -> new DnsWire(cluster.dnsPort);
             case "zookeeper" ->
                 request.matches("[a-z]{4}") ? new ZooKeeperWire.Words(cluster.port("zookeeper")) : zooKeeper;

@@ -42,6 +42,8 @@ final class SecuredCluster implements AutoCloseable {
             "config-review/default/",
             "config-settings/default/",
             "kubernetes/",
+            "redis/keys/",
+            "redis/channels/",
             "topic/",
             "topic-settings/",
             "consumer-group/",
@@ -56,11 +58,11 @@ final class SecuredCluster implements AutoCloseable {
     SecuredCluster() throws IOException {
         nacosGrpcPort = FreePorts.take(1).getFirst();
         dnsPort = FreePorts.take(1).getFirst();
-        var ports = Stream.of("zookeeper", "consul", "kubernetes", "apollo", "nacos", "seata", "rocketmq")
+        var ports = Stream.of("zookeeper", "consul", "kubernetes", "apollo", "nacos", "seata", "redis", "rocketmq")
                 .map(protocol -> "--" + protocol + "-listen-urls=tcp://127.0.0.1:0");
         var flags = Stream.of(
                 "--bcrypt-cost=4",
-                "--protocols=zookeeper,consul,dns,kubernetes,apollo,nacos,seata,rocketmq",
+                "--protocols=zookeeper,consul,dns,kubernetes,apollo,nacos,seata,redis,rocketmq",
                 "--zookeeper-four-letter-words=*",
                 "--nacos-grpc-listen-urls=tcp://127.0.0.1:" + nacosGrpcPort,
                 "--dns-listen-udp=udp://127.0.0.1:0",

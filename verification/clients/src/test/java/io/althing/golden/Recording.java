@@ -41,6 +41,7 @@ final class Recording {
             new CoordinationScenario(recording).run();
             new KubernetesScenario(recording).run();
             new MessagingScenario(recording).run();
+            new RedisScenario(recording).run();
             new RegistryScenario(recording).run();
             new TransactionsScenario(recording).run();
             new ZooKeeperScenario(recording).run();

@@ -19,7 +19,8 @@ public final class FreePorts {
     private static final int BLOCK = 64;
     private static final int BLOCKS = (32_768 - FIRST) / BLOCK;
 
-    private static final Set<Integer> OF_LAUNCHER = Set.of(2379, 2380, 2181, 8080, 8081, 8091, 8500, 8600, 8848, 9848);
+    private static final Set<Integer> OF_LAUNCHER =
+            Set.of(2379, 2380, 2181, 6379, 8080, 8081, 8091, 8500, 8600, 8848, 9848);
 
     /// The first port of each reserved block, kept open as long as this process runs.
     private static final List<ServerSocket> RESERVED = new ArrayList<>();

@@ -133,6 +133,7 @@ public final class AuthCommands {
                 "metrics",
                 "nacos",
                 "native",
+                "redis",
                 "rocketmq",
                 "seata",
                 "spring",

@@ -14,6 +14,7 @@ public enum LocalProtocol {
     NACOS("serverAddr=", "", ",", 8848, 9848),
     KUBERNETES("ctl kubeconfig: ", "https://", " or ", 6443),
     SEATA("grouplist=", "", ";", 8091),
+    REDIS("redis-cli -u ", "redis://", " or ", 6379),
     ROCKETMQ("endpoints ", "", ";", 8081);
 
     private final String setting;

@@ -12,28 +12,41 @@ import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
 
-/// The flags of members on this machine, which depend on the ports that other processes have. Create
-/// it before any of the members starts.
+/// The flags of members on this machine, which depend on the ports that other processes have.
+/// Create it before any of the members starts.
 final class MemberCommandLine {
     private static final String LOOPBACK = "127.0.0.0/8,::1";
 
     private final StringJoiner initialCluster = new StringJoiner(",");
 
     /// Apollo's clients ask one member for the addresses of all.
-    private final StringJoiner apolloAddresses = new StringJoiner(",");
+    private final String apolloAddresses;
+
+    /// So do those of Sentinels.
+    private final String redisAddresses;
 
     /// @param members all of the cluster
     MemberCommandLine(List<LocalMember> members) throws IOException {
         for (LocalMember member : members) {
             initialCluster.add(member.name() + "=" + member.peerUrl());
-            int port = LocalProtocol.APOLLO.ports(member).getFirst();
-            if (member.isRunning() ? member.servedAddresses().containsKey("apollo") : !isTaken(port)) {
-                apolloAddresses.add(member.name() + "=" + LocalMember.HOST + ":" + port);
-            }
         }
+        apolloAddresses = addressesOf(LocalProtocol.APOLLO, members);
+        redisAddresses = addressesOf(LocalProtocol.REDIS, members);
     }
 
-    /// Turns on all protocols but those whose port is taken: programs of users often listen on 8080.
+    private static String addressesOf(LocalProtocol protocol, List<LocalMember> members) throws IOException {
+        var addresses = new StringJoiner(",");
+        for (LocalMember member : members) {
+            int port = protocol.ports(member).getFirst();
+            if (member.isRunning() ? member.servedAddresses().containsKey(protocol.label()) : !isTaken(port)) {
+                addresses.add(member.name() + "=" + LocalMember.HOST + ":" + port);
+            }
+        }
+        return addresses.toString();
+    }
+
+    /// Turns on all protocols but those whose port is taken: programs of users often listen on
+    /// 8080.
     ///
     /// @param notes gets a line for each such port
     List<String> flags(LocalMember member, PrintStream notes) throws IOException {
@@ -66,6 +79,9 @@ final class MemberCommandLine {
         }
         if (!off.contains(LocalProtocol.APOLLO)) {
             flags.add("--apollo-service-addresses=" + apolloAddresses);
+        }
+        if (!off.contains(LocalProtocol.REDIS)) {
+            flags.add("--redis-advertised-addresses=" + redisAddresses);
         }
         return flags;
     }

@@ -144,7 +144,7 @@ class LauncherTest {
                 .isZero();
         assertThat(launcher("ctl", "put", "without", "endpoints").out()).startsWith("written at revision");
         assertThat(launcher("ctl", "snapshot", "save", "any.db").out()).startsWith("saved any.db");
-        for (int port : List.of(2181, 8500, 8600, 8080, 8848, 9848, 6443, 8091, 8081)) {
+        for (int port : List.of(2181, 8500, 8600, 8080, 8848, 9848, 6443, 8091, 6379, 8081)) {
             new Socket("127.0.0.1", 10_000 + port).close();
             new Socket("127.0.0.1", 20_000 + port).close();
         }

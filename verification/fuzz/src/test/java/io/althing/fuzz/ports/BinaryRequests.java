@@ -9,6 +9,7 @@ import com.google.gson.Gson;
 import io.althing.protocol.seata.wire.Frame;
 import io.althing.protocol.seata.wire.ManagerRegistration;
 import io.althing.protocol.zookeeper.wire.OpCode;
+import io.althing.testkit.redis.RespClient;
 import io.netty.buffer.ByteBufUtil;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -17,15 +18,18 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
 import org.apache.seata.core.protocol.AbstractMessage;
 import org.apache.seata.core.protocol.MessageType;
 import org.apache.seata.core.protocol.RegisterRMRequest;
 import org.apache.seata.serializer.seata.MessageCodecFactory;
 import org.xbill.DNS.Type;
 
-/// Requests of ZooKeeper, Seata and DNS. Their handshakes and frames are valid.
+/// Requests of ZooKeeper, Seata, Redis and DNS. Their handshakes and frames are valid.
 record BinaryRequests(FuzzedMember member, Values values) {
     private static final byte[] ZOOKEEPER_SESSION = sized(0, 0L, 4_000, 0L, sized(new byte[16]), (byte) 0);
     private static final int XID = 7;
@@ -86,6 +90,33 @@ record BinaryRequests(FuzzedMember member, Values values) {
             return values.oneIn(6) ? bytes(-1) : sized(values.oneIn(2) ? valid + "/" : "", values.text());
         }
         return sized(valid);
+    }
+
+    /// @param example commands with spaces between their words, separated by ` ; `
+    Request ofRedis(String example, boolean isDamaged, boolean logsIn) {
+        List<List<String>> commands = new ArrayList<>();
+        commands.add(logsIn ? List.of("AUTH", FuzzedMember.USER, FuzzedMember.PASSWORD) : List.of("PING"));
+        Stream.of(example.split(" ; ", -1))
+                .forEach(line -> commands.add(new ArrayList<>(List.of(line.split(" ", -1)))));
+        List<String> last = commands.getLast();
+        if (isDamaged) {
+            int at = 1 + values.random().nextInt(last.size());
+            String word = values.oneIn(2) ? Long.toString(values.number()) : values.text();
+            if (at < last.size() && !values.oneIn(4)) {
+                last.remove(at);
+            }
+            last.add(at, word);
+        }
+        byte[] valid = bytes(commands.stream().map(RespClient::encode).toArray());
+        byte[] all = isDamaged && values.oneIn(8) ? Mutations.of(values.random(), valid) : valid;
+        return Request.overTcp("redis", member.port("redis-listen-urls"), describe(example, all), all, socket -> {
+            var replies = new RespClient(socket);
+            String reply = "";
+            for (int i = 0; i < commands.size(); i++) {
+                reply = replies.read();
+            }
+            return Reply.of(!reply.startsWith("-"), reply.matches("(?s)-NO(AUTH|PERM).*"), reply);
+        });
     }
 
     /// @param example such as `GLOBAL_BEGIN JSON`

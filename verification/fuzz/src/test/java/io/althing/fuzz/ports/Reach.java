@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 /// Counts how the member has responded to changed and generated requests, and keeps the responses
 /// that tell of a defect. Any thread.
 final class Reach {
-    /// For each format, how many such requests a handler must have answered with success, and how many
-    /// with an error. The seeds of the suite get two to four times as many.
+    /// For each format, how many such requests a handler must have answered with success, and how
+    /// many with an error. The seeds of the suite get two to four times as many.
     private static final Map<String, Integer> MINIMUM = new TreeMap<>(Map.ofEntries(
             Map.entry("etcd grpc", 8),
             Map.entry("native grpc", 20),
@@ -24,6 +24,7 @@ final class Reach {
             Map.entry("nacos grpc", 10),
             Map.entry("rocketmq", 6),
             Map.entry("seata", 6),
+            Map.entry("redis", 10),
             Map.entry("zookeeper", 15),
             Map.entry("dns tcp", 3),
             Map.entry("dns udp", 3)));

@@ -30,7 +30,8 @@ final class Traffic implements Closeable {
 
     private static final Pattern NAME = Pattern.compile("hidden[a-z]+");
 
-    /// Some requests are meant to wait, such as those for a lock. The next one is sent after this time.
+    /// Some requests are meant to wait, such as those for a lock. The next one is sent after this
+    /// time.
     private static final long PACE_MILLIS = 100;
 
     private final FuzzedMember member;
@@ -73,7 +74,8 @@ final class Traffic implements Closeable {
         return requests;
     }
 
-    /// Sends each example after changed forms of it. So these meet the data that the valid ones create.
+    /// Sends each example after changed forms of it. So these meet the data that the valid ones
+    /// create.
     void sendExamples() throws Exception {
         for (Example example : examples) {
             if (!member.requiresLogin()
@@ -128,6 +130,7 @@ final class Traffic implements Closeable {
         return switch (example.protocol()) {
             case "zookeeper" -> binary.ofZooKeeper(text, isDamaged, !token.isEmpty());
             case "seata" -> binary.ofSeata(text, isDamaged);
+            case "redis" -> binary.ofRedis(text, isDamaged, !token.isEmpty());
             case "dns" -> binary.ofDns(text, isDamaged);
             case "nacos" -> grpc.ofNacos(text, isDamaged, token);
             default -> {

@@ -23,6 +23,7 @@ public final class ScriptText {
             "transactionClients",
             "messagingClients",
             "consulClients",
+            "redisClients",
             "kubernetesClients",
             "kubernetesNodes",
             "limitedClients");

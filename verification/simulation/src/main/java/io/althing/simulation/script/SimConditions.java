@@ -14,20 +14,22 @@ import java.util.random.RandomGenerator;
 /// @param clockDrift the largest deviation of a clock's rate, as a share
 /// @param replyLoss the share of responses to writes that are lost on their way to the client
 /// @param chanceShare the share of rare branches that the run takes, and how often
-/// @param controllers whether members run the controllers of features, as with every seed.
-///     A script for a bug of the core turns them off, so that a new controller does not shift its events
+/// @param controllers whether members run the controllers of features, as with every seed. A script
+///     for a bug of the core turns them off, so that a new controller does not shift its events
 /// @param claimants how many clients use coordination requests
 /// @param zooKeeperClients how many clients have ZooKeeper sessions
 /// @param registryClients how many clients own service instances
 /// @param configClients how many clients change and read configuration
 /// @param transactionClients how many applications have transactions
 /// @param messagingClients how many clients send messages
-/// @param consulClients how many clients have Consul's sessions; generated last, so that older seeds keep
-///     their other conditions
+/// @param consulClients how many clients have Consul's sessions; generated last, so that older
+///     seeds keep their other conditions
 /// @param limitedClients how many clients exceed limits. Only scripts have them: they turn
 ///     authentication on, which refuses all other clients
 /// @param kubernetesClients how many clients use the Kubernetes API
-/// @param kubernetesNodes how many nodes run pods for Kubernetes' controllers, instead of those clients
+/// @param kubernetesNodes how many nodes run pods for Kubernetes' controllers, instead of those
+///     clients
+/// @param redisClients how many clients use Redis' locks and counters
 public record SimConditions(
         int members,
         int clients,
@@ -56,10 +58,11 @@ public record SimConditions(
         int consulClients,
         int limitedClients,
         int kubernetesClients,
-        int kubernetesNodes) {
+        int kubernetesNodes,
+        int redisClients) {
     private static final long MILLI = 1_000_000;
 
-    /// @param isLate whether the seed may have clients of the Kubernetes API
+    /// @param isLate whether the seed may have clients of the Kubernetes API and of Redis
     static SimConditions draw(RandomGenerator random, boolean isLate) {
         LinkConditions link = new LinkConditions(
                 random.nextLong(50_000, 5 * MILLI),
@@ -96,7 +99,8 @@ public record SimConditions(
                 random.nextInt(5) == 0 ? 3 : 0,
                 0,
                 isLate && random.nextInt(8) == 0 ? 3 : 0,
-                random.nextInt(10) == 5 ? 3 : 0);
+                random.nextInt(10) == 5 ? 3 : 0,
+                isLate && random.nextInt(5) == 0 ? 3 : 0);
     }
 
     private static double some(RandomGenerator random, double max) {

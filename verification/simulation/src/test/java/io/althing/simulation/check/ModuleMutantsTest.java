@@ -57,12 +57,18 @@ class ModuleMutantsTest {
     }
 
     @Test
+    void theModelOfRedisNoticesEachBug() throws ReflectiveOperationException {
+        assertThat(unnoticed("redis-", 6, RedisWorkloadTest.class, "locksAndCountersDoWhatTheModelSays"))
+                .isEmpty();
+    }
+
+    @Test
     void eachBugThatIsLeftToATestIsRunHere() {
         assertThat(PatchFile.of(Patch.Kind.MUTANT))
                 .filteredOn(mutant -> !mutant.test().isEmpty())
                 .isEqualTo(MUTANTS)
-                .allMatch(
-                        mutant -> mutant.name().matches("(configuration|transaction|messaging|consul|kubernetes)-.*"));
+                .allMatch(mutant ->
+                        mutant.name().matches("(configuration|transaction|messaging|consul|kubernetes|redis)-.*"));
     }
 
     private static List<String> unnoticed(String prefix, int mutantsMin, Class<?> test, String method)

@@ -46,7 +46,8 @@ public final class ReplicatedDecision {
     private final ReplicaCheck replicas;
     private boolean isDecided;
 
-    /// @param isCutOff whether the leader loses its connections and keeps running, rather than crash
+    /// @param isCutOff whether the leader loses its connections and keeps running, rather than
+    ///     crash
     public ReplicatedDecision(TraceListener traceListener, boolean isCutOff) {
         this.scheduler = new SimScheduler(new Randomness(1), traceListener);
         var conditions = new SimConditions(
@@ -70,6 +71,7 @@ public final class ReplicatedDecision {
                 true,
                 0,
                 1,
+                0,
                 0,
                 0,
                 0,

@@ -13,12 +13,12 @@ import java.util.List;
 
 /// A compiled script. It is immutable, and each run has the same result on every member.
 ///
-/// Scripts have `redis` (also as `server`), `string`, `table`, `math`, `struct`, `cjson` and `bit`. They have no
-/// coroutines, `loadstring`, `cmsgpack` or `os`. `pairs` visits the list part of a table first, and the other keys in
-/// their order.
+/// Scripts have `redis` (also as `server`), `string`, `table`, `math`, `struct`, `cjson` and `bit`.
+/// They have no coroutines, `loadstring`, `cmsgpack` or `os`. `pairs` visits the list part of a
+/// table first, and the other keys in their order.
 public final class LuaScript {
     @Limit(of = "source of a Lua script", unit = Limit.Unit.BYTES)
-    public static final int SOURCE_MAX = 256 << 10;
+    public static final int SOURCE_MAX = 64 << 10;
 
     /// What a script needs from the state machine.
     public interface Host {
@@ -28,7 +28,8 @@ public final class LuaScript {
         /// Charges computation, in steps of about 0.1 µs.
         void step(long count);
 
-        /// Returns a number for `math.random` that is the same on all members, and differs from run to run.
+        /// Returns a number for `math.random` that is the same on all members, and differs from run
+        /// to run.
         long randomSeed();
     }
 
@@ -102,7 +103,8 @@ public final class LuaScript {
         return flags.contains("no-writes");
     }
 
-    /// Runs the script, and returns its result by Redis' conversions. Exceptions of the host pass through.
+    /// Runs the script, and returns its result by Redis' conversions. Exceptions of the host pass
+    /// through.
     ///
     /// @throws LuaException after an error that the script has not caught, and at a limit
     public RedisReply run(List<Bytes> keys, List<Bytes> arguments, Host host) {

@@ -1,0 +1,123 @@
+package io.althing.feature.redis.state;
+
+import static io.althing.feature.redis.state.data.RedisTables.EXPIRIES;
+import static io.althing.feature.redis.state.data.RedisTables.FIELDS;
+import static io.althing.feature.redis.state.data.RedisTables.ITEMS;
+import static io.althing.feature.redis.state.data.RedisTables.KEYS;
+import static io.althing.feature.redis.state.data.RedisTables.SCORES;
+
+import io.althing.feature.redis.state.command.RedisCommand;
+import io.althing.feature.redis.state.command.RedisExecution;
+import io.althing.feature.redis.state.data.RedisDatabase;
+import io.althing.feature.redis.state.data.RedisKey;
+import io.althing.feature.redis.state.data.RedisTables;
+import io.althing.feature.redis.state.data.RedisValue;
+import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.platform.state.Timer;
+import io.althing.platform.state.TypedStateMachine;
+import io.althing.store.auth.RangePermission;
+import io.althing.store.command.ModuleResponse;
+import io.althing.store.module.KeyspaceOptions;
+import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.Workspace;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Redis' keys, scripts and messages.
+public final class RedisModule extends TypedStateMachine<RedisOperation> {
+    public static final int NUMBER = 10;
+    public static final RedisModule MACHINE = new RedisModule();
+
+    private static final int REMOVED_TOGETHER_MAX = 1_000;
+
+    private RedisModule() {
+        super(NUMBER, "redis", RedisOperation.class, RedisTables.ALL);
+    }
+
+    @Override
+    public KeyspaceOptions keyspaceOptions() {
+        return KeyspaceOptions.RESIDENT;
+    }
+
+    @Override
+    protected ModuleResponse execute(RedisOperation operation, Workspace keys) {
+        return switch (operation) {
+            case RedisOperation.Execute execute -> run(execute, RedisDatabase.forOperation(keys, execute.database()));
+            case RedisOperation.RemoveExpired _ -> {
+                var database = RedisDatabase.forOperation(keys, 0);
+                Timer.runDue(EXPIRIES, keys, REMOVED_TOGETHER_MAX, expiry -> database.find(expiry.key()));
+                yield new RedisResult(true, List.of(), keys.revision());
+            }
+        };
+    }
+
+    /// Executes commands without the log.
+    ///
+    /// @param nowMillis the cluster's time as this member knows it
+    /// @return null if they need the log: they write, or one of their keys expires at about this
+    ///     time
+    public static @Nullable RedisResult read(RedisOperation.Execute operation, KeyspaceView keys, long nowMillis) {
+        try {
+            return run(operation, RedisDatabase.forRead(keys, nowMillis, operation.database()));
+        } catch (RedisDatabase.NeedsLog _) {
+            return null;
+        }
+    }
+
+    private static RedisResult run(RedisOperation.Execute operation, RedisDatabase database) {
+        for (var watched : operation.watched()) {
+            if (database.revisionOf(RedisKey.of(watched.database(), watched.name())) > watched.revision()) {
+                return new RedisResult(false, List.of(), database.keys().revision());
+            }
+        }
+        var execution = new RedisExecution(database, operation.rights());
+        List<RedisReply> replies =
+                operation.commands().stream().map(execution::run).toList();
+        return new RedisResult(true, replies, database.keys().revision());
+    }
+
+    @Override
+    protected List<RangePermission> permissionsOf(RedisOperation operation, KeyspaceView keys) {
+        return operation instanceof RedisOperation.Execute execute
+                ? execute.rights().permissions()
+                : ONLY_CONTROLLERS;
+    }
+
+    @Override
+    protected boolean isOfController(RedisOperation operation, KeyspaceView keys) {
+        return operation instanceof RedisOperation.RemoveExpired;
+    }
+
+    @Override
+    protected boolean takesSpace(RedisOperation operation) {
+        return operation instanceof RedisOperation.Execute execute
+                && !execute.hasOnly(
+                        RedisCommand.Effect.READ, RedisCommand.Effect.TIMED_READ, RedisCommand.Effect.REMOVE);
+    }
+
+    @Override
+    protected void check(KeyspaceView keys) {
+        long elements = 0;
+        for (var row : KEYS.all().rows(keys, Integer.MAX_VALUE)) {
+            RedisKey key = row.key();
+            RedisValue value = row.value();
+            int count = RedisTables.elementsOf(key, value.type()).count(keys);
+            boolean hasGap = value.type() == RedisValue.Type.LIST
+                    && ITEMS.where(key)
+                                    .from(key, value.head())
+                                    .before(key, value.head() + count)
+                                    .count(keys)
+                            != count;
+            if (hasGap || (count == 0) != (value.type() == RedisValue.Type.STRING)) {
+                throw new IllegalStateException("the elements of " + key + " do not fit " + value);
+            }
+            elements += count;
+        }
+        if (elements
+                != (long) FIELDS.all().count(keys)
+                        + ITEMS.all().count(keys)
+                        + SCORES.all().count(keys)) {
+            throw new IllegalStateException("redis has elements of a key that does not exist");
+        }
+    }
+}

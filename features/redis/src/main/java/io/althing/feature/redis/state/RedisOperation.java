@@ -1,0 +1,51 @@
+package io.althing.feature.redis.state;
+
+import io.althing.feature.redis.state.command.RedisCommand;
+import io.althing.feature.redis.state.command.RedisCommands;
+import io.althing.feature.redis.state.command.RedisWords;
+import io.althing.feature.redis.state.data.RedisDatabase;
+import io.althing.feature.redis.state.data.RedisRights;
+import io.althing.platform.encoding.Since;
+import io.althing.platform.encoding.Validated;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.data.Bytes;
+import java.util.List;
+
+/// What changes Redis' keys.
+public sealed interface RedisOperation {
+    /// One command, or the commands of one transaction.
+    ///
+    /// @param watched nothing is executed if one of these keys has changed
+    @Since(FeatureLevel.KUBERNETES_AND_REDIS)
+    record Execute(int database, List<RedisWords> commands, List<Watched> watched, RedisRights rights)
+            implements RedisOperation, Validated {
+        public static Execute of(int database, RedisWords command, RedisRights rights) {
+            return new Execute(database, List.of(command), List.of(), rights);
+        }
+
+        @Override
+        public void validate() {
+            if (database < 0 || database >= RedisDatabase.COUNT) {
+                throw new IllegalArgumentException("a database has a number from 0 to " + (RedisDatabase.COUNT - 1));
+            }
+            if (commands.stream().anyMatch(command -> command.size() == 0)) {
+                throw new IllegalArgumentException("a command needs a name");
+            }
+        }
+
+        /// Returns whether each of the commands is known and has one of these effects.
+        public boolean hasOnly(RedisCommand.Effect... effects) {
+            return commands.stream()
+                    .allMatch(words -> words.size() > 0
+                            && RedisCommands.find(words.name()) instanceof RedisCommand command
+                            && List.of(effects).contains(command.effect()));
+        }
+    }
+
+    /// @param revision of the store when the client began to watch the key
+    record Watched(int database, Bytes name, long revision) {}
+
+    /// Removes some of the keys that have expired.
+    @Since(FeatureLevel.KUBERNETES_AND_REDIS)
+    record RemoveExpired() implements RedisOperation {}
+}

@@ -1,0 +1,207 @@
+package io.althing.feature.redis.state.command;
+
+import static io.althing.feature.redis.state.command.RedisCommand.Effect.SCRIPT;
+import static io.althing.feature.redis.state.command.RedisCommand.withoutKey;
+import static io.althing.feature.redis.state.command.RedisReplies.OK;
+import static io.althing.feature.redis.state.command.RedisReplies.array;
+import static io.althing.feature.redis.state.command.RedisReplies.failure;
+import static io.althing.feature.redis.state.command.RedisReplies.flag;
+import static io.althing.feature.redis.state.command.RedisReplies.text;
+import static io.althing.feature.redis.state.data.RedisTables.SCRIPTS;
+import static io.althing.feature.redis.state.data.RedisTables.SCRIPT_AGES;
+
+import io.althing.feature.redis.state.data.CommandException;
+import io.althing.feature.redis.state.data.RedisDatabase;
+import io.althing.feature.redis.state.data.RedisRights;
+import io.althing.feature.redis.state.data.RedisTables;
+import io.althing.feature.redis.state.lua.LuaException;
+import io.althing.feature.redis.state.lua.LuaScript;
+import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.platform.state.Refusal;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.Limit;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+/// `EVAL`, `EVALSHA` and `SCRIPT`. Scripts are replicated, so a client needs to load one only once.
+final class EvalCommands {
+    @Limit(of = "stored Lua scripts", beyond = "the oldest is forgotten, and its clients load it again")
+    private static final int SCRIPTS_MAX = 1_000;
+
+    @Limit(of = "commands that one run of a Lua script calls")
+    private static final int CALLS_MAX = 10_000;
+
+    private static final int COMPILE_STEPS_PER_BYTE = 5;
+    private static final int LOOKUP_BYTES_PER_STEP = 16;
+
+    /// Larger scripts are compiled for each run, and charged for that.
+    private static final int KEPT_SOURCE_BYTES_MAX = 4 << 10;
+
+    /// By source, the least recently used first. It has space for all stored scripts, so a small
+    /// one is charged for its compilation only when it is loaded. No result depends on it. Guarded
+    /// by itself.
+    private static final LinkedHashMap<Bytes, LuaScript> COMPILED = new LinkedHashMap<>(SCRIPTS_MAX, 1, true);
+
+    private EvalCommands() {}
+
+    static List<RedisCommand> all() {
+        return List.of(
+                withoutKey("eval", -3, SCRIPT, (run, words) -> evaluate(run, words, false, false)),
+                withoutKey("eval_ro", -3, SCRIPT, (run, words) -> evaluate(run, words, false, true)),
+                withoutKey("evalsha", -3, SCRIPT, (run, words) -> evaluate(run, words, true, false)),
+                withoutKey("evalsha_ro", -3, SCRIPT, (run, words) -> evaluate(run, words, true, true)),
+                withoutKey("script", -2, SCRIPT, EvalCommands::manage));
+    }
+
+    private static RedisReply manage(RedisExecution run, RedisWords words) {
+        requireAnyRight(run);
+        switch (words.option(1)) {
+            case "load" -> {
+                words.requireForSubcommand(3);
+                String sha = LuaScript.sha1(words.get(2));
+                try {
+                    load(run, sha, words.get(2));
+                    return text(sha);
+                } catch (LuaException e) {
+                    return e.reply();
+                }
+            }
+            case "exists" -> {
+                words.requireForSubcommand(-3);
+                return array(IntStream.range(2, words.size())
+                        .mapToObj(i -> flag(SCRIPTS.contains(run.keys(), words.option(i)))));
+            }
+            case "flush" -> {
+                run.requireAllKeys(true);
+                SCRIPTS.all().delete(run.workspace(), Integer.MAX_VALUE);
+                return OK;
+            }
+            case "kill" -> throw new CommandException("NOTBUSY No scripts in execution right now.");
+            default -> throw words.unknownSubcommand();
+        }
+    }
+
+    private static void requireAnyRight(RedisExecution run) {
+        if (run.rights.ranges().isEmpty()) {
+            throw RedisExecution.denied("scripts", "READ", "some key that begins with " + RedisRights.KEYS);
+        }
+    }
+
+    /// Compiles a script, and stores it unless it is stored.
+    private static LuaScript load(RedisExecution run, String sha, Bytes source) {
+        RedisTables.Script stored = SCRIPTS.get(run.keys(), sha);
+        if (stored != null && !stored.source().equals(source)) {
+            throw new CommandException("ERR another script has the same SHA-1: change a character of this one");
+        }
+        LuaScript script = compile(run, source, stored != null);
+        if (stored == null) {
+            if (SCRIPTS.all().count(run.keys()) >= SCRIPTS_MAX) {
+                SCRIPTS.delete(
+                        run.workspace(),
+                        SCRIPT_AGES.all().keys(run.keys(), 1).getFirst().sha());
+            }
+            SCRIPTS.put(
+                    run.workspace(),
+                    sha,
+                    new RedisTables.Script(source, run.workspace().nextRevision()));
+        }
+        return script;
+    }
+
+    private static LuaScript compile(RedisExecution run, Bytes source, boolean isStored) {
+        boolean isKept = source.length() <= KEPT_SOURCE_BYTES_MAX;
+        run.step(
+                isKept && isStored
+                        ? source.length() / LOOKUP_BYTES_PER_STEP
+                        : (long) source.length() * COMPILE_STEPS_PER_BYTE);
+        if (!isKept) {
+            return LuaScript.compile(source);
+        }
+
+        synchronized (COMPILED) {
+            LuaScript script = COMPILED.computeIfAbsent(source, LuaScript::compile);
+            if (COMPILED.size() > SCRIPTS_MAX) {
+                COMPILED.pollFirstEntry();
+            }
+            return script;
+        }
+    }
+
+    private static RedisReply evaluate(RedisExecution run, RedisWords words, boolean isStored, boolean isReadOnly) {
+        requireAnyRight(run);
+        long keyCount = words.integer(2);
+        if (keyCount < 0 || keyCount > words.size() - 3) {
+            throw new CommandException(
+                    keyCount < 0
+                            ? "ERR Number of keys can't be negative"
+                            : "ERR Number of keys can't be greater than number of args");
+        }
+        int firstArgument = 3 + (int) keyCount;
+        List<Bytes> keys = words.words().subList(3, firstArgument);
+        if (!keys.stream().allMatch(key -> run.rights.allows(RedisRights.KEYS, key, false))) {
+            throw RedisExecution.denied("a key", "READ", RedisRights.KEYS + "NAME");
+        }
+        int database = run.database.index();
+        run.isInScript = true;
+        try {
+            LuaScript script =
+                    isStored ? stored(run, words.option(1)) : load(run, LuaScript.sha1(words.get(1)), words.get(1));
+            return script.run(
+                    keys,
+                    words.from(firstArgument),
+                    new Calls(run, isReadOnly || script.isReadOnly(), new AtomicInteger()));
+        } catch (LuaException e) {
+            if (e.isLimit()) {
+                // No script expects to be stopped half-way, so its writes are taken back.
+                throw Refusal.Kind.RESOURCE_EXHAUSTED.because(
+                        String.valueOf(e.getMessage()).replaceFirst("^ERR ", ""));
+            }
+            return e.reply();
+        } finally {
+            run.isInScript = false;
+            run.database.select(database);
+        }
+    }
+
+    private static LuaScript stored(RedisExecution run, String sha) {
+        RedisTables.Script script = SCRIPTS.get(run.keys(), sha);
+        if (script == null) {
+            throw new CommandException("NOSCRIPT No matching script. Please use EVAL.");
+        }
+        return compile(run, script.source(), true);
+    }
+
+    /// What `redis.call` reaches.
+    private record Calls(RedisExecution run, boolean isReadOnly, AtomicInteger count) implements LuaScript.Host {
+        @Override
+        public RedisReply call(List<Bytes> arguments) {
+            RedisDatabase.requireAtMost(count.incrementAndGet(), CALLS_MAX, "commands in one run of a script");
+            var words = new RedisWords(arguments);
+            RedisCommand command = RedisCommands.find(words.name());
+            if (command == null) {
+                return failure("ERR Unknown Redis command called from script");
+            }
+            if (!words.fits(command.arity())) {
+                return failure("ERR Wrong number of args calling Redis command from script");
+            }
+            if (command.effect() == SCRIPT || command.name().equals("unwatch")) {
+                return failure("ERR This Redis command is not allowed from script");
+            }
+            return isReadOnly && command.effect().isWrite()
+                    ? failure("ERR Write commands are not allowed from read-only scripts.")
+                    : run.run(words);
+        }
+
+        @Override
+        public void step(long count) {
+            run.step(count);
+        }
+
+        @Override
+        public long randomSeed() {
+            return run.workspace().nextRevision() + run.workspace().timeMillis();
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package io.althing.feature.redis.state.command;
+
+import static io.althing.feature.redis.state.command.RedisCommand.Effect.READ;
+import static io.althing.feature.redis.state.command.RedisCommand.Effect.TIMED_READ;
+import static io.althing.feature.redis.state.command.RedisCommand.Effect.WRITE;
+import static io.althing.feature.redis.state.command.RedisCommand.ofKey;
+import static io.althing.feature.redis.state.command.RedisReplies.array;
+import static io.althing.feature.redis.state.command.RedisReplies.bulk;
+import static io.althing.feature.redis.state.command.RedisReplies.flag;
+import static io.althing.feature.redis.state.command.RedisReplies.integer;
+
+import io.althing.feature.redis.state.data.CommandException;
+import io.althing.feature.redis.state.data.RedisKey;
+import io.althing.feature.redis.state.data.RedisValue;
+import io.althing.feature.redis.state.reply.RedisReply;
+import java.util.List;
+import java.util.TreeSet;
+
+/// The commands that set and read the expiry of keys, and `TIME`.
+final class ExpiryCommands {
+    private static final long MILLIS_PER_SECOND = 1_000;
+
+    private ExpiryCommands() {}
+
+    static List<RedisCommand> all() {
+        return List.of(
+                ofKey("expire", -3, WRITE, (run, words) -> expire(run, words, "ex")),
+                ofKey("pexpire", -3, WRITE, (run, words) -> expire(run, words, "px")),
+                ofKey("expireat", -3, WRITE, (run, words) -> expire(run, words, "exat")),
+                ofKey("pexpireat", -3, WRITE, (run, words) -> expire(run, words, "pxat")),
+                ofKey("ttl", 2, TIMED_READ, (run, words) -> read(run, words, MILLIS_PER_SECOND, true)),
+                ofKey("pttl", 2, TIMED_READ, (run, words) -> read(run, words, 1, true)),
+                ofKey("expiretime", 2, READ, (run, words) -> read(run, words, MILLIS_PER_SECOND, false)),
+                ofKey("pexpiretime", 2, READ, (run, words) -> read(run, words, 1, false)),
+                ofKey("persist", 2, WRITE, ExpiryCommands::persist),
+                RedisCommand.withoutKey(
+                        "time", 1, TIMED_READ, (run, _) -> time(run.workspace().calendarMillis())));
+    }
+
+    private static RedisReply time(long millis) {
+        return array(
+                bulk(RedisNumbers.bytesOf(millis / MILLIS_PER_SECOND)),
+                bulk(RedisNumbers.bytesOf(millis % MILLIS_PER_SECOND * 1_000)));
+    }
+
+    /// As [#deadline], for commands that refuse a time of zero or less.
+    static long positiveDeadline(RedisExecution run, RedisWords words, int position, String unit) {
+        if (words.integer(position) <= 0) {
+            throw invalid(words);
+        }
+        return deadline(run, words, position, unit);
+    }
+
+    /// Returns the cluster's time that an argument names.
+    ///
+    /// @param unit the option of `SET` that has this meaning
+    private static long deadline(RedisExecution run, RedisWords words, int position, String unit) {
+        try {
+            long millis = Math.multiplyExact(words.integer(position), unit.startsWith("ex") ? MILLIS_PER_SECOND : 1);
+            if (unit.endsWith("at")) {
+                return millis;
+            }
+            long sumMillis = Math.addExact(run.workspace().timeMillis(), millis);
+            return millis > 0 ? run.workspace().timeAfter(millis) : sumMillis;
+        } catch (ArithmeticException _) {
+            throw invalid(words);
+        }
+    }
+
+    private static CommandException invalid(RedisWords words) {
+        return new CommandException("ERR invalid expire time in '" + words.name() + "' command");
+    }
+
+    private static RedisReply expire(RedisExecution run, RedisWords words, String unit) {
+        var options = new TreeSet<String>();
+        for (int i = 3; i < words.size(); i++) {
+            if (!List.of("nx", "xx", "gt", "lt").contains(words.option(i))) {
+                throw new CommandException("ERR Unsupported option " + words.quoted(i));
+            }
+            options.add(words.option(i));
+        }
+        if (options.contains("nx") && options.size() > 1) {
+            throw new CommandException("ERR NX and XX, GT or LT options at the same time are not compatible");
+        }
+        if (options.contains("gt") && options.contains("lt")) {
+            throw new CommandException("ERR GT and LT options at the same time are not compatible");
+        }
+        long deadline = deadline(run, words, 2, unit);
+        RedisKey key = run.key(words);
+        RedisValue value = run.database.find(key);
+        if (value == null) {
+            return flag(false);
+        }
+        long current = value.expiresAtMillis();
+        boolean isMet = options.stream().allMatch(option -> switch (option) {
+            case "nx" -> current == 0;
+            case "xx" -> current != 0;
+            case "gt" -> current != 0 && deadline > current;
+            default -> current == 0 || deadline < current;
+        });
+        if (isMet) {
+            expireAt(run, key, value, deadline);
+        }
+        return flag(isMet);
+    }
+
+    static void expireAt(RedisExecution run, RedisKey key, RedisValue value, long deadline) {
+        if (deadline <= run.workspace().timeMillis()) {
+            run.database.remove(key, value);
+        } else {
+            run.database.put(key, value.withExpiry(deadline));
+        }
+    }
+
+    private static RedisReply read(RedisExecution run, RedisWords words, long unitMillis, boolean isRemaining) {
+        RedisValue value = run.database.find(run.key(words));
+        if (value == null || value.expiresAtMillis() == 0) {
+            return integer(value == null ? -2 : -1);
+        }
+        long millis = isRemaining ? run.database.remainingMillis(value) : value.expiresAtMillis();
+        return integer(millis / unitMillis + 2 * (millis % unitMillis) / unitMillis);
+    }
+
+    private static RedisReply persist(RedisExecution run, RedisWords words) {
+        RedisKey key = run.key(words);
+        RedisValue value = run.database.find(key);
+        if (value == null || value.expiresAtMillis() == 0) {
+            return flag(false);
+        }
+        run.database.put(key, value.withExpiry(0));
+        return flag(true);
+    }
+}

@@ -1,0 +1,201 @@
+package io.althing.feature.redis.state.command;
+
+import static io.althing.feature.redis.state.command.RedisCommand.Effect.READ;
+import static io.althing.feature.redis.state.command.RedisCommand.Effect.REMOVE;
+import static io.althing.feature.redis.state.command.RedisCommand.Effect.WRITE;
+import static io.althing.feature.redis.state.command.RedisCommand.ofKey;
+import static io.althing.feature.redis.state.command.RedisCommand.withoutKey;
+import static io.althing.feature.redis.state.command.RedisReplies.NULL;
+import static io.althing.feature.redis.state.command.RedisReplies.OK;
+import static io.althing.feature.redis.state.command.RedisReplies.array;
+import static io.althing.feature.redis.state.command.RedisReplies.bulk;
+import static io.althing.feature.redis.state.command.RedisReplies.flag;
+import static io.althing.feature.redis.state.command.RedisReplies.integer;
+import static io.althing.feature.redis.state.data.RedisTables.FIELDS;
+import static io.althing.feature.redis.state.data.RedisTables.ITEMS;
+import static io.althing.feature.redis.state.data.RedisTables.KEYS;
+import static io.althing.feature.redis.state.data.RedisTables.SCORES;
+
+import io.althing.feature.redis.state.data.CommandException;
+import io.althing.feature.redis.state.data.RedisKey;
+import io.althing.feature.redis.state.data.RedisRights;
+import io.althing.feature.redis.state.data.RedisTables;
+import io.althing.feature.redis.state.data.RedisValue;
+import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.platform.state.Slice;
+import io.althing.store.data.Limit;
+import io.althing.store.module.Workspace;
+import java.util.List;
+
+/// The commands for keys of any type, for whole databases, and others that scripts and transactions
+/// may use.
+final class KeyspaceCommands {
+    @Limit(of = "keys that one SCAN examines", beyond = "its cursor continues")
+    private static final int SCAN_COUNT_MAX = 10_000;
+
+    private KeyspaceCommands() {}
+
+    static List<RedisCommand> all() {
+        return List.of(
+                new RedisCommand("del", -2, REMOVE, -1, 1, KeyspaceCommands::deleteAll),
+                new RedisCommand("unlink", -2, REMOVE, -1, 1, KeyspaceCommands::deleteAll),
+                new RedisCommand("exists", -2, READ, -1, 1, KeyspaceCommands::countExisting),
+                new RedisCommand("touch", -2, READ, -1, 1, KeyspaceCommands::countExisting),
+                new RedisCommand("rename", 3, WRITE, 2, 1, (run, words) -> rename(run, words, false)),
+                new RedisCommand("renamenx", 3, WRITE, 2, 1, (run, words) -> rename(run, words, true)),
+                ofKey("type", 2, READ, KeyspaceCommands::type),
+                ofKey("althing.revision", -2, READ, KeyspaceCommands::revision),
+                withoutKey("keys", 2, READ, KeyspaceCommands::keys),
+                withoutKey("scan", -2, READ, KeyspaceCommands::scan),
+                withoutKey("dbsize", 1, READ, (run, _) -> size(run)),
+                withoutKey("flushdb", -1, REMOVE, (run, words) -> flush(run, words, KEYS.where(run.database.index()))),
+                withoutKey("flushall", -1, REMOVE, (run, words) -> flush(run, words, KEYS.all())),
+                withoutKey("publish", 3, WRITE, KeyspaceCommands::publish),
+                withoutKey("select", 2, READ, KeyspaceCommands::select),
+                withoutKey("echo", 2, READ, (_, words) -> bulk(words.get(1))),
+                withoutKey("unwatch", 1, READ, (_, _) -> OK),
+                withoutKey("ping", -1, READ, (_, words) -> ping(words)));
+    }
+
+    private static RedisReply ping(RedisWords words) {
+        if (words.size() > 2) {
+            throw CommandException.arity("ping");
+        }
+        return words.size() == 1 ? new RedisReply.Status("PONG") : bulk(words.get(1));
+    }
+
+    private static RedisReply select(RedisExecution run, RedisWords words) {
+        run.database.select(words.database(1));
+        return OK;
+    }
+
+    /// No member knows the subscribers of the others, so the state machine reports none.
+    private static RedisReply publish(RedisExecution run, RedisWords words) {
+        if (!run.rights.allows(RedisRights.CHANNELS, words.get(1), true)) {
+            throw RedisExecution.denied("a channel", "WRITE", RedisRights.CHANNELS + "NAME");
+        }
+        run.database.publish(words.get(1), words.get(2));
+        return integer(0);
+    }
+
+    /// Returns whether the key has existed.
+    static boolean delete(RedisExecution run, RedisKey key) {
+        RedisValue value = run.database.find(key);
+        if (value != null) {
+            run.database.remove(key, value);
+        }
+        return value != null;
+    }
+
+    private static RedisReply deleteAll(RedisExecution run, RedisWords words) {
+        return integer(words.from(1).stream()
+                .filter(name -> delete(run, run.database.key(name)))
+                .count());
+    }
+
+    private static RedisReply countExisting(RedisExecution run, RedisWords words) {
+        return integer(words.from(1).stream()
+                .filter(name -> run.database.find(run.database.key(name)) != null)
+                .count());
+    }
+
+    private static RedisReply type(RedisExecution run, RedisWords words) {
+        return new RedisReply.Status(
+                run.database.find(run.key(words)) instanceof RedisValue value
+                        ? value.type().label()
+                        : "none");
+    }
+
+    /// `ALTHING.REVISION key [holder]`: the revision of the key's last change. With a holder, only
+    /// while the string equals it, or the hash has it as a field: a client that has lost its lock
+    /// must not get its successor's token.
+    private static RedisReply revision(RedisExecution run, RedisWords words) {
+        if (words.size() > 3) {
+            throw CommandException.arity(words.name());
+        }
+        RedisKey key = run.key(words);
+        RedisValue value = run.database.find(key);
+        boolean isHeld = value != null
+                && (words.size() == 2
+                        || (value.type() == RedisValue.Type.STRING
+                                ? value.text().equals(words.get(2))
+                                : FIELDS.contains(run.keys(), new RedisTables.Part(key, words.get(2)))));
+        return isHeld ? integer(run.database.revisionOf(key)) : NULL;
+    }
+
+    private static RedisReply rename(RedisExecution run, RedisWords words, boolean isOnlyNew) {
+        RedisKey from = run.key(words);
+        RedisKey to = run.database.key(words.get(2));
+        RedisValue value = run.database.find(from);
+        if (value == null) {
+            throw new CommandException("ERR no such key");
+        }
+        if (from.equals(to) || isOnlyNew && run.database.find(to) != null) {
+            return isOnlyNew ? flag(false) : OK;
+        }
+        delete(run, to);
+        Workspace keys = run.workspace();
+        for (var row : FIELDS.where(from).rows(keys, Integer.MAX_VALUE)) {
+            FIELDS.put(keys, new RedisTables.Part(to, row.key().name()), row.value());
+        }
+        for (var row : SCORES.where(from).rows(keys, Integer.MAX_VALUE)) {
+            SCORES.put(keys, new RedisTables.Part(to, row.key().name()), row.value());
+        }
+        for (var row : ITEMS.where(from).rows(keys, Integer.MAX_VALUE)) {
+            ITEMS.put(keys, new RedisTables.Position(to, row.key().position()), row.value());
+        }
+        run.database.remove(from, value);
+        run.database.put(to, value);
+        return isOnlyNew ? flag(true) : OK;
+    }
+
+    private static RedisReply size(RedisExecution run) {
+        run.requireAllKeys(false);
+        return integer(KEYS.where(run.database.index()).count(run.keys()));
+    }
+
+    private static RedisReply flush(RedisExecution run, RedisWords words, Slice<RedisKey, RedisValue> keys) {
+        requireFlushMode(words, 1);
+        run.requireAllKeys(true);
+        keys.rows(run.keys(), Integer.MAX_VALUE).forEach(row -> run.database.remove(row.key(), row.value()));
+        return OK;
+    }
+
+    private static void requireFlushMode(RedisWords words, int position) {
+        if (words.size() > position + 1
+                || words.size() > position && !List.of("sync", "async").contains(words.option(position))) {
+            throw CommandException.syntax();
+        }
+    }
+
+    private static RedisReply keys(RedisExecution run, RedisWords words) {
+        var all = KEYS.where(run.database.index()).keys(run.keys(), Integer.MAX_VALUE);
+        return namesOf(run, all, new ScanOptions(words.get(1), 0, ""));
+    }
+
+    private static RedisReply scan(RedisExecution run, RedisWords words) {
+        int cursor = ScanOptions.cursor(words, 1);
+        var options = ScanOptions.of(words, 2, true);
+        int index = run.database.index();
+        var rest = KEYS.where(index).from(index, cursor);
+        List<RedisKey> found = rest.keys(run.keys(), (int) Math.min(options.count(), SCAN_COUNT_MAX));
+        int next = 0;
+        if (!found.isEmpty()) {
+            int last = found.getLast().bucket();
+            found = rest.through(index, last).keys(run.keys(), Integer.MAX_VALUE);
+            next = rest.after(index, last).isEmpty(run.keys()) ? 0 : last + 1;
+        }
+        return array(bulk(RedisNumbers.bytesOf(next)), namesOf(run, found, options));
+    }
+
+    private static RedisReply namesOf(RedisExecution run, List<RedisKey> keys, ScanOptions options) {
+        run.step((long) keys.size() * run.rights.ranges().size());
+        return array(keys.stream()
+                .filter(key ->
+                        run.rights.allows(RedisRights.KEYS, key.name(), false) && options.matches(run, key.name()))
+                .filter(key -> run.database.find(key) instanceof RedisValue value
+                        && (options.type().isEmpty()
+                                || options.type().equals(value.type().label())))
+                .map(key -> bulk(key.name())));
+    }
+}

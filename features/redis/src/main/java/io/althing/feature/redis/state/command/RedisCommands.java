@@ -1,0 +1,53 @@
+package io.althing.feature.redis.state.command;
+
+import io.althing.feature.redis.state.data.CommandException;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// All commands that the state machine executes, by name.
+///
+/// Scripts call them by name at apply. So a command or an option that is added later must be
+/// unknown while the cluster's feature level is lower than the one that adds it.
+public final class RedisCommands {
+    private static final SortedMap<String, RedisCommand> BY_NAME = new TreeMap<>();
+
+    static {
+        Stream.of(
+                        StringCommands.all(),
+                        KeyspaceCommands.all(),
+                        ExpiryCommands.all(),
+                        HashCommands.all(),
+                        ListCommands.all(),
+                        SortedSetCommands.all(),
+                        SortedSetRanges.all(),
+                        EvalCommands.all())
+                .flatMap(List::stream)
+                .forEach(command -> BY_NAME.put(command.name(), command));
+    }
+
+    private RedisCommands() {}
+
+    /// @param name in lower case
+    public static @Nullable RedisCommand find(String name) {
+        return BY_NAME.get(name);
+    }
+
+    public static List<RedisCommand> all() {
+        return List.copyOf(BY_NAME.values());
+    }
+
+    /// @throws CommandException if the command is unknown, or has a wrong number of arguments
+    public static RedisCommand of(RedisWords words) {
+        RedisCommand command = find(words.name());
+        if (command == null) {
+            throw words.unknownCommand();
+        }
+        if (!words.fits(command.arity())) {
+            throw CommandException.arity(command.name());
+        }
+        return command;
+    }
+}

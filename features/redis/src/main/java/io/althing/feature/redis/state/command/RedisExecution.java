@@ -1,0 +1,97 @@
+package io.althing.feature.redis.state.command;
+
+import io.althing.feature.redis.state.data.CommandException;
+import io.althing.feature.redis.state.data.RedisDatabase;
+import io.althing.feature.redis.state.data.RedisKey;
+import io.althing.feature.redis.state.data.RedisRights;
+import io.althing.feature.redis.state.data.RedisValue;
+import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.store.data.Bytes;
+import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.Workspace;
+
+/// Runs the commands of one operation or one read for one caller. For one thread.
+public final class RedisExecution {
+    private static final int COMMAND_STEPS = 50;
+    private static final int BYTES_PER_STEP = 256;
+
+    final RedisDatabase database;
+    final RedisRights rights;
+    boolean isInScript;
+
+    public RedisExecution(RedisDatabase database, RedisRights rights) {
+        this.database = database;
+        this.rights = rights;
+    }
+
+    /// Returns the reply, which can be an error.
+    public RedisReply run(RedisWords words) {
+        try {
+            long bytes = 0;
+            for (Bytes word : words.words()) {
+                bytes += word.length();
+            }
+            step(COMMAND_STEPS + (long) words.size() * rights.ranges().size() + bytes / BYTES_PER_STEP);
+            RedisCommand command = RedisCommands.of(words);
+            requireKeys(rights, command, words);
+            return command.handler().run(this, words);
+        } catch (CommandException e) {
+            return e.reply();
+        }
+    }
+
+    /// Requires READ on the keys of a command, and WRITE too if it changes them: nearly each reply
+    /// tells something of a value.
+    public static void requireKeys(RedisRights rights, RedisCommand command, RedisWords words) {
+        for (Bytes key : command.keysOf(words)) {
+            if (!rights.allows(RedisRights.KEYS, key, false)
+                    || command.effect().isWrite() && !rights.allows(RedisRights.KEYS, key, true)) {
+                throw denied("a key", command.effect().isWrite() ? "READWRITE" : "READ", RedisRights.KEYS + "NAME");
+            }
+        }
+    }
+
+    /// Returns the error for a missing permission. It does not name the key, which a script may
+    /// have read.
+    public static CommandException denied(String what, String access, String key) {
+        return new CommandException(
+                "NOPERM No permissions to access " + what + ": a role of the user needs " + access + " on " + key);
+    }
+
+    void requireAllKeys(boolean isWrite) {
+        if (!rights.allowsAllKeys(isWrite)) {
+            throw denied("all keys", isWrite ? "WRITE" : "READ", "the prefix " + RedisRights.KEYS);
+        }
+    }
+
+    void step(long count) {
+        keys().budget().step(count);
+    }
+
+    KeyspaceView keys() {
+        return database.keys();
+    }
+
+    Workspace workspace() {
+        return database.workspace();
+    }
+
+    /// Returns the key at position 1.
+    RedisKey key(RedisWords words) {
+        return database.key(words.get(1));
+    }
+
+    /// Returns the key at position 1, after it has checked its type and its expiry.
+    RedisKey key(RedisWords words, RedisValue.Type type) {
+        RedisKey key = key(words);
+        database.find(key, type);
+        return key;
+    }
+
+    /// Returns the value of a key, or an empty one that is not stored yet.
+    RedisValue findOrNew(RedisKey key, RedisValue.Type type) {
+        return database.find(key, type) instanceof RedisValue found
+                ? found
+                : new RedisValue(type, Bytes.EMPTY, 0, workspace().calendarMillis(), isInScript, 0);
+    }
+}

@@ -1,0 +1,93 @@
+package io.althing.feature.redis.state.command;
+
+import io.althing.feature.redis.state.data.CommandException;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.WorkBudget;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Reads and adds numbers as Redis does.
+public final class RedisNumbers {
+    static final String NOT_A_FLOAT = "ERR value is not a valid float";
+
+    private static final Pattern DECIMAL = Pattern.compile("[+-]?+(\\d++\\.?+\\d*+|\\.\\d++)([eE][+-]?+\\d{1,4}+)?+");
+    private static final Pattern INFINITY = Pattern.compile("(?i)[+-]?inf(inity)?");
+    private static final int INTEGER_LENGTH_MAX = 20;
+    private static final int FLOAT_LENGTH_MAX = 400;
+
+    /// Of C's `long double` on x86, with which Redis increments floats.
+    private static final int MANTISSA_BITS = 64;
+
+    private static final int PRINTED_DECIMALS = 17;
+
+    private RedisNumbers() {}
+
+    /// Returns null unless the text is an integer exactly as Redis prints it.
+    public static @Nullable Long integerOf(Bytes text) {
+        if (text.length() > INTEGER_LENGTH_MAX) {
+            return null;
+        }
+        try {
+            long value = Long.parseLong(text.toString());
+            return bytesOf(value).equals(text) ? value : null;
+        } catch (NumberFormatException _) {
+            return null;
+        }
+    }
+
+    static Bytes bytesOf(long value) {
+        return Bytes.utf8(Long.toString(value));
+    }
+
+    static long add(long one, long other) {
+        try {
+            return Math.addExact(one, other);
+        } catch (ArithmeticException _) {
+            throw new CommandException("ERR increment or decrement would overflow");
+        }
+    }
+
+    /// Returns NaN unless the text is a number.
+    static double realOf(String text) {
+        if (INFINITY.matcher(text).matches()) {
+            return text.startsWith("-") ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY;
+        }
+        double value =
+                text.length() <= FLOAT_LENGTH_MAX && DECIMAL.matcher(text).matches()
+                        ? Double.parseDouble(text)
+                        : Double.NaN;
+        return Double.isInfinite(value) ? Double.NaN : value;
+    }
+
+    /// Returns the sum of two texts that [#realOf] accepts, with the digits that Redis prints.
+    static Bytes addFloats(String one, String other, WorkBudget budget) {
+        budget.step(1_000);
+        if (!Double.isFinite(realOf(one) + realOf(other))) {
+            throw new CommandException("ERR increment would produce NaN or Infinity");
+        }
+        BigDecimal sum = rounded(extended(one).add(extended(other))).setScale(PRINTED_DECIMALS, RoundingMode.HALF_EVEN);
+        return Bytes.utf8(sum.stripTrailingZeros().toPlainString());
+    }
+
+    private static BigDecimal extended(String text) {
+        return realOf(text) == 0 ? BigDecimal.ZERO : rounded(new BigDecimal(text));
+    }
+
+    /// Returns the nearest number with a binary mantissa of [#MANTISSA_BITS].
+    private static BigDecimal rounded(BigDecimal value) {
+        if (value.signum() == 0) {
+            return value;
+        }
+        int shift = MANTISSA_BITS + 4 * Math.max(0, value.scale());
+        shift -= value.abs().multiply(powerOfTwo(shift)).toBigInteger().bitLength() - MANTISSA_BITS;
+        return value.multiply(powerOfTwo(shift))
+                .setScale(0, RoundingMode.HALF_EVEN)
+                .multiply(powerOfTwo(-shift));
+    }
+
+    private static BigDecimal powerOfTwo(int exponent) {
+        return exponent >= 0 ? BigDecimal.TWO.pow(exponent) : new BigDecimal("0.5").pow(-exponent);
+    }
+}

@@ -1,0 +1,26 @@
+package io.althing.feature.redis.state.data;
+
+import io.althing.feature.redis.state.reply.RedisReply;
+
+/// Ends one command with an error reply. As in Redis, the other commands of its transaction keep
+/// their effects.
+public final class CommandException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    /// @param text begins with the code, such as `ERR`
+    public CommandException(String text) {
+        super(text, null, false, false);
+    }
+
+    public static CommandException syntax() {
+        return new CommandException("ERR syntax error");
+    }
+
+    public static CommandException arity(String command) {
+        return new CommandException("ERR wrong number of arguments for '" + command + "' command");
+    }
+
+    public RedisReply reply() {
+        return new RedisReply.Failure(String.valueOf(getMessage()));
+    }
+}

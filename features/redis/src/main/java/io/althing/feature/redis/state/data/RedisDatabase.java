@@ -1,0 +1,172 @@
+package io.althing.feature.redis.state.data;
+
+import static io.althing.feature.redis.state.data.RedisTables.KEYS;
+import static io.althing.feature.redis.state.data.RedisTables.MESSAGES;
+import static io.althing.feature.redis.state.data.RedisTables.REMOVALS;
+
+import io.althing.platform.state.Refusal;
+import io.althing.platform.state.Row;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.Limit;
+import io.althing.store.module.EntryTime;
+import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.Workspace;
+import org.jspecify.annotations.Nullable;
+
+/// The keys as one operation or one read sees them. An operation removes each expired key that it
+/// meets, so once any client has seen that a key is gone, it is gone for all. For one thread.
+public final class RedisDatabase {
+    @Limit(of = "databases of Redis")
+    public static final int COUNT = 16;
+
+    @Limit(of = "name of a Redis key or channel", unit = Limit.Unit.BYTES)
+    public static final int NAME_BYTES_MAX = 4 << 10;
+
+    @Limit(of = "Redis string", unit = Limit.Unit.BYTES)
+    public static final int STRING_BYTES_MAX = 1 << 20;
+
+    /// One operation must be able to delete all of them.
+    @Limit(of = "elements of a hash, list or sorted set")
+    public static final int ELEMENTS_MAX = 50_000;
+
+    /// The cluster's time at a follower can differ from the leader's, though by less than this.
+    private static final long TIME_MARGIN_MILLIS = 1_000;
+
+    private static final int REMOVAL_GROUPS = 1 << 14;
+
+    /// Ends a read whose result depends on the exact time. Only the log has that.
+    public static final class NeedsLog extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        NeedsLog() {
+            super(null, null, false, false);
+        }
+    }
+
+    private final KeyspaceView keys;
+    private final @Nullable Workspace workspace;
+    private final long nowMillis;
+    private int index;
+    private int messages;
+
+    private RedisDatabase(KeyspaceView keys, @Nullable Workspace workspace, long nowMillis, int index) {
+        this.keys = keys;
+        this.workspace = workspace;
+        this.nowMillis = nowMillis;
+        this.index = index;
+    }
+
+    public static RedisDatabase forOperation(Workspace keys, int index) {
+        return new RedisDatabase(keys, keys, keys.timeMillis(), index);
+    }
+
+    /// @param nowMillis the cluster's time as this member knows it
+    public static RedisDatabase forRead(KeyspaceView keys, long nowMillis, int index) {
+        return new RedisDatabase(keys, null, nowMillis + TIME_MARGIN_MILLIS, index);
+    }
+
+    public KeyspaceView keys() {
+        return keys;
+    }
+
+    /// @throws NeedsLog in a read
+    public Workspace workspace() {
+        if (workspace == null) {
+            throw new NeedsLog();
+        }
+        return workspace;
+    }
+
+    public int index() {
+        return index;
+    }
+
+    public void select(int next) {
+        index = next;
+    }
+
+    public RedisKey key(Bytes name) {
+        keys.budget().step(name.length() / 64);
+        return RedisKey.of(index, name);
+    }
+
+    public @Nullable RedisValue find(RedisKey key) {
+        RedisValue value = KEYS.get(keys, key);
+        if (value != null && value.expiresAtMillis() != 0 && nowMillis > value.expiresAtMillis()) {
+            remove(key, value);
+            return null;
+        }
+        return value;
+    }
+
+    /// @throws CommandException if the key has another type
+    public @Nullable RedisValue find(RedisKey key, RedisValue.Type type) {
+        RedisValue value = find(key);
+        if (value != null && value.type() != type) {
+            throw new CommandException("WRONGTYPE Operation against a key holding the wrong kind of value");
+        }
+        return value;
+    }
+
+    public void put(RedisKey key, RedisValue value) {
+        requireAtMost(key.name().length(), NAME_BYTES_MAX, "bytes in the name of a key");
+        requireAtMost(value.text().length(), STRING_BYTES_MAX, "bytes in a string");
+        KEYS.put(workspace(), key, value);
+    }
+
+    /// Records that the elements of a key have changed. A key without elements does not exist.
+    public void changed(RedisKey key, RedisValue value) {
+        int size = RedisTables.elementsOf(key, value.type()).count(keys);
+        requireAtMost(size, ELEMENTS_MAX, "elements in a key");
+        if (size == 0) {
+            remove(key, value);
+        } else {
+            put(key, value);
+        }
+    }
+
+    public void remove(RedisKey key, RedisValue value) {
+        if (value.type() != RedisValue.Type.STRING) {
+            RedisTables.elementsOf(key, value.type()).delete(workspace(), Integer.MAX_VALUE);
+        }
+        KEYS.delete(workspace(), key);
+        REMOVALS.add(workspace(), groupOf(key));
+    }
+
+    private static int groupOf(RedisKey key) {
+        return (key.bucket() + key.database()) % REMOVAL_GROUPS;
+    }
+
+    /// Returns the revision of the last change of a key. For a key that does not exist it can be
+    /// later than that.
+    public long revisionOf(RedisKey key) {
+        Row<?, ?> row = find(key) == null ? REMOVALS.row(keys, groupOf(key)) : KEYS.row(keys, key);
+        return row == null ? 0 : row.modRevision();
+    }
+
+    public void publish(Bytes channel, Bytes payload) {
+        requireAtMost(channel.length(), NAME_BYTES_MAX, "bytes in the name of a channel");
+        requireAtMost(payload.length(), STRING_BYTES_MAX, "bytes in a message");
+        if (messages == 0) {
+            MESSAGES.all().after(0).delete(workspace(), Integer.MAX_VALUE);
+        }
+        MESSAGES.put(workspace(), messages++, new RedisTables.Published(channel, payload));
+    }
+
+    /// Returns the milliseconds until a key expires, without a jump of the clocks that is still
+    /// held back.
+    public long remainingMillis(RedisValue value) {
+        EntryTime time = workspace().time();
+        boolean includesStep = value.expiresAtMillis() >= time.stepAtMillis() + time.stepMillis();
+        return value.expiresAtMillis() - (includesStep ? time.calendarMillis() : time.millis());
+    }
+
+    /// Refuses the whole operation beyond a limit that Redis does not have, because no script
+    /// expects such an error.
+    public static void requireAtMost(long actual, long max, String what) {
+        if (actual > max) {
+            throw Refusal.Kind.OUT_OF_RANGE.because("there can be at most " + max + " " + what
+                    + ", so nothing has changed: use less, or another store");
+        }
+    }
+}

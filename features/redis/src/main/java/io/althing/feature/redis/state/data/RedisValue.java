@@ -1,0 +1,39 @@
+package io.althing.feature.redis.state.data;
+
+import io.althing.store.data.Bytes;
+import java.util.Locale;
+
+/// What a key holds. The elements of a hash, a list and a sorted set are rows of their own.
+///
+/// @param text of a string; empty for other types
+/// @param expiresAtMillis the last millisecond of the cluster's time in which the key exists; 0 if
+///     it does not expire
+/// @param createdMillis since 1970; for a string, when it has last got another text with `SET`
+/// @param isClaimed whether the key was created as lock libraries do it: with `NX`, or by a script
+/// @param head the position of the first element of a list
+public record RedisValue(
+        Type type, Bytes text, long expiresAtMillis, long createdMillis, boolean isClaimed, long head) {
+    public enum Type {
+        STRING,
+        HASH,
+        LIST,
+        ZSET;
+
+        /// Returns the name that `TYPE` reports.
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    public RedisValue withText(Bytes next) {
+        return new RedisValue(type, next, expiresAtMillis, createdMillis, isClaimed, head);
+    }
+
+    public RedisValue withExpiry(long nextMillis) {
+        return new RedisValue(type, text, nextMillis, createdMillis, isClaimed, head);
+    }
+
+    public RedisValue withHead(long next) {
+        return new RedisValue(type, text, expiresAtMillis, createdMillis, isClaimed, next);
+    }
+}

@@ -1,0 +1,198 @@
+package io.althing.feature.redis.simulation;
+
+import static io.althing.feature.redis.state.command.RedisReplies.NULL;
+import static io.althing.feature.redis.state.command.RedisReplies.OK;
+import static io.althing.feature.redis.state.command.RedisReplies.integer;
+import static io.althing.feature.redis.state.command.RedisReplies.text;
+
+import io.althing.feature.redis.state.RedisModule;
+import io.althing.feature.redis.state.RedisResult;
+import io.althing.feature.redis.state.data.RedisKey;
+import io.althing.feature.redis.state.data.RedisTables;
+import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.simulation.check.HistoryRecorder;
+import io.althing.simulation.check.KeyspaceReplay;
+import io.althing.simulation.workload.RecordedCall;
+import io.althing.store.command.CommandResult;
+import io.althing.store.data.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Replays the actions on a model, in the order in which the history announces them. Each reply
+/// must be that of the model. A key may vanish only after its time to live, measured in true time
+/// from the sending of its request.
+final class RedisCheck {
+    /// The cluster's time runs faster by so much while it catches up with the clocks.
+    private static final double CORRECTION = 1.0 / 8;
+
+    private static final long SLACK_NANOS = 5_000_000L;
+
+    /// @param holder the text of a string, or the field of a hash
+    /// @param endNanos the earliest time at which it may expire; [Long#MAX_VALUE] for never
+    private record Entry(String holder, long count, long endNanos) {}
+
+    private final HistoryRecorder history;
+    private final double clockDrift;
+    private final Map<Integer, RedisAction> unexecuted = new TreeMap<>();
+    private final Map<Integer, Long> sentNanos = new TreeMap<>();
+    private final Map<Integer, RecordedCall> calls = new TreeMap<>();
+    private final SortedMap<Long, List<RedisReply>> reads = new TreeMap<>();
+    private final Map<String, Entry> entries = new TreeMap<>();
+    private final Map<String, Long> changedRevisions = new TreeMap<>();
+    private long checked;
+
+    RedisCheck(HistoryRecorder history, double clockDrift) {
+        this.history = history;
+        this.clockDrift = clockDrift;
+    }
+
+    void sent(RedisAction action, long nowNanos) {
+        unexecuted.put(action.id(), action);
+        sentNanos.put(action.id(), nowNanos);
+    }
+
+    void ended(RedisAction action, RecordedCall call) {
+        calls.put(action.id(), call);
+    }
+
+    /// A member has read the key `lock` from its own state.
+    void read(RedisResult result) {
+        reads.computeIfAbsent(result.revision(), _ -> new ArrayList<>()).addAll(result.replies());
+    }
+
+    /// Returns the number of facts that it has checked.
+    long check() {
+        var keys = new KeyspaceReplay();
+        history.history().forEach((revision, events) -> {
+            checkReadsBefore(revision);
+            keys.follow(events);
+            RedisModule.MACHINE.checkInvariants(keys);
+            events.stream()
+                    .filter(event -> RedisTables.MESSAGES.has(event.pair().key()))
+                    .map(event -> RedisTables.MESSAGES
+                            .rowOf(event.pair())
+                            .value()
+                            .payload()
+                            .toString()
+                            .split(" ", -1))
+                    .forEach(announced -> replay(Integer.parseInt(announced[0]), announced[1].equals("1"), revision));
+            for (String key : List.copyOf(entries.keySet())) {
+                if (!RedisTables.KEYS.contains(keys, RedisKey.of(0, Bytes.utf8(key)))) {
+                    expire(key, revision);
+                }
+            }
+        });
+        checkReadsBefore(Long.MAX_VALUE);
+        unexecuted.values().forEach(this::checkUnexecuted);
+        return checked;
+    }
+
+    private void require(boolean holds, Supplier<String> problem) {
+        checked++;
+        if (!holds) {
+            throw new AssertionError("Redis: " + problem.get());
+        }
+    }
+
+    private void checkReadsBefore(long revision) {
+        RedisReply expected = entries.get("lock") instanceof Entry entry ? text(entry.holder) : NULL;
+        var due = reads.headMap(revision);
+        due.forEach((at, replies) -> require(
+                replies.stream().allMatch(expected::equals),
+                () -> "reads at " + at + " have " + replies + ", not " + expected));
+        due.clear();
+    }
+
+    private @Nullable RedisResult resultOf(RedisAction action) {
+        return calls.get(action.id()) instanceof RecordedCall call
+                        && call.result() instanceof CommandResult.ModuleResult(var _, RedisResult result)
+                ? result
+                : null;
+    }
+
+    private void checkUnexecuted(RedisAction action) {
+        RedisResult result = resultOf(action);
+        require(result == null || !result.isExecuted(), () -> action + " has a reply, but is not in the history");
+        // An abort is wrong if the key has never changed again.
+        require(
+                result == null || changedRevisions.getOrDefault(action.key(), 0L) > action.number(),
+                () -> action + " is aborted without a change");
+    }
+
+    private void expire(String key, long revision) {
+        Entry entry = entries.remove(key);
+        if (entry != null) {
+            long atNanos = history.firstObservedNanos(revision);
+            require(
+                    atNanos >= entry.endNanos,
+                    () -> key + " vanishes too early, at " + atNanos + " in revision " + revision + ": " + entry);
+            changedRevisions.put(key, revision);
+        }
+    }
+
+    private void replay(int id, boolean hasExisted, long revision) {
+        RedisAction action = unexecuted.remove(id);
+        if (action == null) {
+            throw new AssertionError("Redis: the action " + id + " takes effect twice");
+        }
+        if (!hasExisted) {
+            expire(action.key(), revision);
+        }
+        require(hasExisted == entries.containsKey(action.key()), () -> action + " finds a key that was deleted");
+        if (action.kind() == RedisAction.Kind.PUT_IF_UNCHANGED) {
+            require(
+                    changedRevisions.getOrDefault(action.key(), 0L) <= action.number(),
+                    () -> action + " misses a change");
+        }
+        RedisReply expected = apply(action, entries.get(action.key()), revision);
+        if (calls.get(id) instanceof RecordedCall call) {
+            require(
+                    call.ending() != RecordedCall.Ending.REFUSED && call.floorRevision < revision,
+                    () -> call + " takes effect at " + revision);
+        }
+        if (resultOf(action) instanceof RedisResult result) {
+            require(
+                    result.revision() == revision && result.replies().getLast().equals(expected),
+                    () -> action + " gets " + result + " instead of " + expected + " at " + revision);
+        }
+    }
+
+    private RedisReply apply(RedisAction action, @Nullable Entry old, long revision) {
+        boolean isOwn = old != null && old.holder.equals(action.holder());
+        long count = old == null ? 0 : old.count;
+        long ttlNanos = (long) (TimeUnit.MILLISECONDS.toNanos(action.number()) / (1 + clockDrift + CORRECTION));
+        var held =
+                new Entry(action.holder(), count + 1, sentNanos.getOrDefault(action.id(), 0L) + ttlNanos - SLACK_NANOS);
+        var lasting = new Entry(action.holder(), count + 1, Long.MAX_VALUE);
+        return switch (action.kind()) {
+            case LOCK -> old == null ? change(action, held, revision, OK) : NULL;
+            case RENEW -> isOwn ? change(action, held, revision, OK) : NULL;
+            case UNLOCK -> isOwn ? change(action, null, revision, integer(1)) : integer(0);
+            case ENTER -> old == null || isOwn ? change(action, held, revision, integer(count + 1)) : integer(0);
+            case LEAVE ->
+                old != null && isOwn
+                        ? change(
+                                action,
+                                count == 1 ? null : new Entry(old.holder, count - 1, old.endNanos),
+                                revision,
+                                integer(count - 1))
+                        : integer(-1);
+            case TOKEN -> isOwn ? integer(changedRevisions.getOrDefault(action.key(), 0L)) : NULL;
+            case INCREMENT -> change(action, lasting, revision, integer(count + 1));
+            case PUT, PUT_IF_UNCHANGED -> change(action, lasting, revision, OK);
+            case DELETE -> old == null ? integer(0) : change(action, null, revision, integer(1));
+        };
+    }
+
+    private RedisReply change(RedisAction action, @Nullable Entry next, long revision, RedisReply reply) {
+        entries.compute(action.key(), (_, _) -> next);
+        changedRevisions.put(action.key(), revision);
+        return reply;
+    }
+}

@@ -1,0 +1,57 @@
+package io.althing.protocol.redis;
+
+import io.althing.platform.Protocol;
+import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.endpoint.TcpEndpoint;
+import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.permission.RouteAccess;
+import io.althing.protocol.redis.connection.RedisConnection;
+import io.althing.protocol.redis.connection.RedisEnvironment;
+import io.althing.protocol.redis.wire.RespDecoder;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInitializer;
+import java.util.List;
+import java.util.Map;
+
+/// Serves Redis' clients.
+record RedisProtocol(RedisEnvironment environment) implements Protocol {
+    @Override
+    public List<TcpEndpoint> tcpEndpoints() {
+        return List.of(new TcpEndpoint(RedisProtocolModule.LISTEN_URLS, this::handlers, true));
+    }
+
+    private List<ChannelHandler> handlers(ClientConnection client) {
+        return List.of(new RespDecoder(), new ChannelInitializer<Channel>() {
+            @Override
+            protected void initChannel(Channel channel) {
+                channel.pipeline().addLast(new RedisConnection(environment, client, channel));
+            }
+        });
+    }
+
+    @Override
+    public Map<String, RouteAccess> requestAccess() {
+        return RedisEnvironment.requestAccess();
+    }
+
+    @Override
+    public long errorsInResponses() {
+        return environment.unavailableCount();
+    }
+
+    @Override
+    public void writeMetrics(PrometheusText out) {
+        environment.writeMetrics(out);
+    }
+
+    @Override
+    public void drain() {
+        environment.drain();
+    }
+
+    @Override
+    public void close() {
+        environment.close();
+    }
+}

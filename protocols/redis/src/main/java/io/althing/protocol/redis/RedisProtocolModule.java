@@ -1,0 +1,54 @@
+package io.althing.protocol.redis;
+
+import io.althing.platform.Protocol;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.ProtocolModule;
+import io.althing.platform.settings.ListenUrl;
+import io.althing.platform.settings.ProtocolSetting;
+import io.althing.platform.settings.ProtocolSettings;
+import io.althing.protocol.redis.connection.RedisEnvironment;
+import io.althing.protocol.redis.sentinel.RedisAddress;
+import java.util.List;
+
+/// The name and the settings of the protocol.
+public final class RedisProtocolModule implements ProtocolModule {
+    static final ProtocolSetting<List<ListenUrl>> LISTEN_URLS =
+            ProtocolSetting.tcp("listen-urls", 6379, "where Redis' clients connect");
+
+    private static final ProtocolSetting<List<RedisAddress>> ADVERTISED_ADDRESSES = new ProtocolSetting<>(
+            "advertised-addresses",
+            "",
+            "NAME=host:port of all members for clients of Sentinels, comma-separated; needed if their ports differ",
+            RedisAddress::parseAll);
+
+    private static final ProtocolSetting<List<String>> MASTER_NAMES = new ProtocolSetting<>(
+            "master-names",
+            "mymaster",
+            "names by which clients ask a Sentinel for the cluster, comma-separated",
+            RedisProtocolModule::parseNames);
+
+    @Override
+    public String name() {
+        return "redis";
+    }
+
+    @Override
+    public List<ProtocolSetting<?>> settings() {
+        return List.of(LISTEN_URLS, ADVERTISED_ADDRESSES, MASTER_NAMES);
+    }
+
+    @Override
+    public Protocol start(ProtocolContext context, ProtocolSettings settings) {
+        return new RedisProtocol(
+                new RedisEnvironment(context, settings.get(MASTER_NAMES), settings.get(ADVERTISED_ADDRESSES)));
+    }
+
+    private static List<String> parseNames(String value) {
+        List<String> names = List.of(value.split(",", -1));
+        if (!names.stream().allMatch(name -> name.matches("[!-~]+"))) {
+            throw new IllegalArgumentException(
+                    "must be names without spaces, separated by commas, not \"" + value + "\"");
+        }
+        return names;
+    }
+}

@@ -1,0 +1,161 @@
+package io.althing.protocol.redis.channel;
+
+import io.althing.feature.redis.state.RedisModule;
+import io.althing.feature.redis.state.command.RedisGlob;
+import io.althing.feature.redis.state.data.RedisTables;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.read.ChangeFeed;
+import io.althing.store.StoreView;
+import io.althing.store.data.Bytes;
+import io.althing.store.watch.KeyEvent;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Follows the messages in the log, and passes each to its subscribers in that order. Any thread.
+public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
+    /// A pattern can need the product of its length and that of the channel; usual ones need their
+    /// sum.
+    private static final long PATTERN_STEPS_MAX = 2_000;
+
+    /// What one subscription names.
+    public record Interest(boolean isPattern, Bytes name) {}
+
+    /// Its methods are called on any thread, and must not block.
+    public interface Receiver {
+        /// @param revision of the operation that has published it; [Long#MAX_VALUE] for news of
+        ///     this member
+        void receive(Interest interest, RedisTables.Published message, long revision);
+
+        /// A message may be lost, which the client must notice.
+        void disconnect();
+    }
+
+    private static final class TooCostly extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    private final ProtocolContext context;
+    private final Map<Bytes, Set<Receiver>> channels = new ConcurrentHashMap<>();
+    private final Map<Bytes, Set<Receiver>> patterns = new ConcurrentHashMap<>();
+
+    /// Opened for the first subscriber. Guarded by this.
+    private @Nullable ChangeFeed feed;
+
+    public ChannelHub(ProtocolContext context) {
+        this.context = context;
+    }
+
+    private Map<Bytes, Set<Receiver>> tableOf(Interest interest) {
+        return interest.isPattern ? patterns : channels;
+    }
+
+    /// The receiver gets each message that this member applies after this call.
+    public synchronized void add(Interest interest, Receiver receiver) {
+        tableOf(interest)
+                .computeIfAbsent(interest.name, _ -> ConcurrentHashMap.newKeySet())
+                .add(receiver);
+        if (feed == null) {
+            StoreView store = context.member().store();
+            feed = new ChangeFeed(
+                    store.watches(RedisModule.NUMBER),
+                    context.watchExecutor(),
+                    RedisTables.MESSAGES.all().range(),
+                    store.revision() + 1,
+                    this);
+        }
+    }
+
+    public synchronized void remove(Interest interest, Receiver receiver) {
+        tableOf(interest)
+                .computeIfPresent(interest.name, (_, all) -> all.remove(receiver) && all.isEmpty() ? null : all);
+    }
+
+    @Override
+    public void changed(List<KeyEvent> events) {
+        for (KeyEvent event : events) {
+            if (!event.isDelete()) {
+                deliver(
+                        RedisTables.MESSAGES.rowOf(event.pair()).value(),
+                        event.pair().modRevision());
+            }
+        }
+    }
+
+    /// Passes a message to the subscribers at this member.
+    public void deliver(RedisTables.Published message, long revision) {
+        var exact = new Interest(false, message.channel());
+        channels.getOrDefault(message.channel(), Set.of()).forEach(each -> each.receive(exact, message, revision));
+        patterns.forEach((pattern, receivers) -> {
+            try {
+                if (RedisGlob.matches(pattern, message.channel(), limitedSteps())) {
+                    receivers.forEach(each -> each.receive(new Interest(true, pattern), message, revision));
+                }
+            } catch (TooCostly _) {
+                receivers.forEach(Receiver::disconnect);
+            }
+        });
+    }
+
+    private static LongConsumer limitedSteps() {
+        var steps = new AtomicLong();
+        return count -> {
+            if (steps.addAndGet(count) > PATTERN_STEPS_MAX) {
+                throw new TooCostly();
+            }
+        };
+    }
+
+    /// A compaction or a snapshot has overtaken this member.
+    @Override
+    public long restart() {
+        long revision = context.member().store().revision();
+        Stream.of(channels, patterns)
+                .flatMap(table -> table.values().stream())
+                .flatMap(Set::stream)
+                .forEach(Receiver::disconnect);
+        return revision;
+    }
+
+    /// Returns how many subscriptions at this member name a channel itself.
+    public int subscribersOf(Bytes channel) {
+        return channels.getOrDefault(channel, Set.of()).size();
+    }
+
+    /// Returns how many subscriptions at this member get the messages of a channel. It runs on an
+    /// event loop, so it counts only some of very many patterns.
+    public int receiversOf(Bytes channel) {
+        int count = subscribersOf(channel);
+        LongConsumer steps = limitedSteps();
+        try {
+            for (var pattern : patterns.entrySet()) {
+                count += RedisGlob.matches(pattern.getKey(), channel, steps)
+                        ? pattern.getValue().size()
+                        : 0;
+            }
+            return count;
+        } catch (TooCostly _) {
+            return count;
+        }
+    }
+
+    public int channelCount() {
+        return channels.size();
+    }
+
+    public int patternCount() {
+        return patterns.size();
+    }
+
+    @Override
+    public synchronized void close() {
+        if (feed != null) {
+            feed.close();
+        }
+    }
+}

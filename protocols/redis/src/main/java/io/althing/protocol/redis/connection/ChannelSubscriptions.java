@@ -1,0 +1,218 @@
+package io.althing.protocol.redis.connection;
+
+import static io.althing.feature.redis.state.command.RedisReplies.NULL;
+import static io.althing.feature.redis.state.command.RedisReplies.array;
+import static io.althing.feature.redis.state.command.RedisReplies.bulk;
+import static io.althing.feature.redis.state.command.RedisReplies.integer;
+import static io.althing.feature.redis.state.command.RedisReplies.text;
+
+import io.althing.feature.redis.state.command.RedisExecution;
+import io.althing.feature.redis.state.command.RedisWords;
+import io.althing.feature.redis.state.data.CommandException;
+import io.althing.feature.redis.state.data.RedisDatabase;
+import io.althing.feature.redis.state.data.RedisRights;
+import io.althing.feature.redis.state.data.RedisTables;
+import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.platform.read.ReadPermission;
+import io.althing.platform.usage.WatchCounter;
+import io.althing.protocol.redis.channel.ChannelHub;
+import io.althing.protocol.redis.channel.ChannelHub.Interest;
+import io.althing.protocol.redis.sentinel.SentinelView;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.Limit;
+import io.althing.store.module.KeyspaceView;
+import io.grpc.StatusRuntimeException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// The channels and patterns of one connection. Belongs to its event loop, except for the methods
+/// of the receiver.
+final class ChannelSubscriptions implements ChannelHub.Receiver {
+    @Limit(of = "names of the channels of a connection, each counted with 128 bytes more", unit = Limit.Unit.BYTES)
+    private static final int NAME_BYTES_MAX = 2 << 20;
+
+    private static final int ENTRY_BYTES = 128;
+
+    /// Each message is compared with each pattern.
+    @Limit(of = "patterns of a connection")
+    private static final int PATTERNS_MAX = 100;
+
+    private final RedisSession session;
+    private final RedisConnection connection;
+    private final ChannelHub hub;
+    private final WatchCounter counter;
+
+    /// The revision at which each has begun.
+    private final Map<Interest, Long> revisions = new LinkedHashMap<>();
+
+    private long nameBytes;
+    private int patterns;
+    private boolean isClosed;
+
+    ChannelSubscriptions(RedisSession session, RedisConnection connection) {
+        this.session = session;
+        this.connection = connection;
+        this.hub = session.environment.hub;
+        this.counter = session.environment.context.userMeters().watchCounter();
+    }
+
+    int count() {
+        return revisions.size();
+    }
+
+    private boolean mayRead(Bytes channel) {
+        return session.rights().allows(RedisRights.CHANNELS, channel, false);
+    }
+
+    /// A pattern needs no permission: it gets only the messages that its user may read.
+    private boolean isAllowed(Interest interest) {
+        return interest.isPattern() || SentinelView.isNewsChannel(interest.name()) || mayRead(interest.name());
+    }
+
+    boolean areAllowed() {
+        return revisions.keySet().stream().allMatch(this::isAllowed);
+    }
+
+    /// Confirms once this member is up to date, so that the client gets no message from before its
+    /// request.
+    PlannedReply subscribe(RedisWords words, boolean isPattern) {
+        List<Interest> wanted = words.from(1).stream()
+                .map(name -> new Interest(isPattern, name))
+                .toList();
+        if (!isPattern && words.from(1).stream().allMatch(SentinelView::isNewsChannel)) {
+            return add(
+                    words.name(),
+                    wanted,
+                    session.environment.context.member().store().revision());
+        }
+        return new PlannedReply.Deferred(session.environment
+                .state
+                .read(session.caller(), ReadPermission.ANY_USER, KeyspaceView::revision)
+                .handle((revision, failure) -> () -> failure == null
+                        ? add(words.name(), wanted, revision)
+                        : new PlannedReply.Known(RedisFailures.replyTo(failure, false))));
+    }
+
+    private PlannedReply add(String command, List<Interest> wanted, long revision) {
+        if (!wanted.stream().allMatch(this::isAllowed)) {
+            throw RedisExecution.denied("a channel", "READ", RedisRights.CHANNELS + "NAME");
+        }
+        reserve(wanted.stream()
+                .filter(each -> !revisions.containsKey(each))
+                .distinct()
+                .toList());
+        var confirmations = new ArrayList<List<RedisReply>>();
+        for (Interest interest : wanted) {
+            if (!isClosed && revisions.putIfAbsent(interest, revision) == null) {
+                account(interest, 1);
+                hub.add(interest, this);
+            }
+            confirmations.add(List.of(text(command), bulk(interest.name()), integer(count())));
+        }
+        return new PlannedReply.Pushed(confirmations);
+    }
+
+    private void reserve(List<Interest> added) {
+        if (added.stream().anyMatch(each -> each.name().length() > RedisDatabase.NAME_BYTES_MAX)) {
+            throw new CommandException(
+                    "ERR a channel or a pattern can have " + RedisDatabase.NAME_BYTES_MAX + " bytes");
+        }
+        if (patterns + added.stream().filter(Interest::isPattern).count() > PATTERNS_MAX
+                || nameBytes
+                                + added.stream()
+                                        .mapToLong(each ->
+                                                ENTRY_BYTES + each.name().length())
+                                        .sum()
+                        > NAME_BYTES_MAX) {
+            throw new CommandException(
+                    "ERR this connection has too many subscriptions: end some, or use another connection");
+        }
+        for (int counted = 0; counted < added.size(); counted++) {
+            try {
+                counter.add(session.caller());
+            } catch (StatusRuntimeException e) {
+                IntStream.range(0, counted).forEach(_ -> counter.remove());
+                throw e;
+            }
+        }
+    }
+
+    private void account(Interest interest, int sign) {
+        nameBytes += (long) sign * (ENTRY_BYTES + interest.name().length());
+        patterns += interest.isPattern() ? sign : 0;
+    }
+
+    PlannedReply unsubscribe(RedisWords words, boolean isPattern) {
+        List<Interest> ended = words.size() > 1
+                ? words.from(1).stream()
+                        .map(name -> new Interest(isPattern, name))
+                        .toList()
+                : revisions.keySet().stream()
+                        .filter(each -> each.isPattern() == isPattern)
+                        .toList();
+        var confirmations = new ArrayList<List<RedisReply>>();
+        for (Interest interest : ended) {
+            remove(interest);
+            confirmations.add(List.of(text(words.name()), bulk(interest.name()), integer(count())));
+        }
+        return new PlannedReply.Pushed(
+                ended.isEmpty() ? List.of(List.of(text(words.name()), NULL, integer(count()))) : confirmations);
+    }
+
+    private void remove(Interest interest) {
+        if (revisions.remove(interest) != null) {
+            account(interest, -1);
+            counter.remove();
+            hub.remove(interest, this);
+        }
+    }
+
+    void clear() {
+        List.copyOf(revisions.keySet()).forEach(this::remove);
+    }
+
+    void close() {
+        isClosed = true;
+        clear();
+        counter.close();
+    }
+
+    /// Executes `PUBSUB`, for this member only.
+    RedisReply describe(RedisWords words) {
+        return switch (words.option(1)) {
+            case "numpat" -> integer(hub.patternCount());
+            case "numsub" ->
+                array(words.from(2).stream()
+                        .flatMap(name -> Stream.of(bulk(name), integer(mayRead(name) ? hub.subscribersOf(name) : 0))));
+            default -> throw words.unknownSubcommand();
+        };
+    }
+
+    @Override
+    public void receive(Interest interest, RedisTables.Published message, long revision) {
+        connection.execute(() -> {
+            boolean isWanted = revision > revisions.getOrDefault(interest, Long.MAX_VALUE);
+            if (isWanted && (revision == Long.MAX_VALUE || mayRead(message.channel()))) {
+                connection.push(
+                        interest.isPattern()
+                                ? List.of(
+                                        text("pmessage"),
+                                        bulk(interest.name()),
+                                        bulk(message.channel()),
+                                        bulk(message.payload()))
+                                : List.of(text("message"), bulk(message.channel()), bulk(message.payload())));
+            } else if (isWanted && !isAllowed(interest)) {
+                disconnect();
+            }
+        });
+    }
+
+    @Override
+    public void disconnect() {
+        connection.dropSubscriber();
+    }
+}

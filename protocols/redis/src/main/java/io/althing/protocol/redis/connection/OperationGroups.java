@@ -1,0 +1,116 @@
+package io.althing.protocol.redis.connection;
+
+import io.althing.feature.redis.state.RedisModule;
+import io.althing.feature.redis.state.RedisOperation;
+import io.althing.feature.redis.state.RedisResult;
+import io.althing.feature.redis.state.command.RedisCommand;
+import io.althing.feature.redis.state.data.RedisRights;
+import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.node.Member;
+import io.althing.node.Outcome;
+import io.althing.node.WriteSource;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.grpc.ModuleRequests;
+import io.althing.platform.read.ReadPermission;
+import io.althing.protocol.redis.connection.PlannedReply.Awaited;
+import io.althing.store.auth.Caller;
+import io.althing.store.command.Command;
+import io.althing.store.command.CommandResult;
+import io.althing.store.module.KeyspaceView;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/// Executes the operations that a client has sent without waiting. They share one log entry, so
+/// they keep their order whatever fails, or one confirmation of the leader if they only read. Any
+/// thread.
+record OperationGroups(RedisEnvironment environment) {
+    /// Further reads wait until the client has taken the replies so far.
+    private static final long READ_BYTES_MAX = 1 << 20;
+
+    /// Returns the replies to the first operations, at least one. It never fails.
+    CompletableFuture<List<RedisReply>> execute(Object connection, Caller caller, List<Awaited> group) {
+        if (!group.stream().allMatch(each -> each.operation().hasOnly(RedisCommand.Effect.READ))) {
+            return write(connection, caller, group);
+        }
+        return environment
+                .state
+                .read(caller, ReadPermission.ANY_USER, keys -> read(caller, group, keys))
+                .exceptionally(failure -> Collections.nCopies(group.size(), failed(failure, false)))
+                .thenCompose(replies -> replies.isEmpty()
+                        ? write(connection, caller, group)
+                        : CompletableFuture.completedFuture(replies));
+    }
+
+    private List<RedisReply> read(Caller caller, List<Awaited> group, KeyspaceView keys) {
+        Member member = environment.context.member();
+        // The member may have learnt of a revocation while it has caught up for this read.
+        var rights = RedisRights.of(member.store().auth(), caller);
+        long nowMillis = member.clusterClock().millis();
+        var replies = new ArrayList<RedisReply>();
+        long bytes = 0;
+        for (int i = 0; i < group.size() && bytes < READ_BYTES_MAX; i++) {
+            var planned = group.get(i).operation();
+            var operation =
+                    new RedisOperation.Execute(planned.database(), planned.commands(), planned.watched(), rights);
+            RedisResult result = RedisModule.read(operation, keys, nowMillis);
+            if (result == null) {
+                break;
+            }
+            replies.add(group.get(i).reply().apply(result));
+            bytes += sizeOf(result.replies());
+        }
+        return replies;
+    }
+
+    private static long sizeOf(List<RedisReply> replies) {
+        long bytes = 0;
+        for (RedisReply reply : replies) {
+            bytes += Long.BYTES
+                    + switch (reply) {
+                        case RedisReply.Bulk(var value) -> value.length();
+                        case RedisReply.Array(var elements) -> sizeOf(elements);
+                        case RedisReply.MapOf(var elements) -> sizeOf(elements);
+                        case RedisReply.Pairs(var elements) -> sizeOf(elements);
+                        default -> 0;
+                    };
+        }
+        return bytes;
+    }
+
+    private CompletableFuture<List<RedisReply>> write(Object connection, Caller caller, List<Awaited> group) {
+        var outcome = new CompletableFuture<Outcome<List<CommandResult>>>();
+        List<Command> commands = group.stream()
+                .map(each -> RedisModule.MACHINE.command(caller, each.operation()))
+                .toList();
+        WriteSource.run(connection, () -> environment.context.member().write(commands, outcome::complete));
+        return outcome.thenApply(known -> switch (known) {
+            case Outcome.Unavailable<?> unavailable ->
+                Collections.nCopies(group.size(), failed(GrpcErrors.of(unavailable), true));
+            case Outcome.Answered<List<CommandResult>>(var results) ->
+                IntStream.range(0, group.size())
+                        .mapToObj(i -> replyTo(group.get(i), results.get(i)))
+                        .toList();
+        });
+    }
+
+    private RedisReply replyTo(Awaited awaited, CommandResult result) {
+        try {
+            return result instanceof CommandResult.Failed(var _, var failure)
+                    ? failed(GrpcErrors.of(failure), true)
+                    : awaited.reply().apply((RedisResult)
+                            ModuleRequests.accepted(((CommandResult.ModuleResult) result).response()));
+        } catch (RuntimeException e) {
+            return failed(e, true);
+        }
+    }
+
+    private RedisReply failed(Throwable failure, boolean isWrite) {
+        if (RedisFailures.isUnavailable(failure)) {
+            environment.unavailable.increment();
+        }
+        return RedisFailures.replyTo(failure, isWrite);
+    }
+}

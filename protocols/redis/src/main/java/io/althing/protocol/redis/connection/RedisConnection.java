@@ -1,0 +1,294 @@
+package io.althing.protocol.redis.connection;
+
+import io.althing.feature.redis.state.command.RedisWords;
+import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.usage.ClientMeter;
+import io.althing.protocol.redis.connection.PlannedReply.Awaited;
+import io.althing.protocol.redis.wire.RespDecoder;
+import io.althing.protocol.redis.wire.RespEncoder;
+import io.althing.store.data.Limit;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Takes the commands of one client, and sends their replies in order. While one group of commands
+/// is executed, those that arrive form the next one. Belongs to its event loop, except where a
+/// method says otherwise.
+public final class RedisConnection extends ChannelInboundHandlerAdapter {
+    @Limit(of = "commands of a connection that share a log entry", beyond = "the others share the next one")
+    private static final int GROUP_COMMANDS_MAX = 256;
+
+    private static final int GROUP_BYTES_MAX = 64 << 10;
+
+    @Limit(
+            of = "commands of a connection that wait for their turn",
+            unit = Limit.Unit.BYTES,
+            beyond = "the connection is not read")
+    private static final int WAITING_BYTES_MAX = 256 << 10;
+
+    @Limit(of = "messages that a subscriber has not read", unit = Limit.Unit.BYTES, beyond = "the connection is closed")
+    private static final int UNREAD_BYTES_MAX = 8 << 20;
+
+    private final RedisEnvironment environment;
+    private final ClientMeter meter;
+    private final Channel channel;
+    final RedisSession session;
+
+    private final ArrayDeque<RedisWords> waiting = new ArrayDeque<>();
+    private final ArrayDeque<PlannedReply> group = new ArrayDeque<>();
+    private long waitingBytes;
+    private @Nullable RedisReply protocolError;
+
+    /// Whether this waits for the cluster, or for the user's rate.
+    private boolean isBusy;
+
+    private boolean isClosing;
+    private boolean isFlushDue;
+    private @Nullable ByteBuf output;
+
+    public RedisConnection(RedisEnvironment environment, ClientConnection client, Channel channel) {
+        this.environment = environment;
+        this.meter = client.meter();
+        this.channel = channel;
+        this.session = new RedisSession(environment, client, this);
+        channel.closeFuture().addListener(_ -> {
+            environment.connections.remove(this);
+            session.subscriptions.close();
+        });
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+        if (channel.isOpen()) {
+            environment.connections.add(this);
+        }
+        if (channel.localAddress() instanceof InetSocketAddress address) {
+            environment.sentinel.connectedAt(address.getPort());
+        }
+        context.fireChannelActive();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        if (message instanceof RedisWords words) {
+            waiting.add(words);
+            waitingBytes += RedisSession.sizeOf(words);
+        } else if (message instanceof RespDecoder.Malformed(var reply)) {
+            protocolError = reply;
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        advance();
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        // Not at once: this can be called within a write.
+        execute(this::advance);
+        context.fireChannelWritabilityChanged();
+    }
+
+    private void advance() {
+        while (!isBusy && channel.isWritable() && (!group.isEmpty() || plan())) {
+            switch (group.element()) {
+                case PlannedReply.Known(var reply) -> {
+                    group.remove();
+                    encoder().write(reply);
+                }
+                case PlannedReply.Pushed(var messages) -> {
+                    group.remove();
+                    messages.forEach(encoder()::push);
+                }
+                case PlannedReply.Deferred(var next) ->
+                    await(next, planned -> {
+                        group.remove();
+                        group.addFirst(RedisSession.orError(planned));
+                    });
+                case Awaited _ -> {
+                    var operations = group.stream()
+                            .filter(Awaited.class::isInstance)
+                            .map(Awaited.class::cast)
+                            .toList();
+                    await(new OperationGroups(environment).execute(this, session.caller(), operations), this::answer);
+                }
+            }
+            if (output != null && output.readableBytes() > GROUP_BYTES_MAX) {
+                flush();
+            }
+        }
+        flush();
+        if (isClosing && !isBusy && group.isEmpty()) {
+            channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        }
+        channel.config().setAutoRead(waitingBytes < WAITING_BYTES_MAX && channel.isWritable() && !isClosing);
+    }
+
+    /// Plans the next group, and returns whether there is one.
+    private boolean plan() {
+        long pauseNanos = waiting.isEmpty() ? 0 : meter.pauseNanos();
+        if (pauseNanos > 0) {
+            var turn = new CompletableFuture<Boolean>();
+            channel.eventLoop().schedule(() -> turn.complete(true), pauseNanos, TimeUnit.NANOSECONDS);
+            await(turn, _ -> {});
+            return false;
+        }
+        long commandsMax = Math.clamp(meter.batchMax(), 1, GROUP_COMMANDS_MAX);
+        long bytes = 0;
+        while (!isClosing && !waiting.isEmpty() && group.size() < commandsMax) {
+            RedisWords words = waiting.element();
+            boolean isAlone = RedisSession.needsOwnGroup(words);
+            bytes += session.plannedBytes(words);
+            if (!group.isEmpty() && (isAlone || bytes > GROUP_BYTES_MAX)) {
+                break;
+            }
+            waitingBytes -= RedisSession.sizeOf(waiting.remove());
+            environment.commands.increment();
+            group.add(RedisSession.orError(() -> session.plan(words)));
+            isClosing |= environment.isDraining;
+            if (isAlone) {
+                break;
+            }
+        }
+        if (!isClosing && waiting.isEmpty() && protocolError != null) {
+            group.add(new PlannedReply.Known(protocolError));
+            isClosing = true;
+        }
+        return !group.isEmpty();
+    }
+
+    /// Puts the replies in the place of the first operations.
+    private void answer(List<RedisReply> replies) {
+        Iterator<RedisReply> left = replies.iterator();
+        for (int i = group.size(); i > 0; i--) {
+            PlannedReply planned = group.remove();
+            group.add(planned instanceof Awaited && left.hasNext() ? new PlannedReply.Known(left.next()) : planned);
+        }
+        isClosing |= replies.getFirst() instanceof RedisReply.Failure && environment.sentinel.isCutOff();
+    }
+
+    private <T> void await(CompletableFuture<T> future, Consumer<T> then) {
+        isBusy = true;
+        future.whenComplete((result, failure) -> execute(() -> {
+            if (failure != null) {
+                throw GrpcErrors.of(failure);
+            }
+            isBusy = false;
+            then.accept(result);
+            advance();
+        }));
+    }
+
+    /// Runs a task on the event loop. An exception closes the connection. Any thread.
+    void execute(Runnable task) {
+        try {
+            channel.eventLoop().execute(() -> {
+                try {
+                    task.run();
+                } catch (RuntimeException e) {
+                    channel.pipeline().fireExceptionCaught(e);
+                    channel.close();
+                }
+            });
+        } catch (RejectedExecutionException _) {
+            // The server has stopped, and has closed this connection.
+        }
+    }
+
+    private RespEncoder encoder() {
+        if (output == null) {
+            output = channel.alloc().buffer();
+        }
+        return new RespEncoder(output, session.isResp3);
+    }
+
+    private void flush() {
+        ByteBuf full = output;
+        output = null;
+        if (full != null) {
+            channel.writeAndFlush(full, channel.voidPromise());
+        }
+    }
+
+    /// Sends a message. A client that does not read is disconnected, so that it knows that it has
+    /// missed some.
+    void push(List<RedisReply> message) {
+        if (!channel.isActive()) {
+            return;
+        }
+        if (channel.bytesBeforeWritable() > UNREAD_BYTES_MAX) {
+            dropSubscriber();
+            return;
+        }
+        environment.messages.increment();
+        // The confirmation of a subscription may still wait for a client that reads slowly.
+        if (group.peek() instanceof PlannedReply.Pushed(var confirmations)) {
+            group.remove();
+            confirmations.forEach(encoder()::push);
+        }
+        encoder().push(message);
+        if (Objects.requireNonNull(output).readableBytes() > GROUP_BYTES_MAX) {
+            flush();
+        } else if (!isFlushDue) {
+            isFlushDue = true;
+            execute(() -> {
+                isFlushDue = false;
+                flush();
+            });
+        }
+    }
+
+    /// Any thread.
+    void dropSubscriber() {
+        if (channel.isActive()) {
+            environment.droppedSubscribers.increment();
+            channel.close();
+        }
+    }
+
+    /// Executes no further command, and closes the connection after the replies to those under way.
+    void closeAfterReplies() {
+        isClosing = true;
+    }
+
+    /// Any thread.
+    void closeWhenIdle() {
+        execute(() -> {
+            closeAfterReplies();
+            advance();
+        });
+    }
+
+    /// Closes the connection if its user was deleted, or may not read one of its channels any more.
+    /// Any thread.
+    void checkRights() {
+        execute(() -> {
+            if (!session.isStillAllowed()) {
+                channel.close();
+            }
+        });
+    }
+
+    /// Returns the client's address and port. Any thread.
+    String remoteAddress() {
+        return channel.remoteAddress() instanceof InetSocketAddress address
+                ? address.getHostString() + ":" + address.getPort()
+                : "";
+    }
+}

@@ -1,0 +1,114 @@
+package io.althing.protocol.redis.connection;
+
+import io.althing.feature.redis.state.RedisModule;
+import io.althing.feature.redis.state.RedisOperation;
+import io.althing.feature.redis.state.command.RedisCommands;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.authentication.ClientAuthentication;
+import io.althing.platform.authentication.PasswordLogins;
+import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.permission.RouteAccess;
+import io.althing.platform.read.StateAccess;
+import io.althing.protocol.redis.channel.ChannelHub;
+import io.althing.protocol.redis.sentinel.RedisAddress;
+import io.althing.protocol.redis.sentinel.SentinelView;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
+
+/// What all connections of a member share. Any thread.
+public final class RedisEnvironment implements AutoCloseable {
+    private static final long LEADER_CHECK_MILLIS = 100;
+
+    final ProtocolContext context;
+    final StateAccess<RedisOperation> state;
+    final ClientAuthentication authentication;
+    final PasswordLogins logins;
+    final ChannelHub hub;
+    final SentinelView sentinel;
+    final Set<RedisConnection> connections = ConcurrentHashMap.newKeySet();
+    final AtomicLong lastConnectionId = new AtomicLong();
+    final long startNanos = System.nanoTime();
+
+    final LongAdder commands = new LongAdder();
+    final LongAdder messages = new LongAdder();
+    final LongAdder droppedSubscribers = new LongAdder();
+    final LongAdder unavailable = new LongAdder();
+
+    volatile boolean isDraining;
+
+    private final ScheduledFuture<?> timer;
+    private final Runnable endRevocations;
+
+    /// Used by the timer only.
+    private boolean wasCutOff;
+
+    public RedisEnvironment(ProtocolContext context, List<String> masterNames, List<RedisAddress> advertised) {
+        this.context = context;
+        this.state = context.access(RedisModule.MACHINE);
+        this.authentication = context.authentication("redis");
+        this.logins = new PasswordLogins(context.member(), authentication);
+        this.hub = new ChannelHub(context);
+        this.sentinel = new SentinelView(context.member(), hub, masterNames, advertised);
+        this.endRevocations = context.revocations().onChange(() -> connections.forEach(RedisConnection::checkRights));
+        this.timer = context.timers()
+                .scheduleWithFixedDelay(
+                        this::checkLeader, LEADER_CHECK_MILLIS, LEADER_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /// A subscriber at a member that is cut off would wait in vain, and only a closed connection
+    /// makes clients ask the Sentinels again.
+    private void checkLeader() {
+        if (!connections.isEmpty()) {
+            sentinel.update();
+            boolean isCutOff = sentinel.isCutOff();
+            if (isCutOff && !wasCutOff) {
+                connections.forEach(RedisConnection::closeWhenIdle);
+            }
+            wasCutOff = isCutOff;
+        }
+    }
+
+    /// Returns who may send each command.
+    public static Map<String, RouteAccess> requestAccess() {
+        var all = new TreeMap<String, RouteAccess>();
+        RedisCommands.all().forEach(each -> all.put(each.name().toUpperCase(Locale.ROOT), RouteAccess.USER));
+        Stream.of(MemberCommand.values()).forEach(each -> all.put(each.name(), each.access()));
+        return all;
+    }
+
+    public long unavailableCount() {
+        return unavailable.sum();
+    }
+
+    public void writeMetrics(PrometheusText out) {
+        out.counter("althing_redis_commands_total", "Commands of Redis' clients.")
+                .sample(commands.sum());
+        out.counter("althing_redis_messages_total", "Published messages that were sent to subscribers at this member.")
+                .sample(messages.sum());
+        out.counter(
+                        "althing_redis_dropped_subscribers_total",
+                        "Subscribers that were disconnected because they would have missed a message.")
+                .sample(droppedSubscribers.sum());
+    }
+
+    public void drain() {
+        isDraining = true;
+        connections.forEach(RedisConnection::closeWhenIdle);
+    }
+
+    @Override
+    public void close() {
+        timer.cancel(false);
+        endRevocations.run();
+        hub.close();
+    }
+}

@@ -1,0 +1,253 @@
+package io.althing.protocol.redis.connection;
+
+import static io.althing.feature.redis.state.command.RedisReplies.OK;
+import static io.althing.feature.redis.state.command.RedisReplies.array;
+import static io.althing.feature.redis.state.command.RedisReplies.bulk;
+import static io.althing.feature.redis.state.command.RedisReplies.integer;
+import static io.althing.feature.redis.state.command.RedisReplies.text;
+
+import io.althing.feature.redis.state.RedisOperation;
+import io.althing.feature.redis.state.RedisResult;
+import io.althing.feature.redis.state.command.RedisCommand;
+import io.althing.feature.redis.state.command.RedisCommands;
+import io.althing.feature.redis.state.command.RedisExecution;
+import io.althing.feature.redis.state.command.RedisWords;
+import io.althing.feature.redis.state.data.CommandException;
+import io.althing.feature.redis.state.data.RedisRights;
+import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.permission.RouteAccess;
+import io.althing.protocol.redis.connection.PlannedReply.Known;
+import io.althing.store.auth.AuthState;
+import io.althing.store.auth.Caller;
+import io.althing.store.data.Bytes;
+import io.grpc.StatusRuntimeException;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// What a connection remembers between commands, and the choice of what executes each. Belongs to
+/// the event loop of its connection; `CLIENT LIST` reads the volatile fields from others.
+final class RedisSession {
+    /// The memory of a word besides its bytes.
+    private static final int WORD_BYTES = 32;
+
+    /// What a subscriber may send with RESP2, in which it could not tell other replies from
+    /// messages.
+    private static final Set<String> WHILE_SUBSCRIBED =
+            Set.of("subscribe", "psubscribe", "unsubscribe", "punsubscribe", "ping", "quit", "reset");
+
+    final RedisEnvironment environment;
+    final ClientConnection client;
+    final ChannelSubscriptions subscriptions;
+    final long id;
+    final long startNanos = System.nanoTime();
+
+    volatile boolean isResp3;
+    volatile int database;
+    volatile String name = "";
+    volatile String library = "";
+    volatile String libraryVersion = "";
+
+    /// The user whose password the client has given.
+    volatile @Nullable String user;
+
+    private final RedisConnection connection;
+    private final RedisTransaction transaction = new RedisTransaction(this);
+    private boolean wasAdmitted;
+
+    private @Nullable AuthState rightsSource;
+    private Caller rightsCaller = Caller.ANONYMOUS;
+    private RedisRights rights = RedisRights.ALL;
+
+    RedisSession(RedisEnvironment environment, ClientConnection client, RedisConnection connection) {
+        this.environment = environment;
+        this.client = client;
+        this.connection = connection;
+        this.id = environment.lastConnectionId.incrementAndGet();
+        this.subscriptions = new ChannelSubscriptions(this, connection);
+    }
+
+    /// Any thread.
+    Caller caller() {
+        String known = user;
+        return known != null && auth().isEnabled()
+                ? Caller.of(known)
+                : environment.authentication.caller(null, client.certificateUser());
+    }
+
+    AuthState auth() {
+        return environment.context.member().store().auth();
+    }
+
+    RedisRights rights() {
+        AuthState auth = auth();
+        Caller caller = caller();
+        if (auth != rightsSource || !caller.equals(rightsCaller)) {
+            rights = RedisRights.of(auth, caller);
+            rightsSource = auth;
+            rightsCaller = caller;
+        }
+        return rights;
+    }
+
+    boolean isAdmitted() {
+        return environment.authentication.admits(RouteAccess.USER, caller());
+    }
+
+    boolean isStillAllowed() {
+        return (!wasAdmitted || isAdmitted()) && subscriptions.areAllowed();
+    }
+
+    static long sizeOf(RedisWords words) {
+        long bytes = 0;
+        for (Bytes word : words.words()) {
+            bytes += WORD_BYTES + word.length();
+        }
+        return bytes;
+    }
+
+    /// Returns about how large the operation of a command is.
+    long plannedBytes(RedisWords words) {
+        return sizeOf(words)
+                + (long) WORD_BYTES * 2 * rights.ranges().size()
+                + (words.name().equals("exec") ? transaction.sizeBytes() : 0);
+    }
+
+    /// Returns whether a command must wait for the replies to all earlier ones, and later ones for
+    /// its reply.
+    static boolean needsOwnGroup(RedisWords words) {
+        return MemberCommand.find(words.name()) instanceof MemberCommand command && !command.isOfTransaction();
+    }
+
+    static PlannedReply orError(Supplier<PlannedReply> plan) {
+        try {
+            return plan.get();
+        } catch (CommandException e) {
+            return new Known(e.reply());
+        } catch (StatusRuntimeException e) {
+            return new Known(RedisFailures.replyTo(e, false));
+        }
+    }
+
+    PlannedReply plan(RedisWords words) {
+        String label = words.name();
+        MemberCommand own = MemberCommand.find(label);
+        try {
+            check(words, label, own);
+        } catch (CommandException | StatusRuntimeException e) {
+            transaction.spoil();
+            throw e;
+        }
+        if (own != null) {
+            return plan(own, words);
+        }
+        if (transaction.isOpen()) {
+            return new Known(transaction.add(words));
+        }
+        return switch (label) {
+            case "ping" -> new Known(ping(words));
+            case "echo" -> new Known(bulk(words.get(1)));
+            case "select" -> ok(() -> database = words.database(1));
+            case "unwatch" -> ok(transaction::reset);
+            case "publish" ->
+                awaited(
+                        words,
+                        result -> result.replies().getFirst() instanceof RedisReply.Failure failure
+                                ? failure
+                                : integer(environment.hub.receiversOf(words.get(1))));
+            default -> awaited(words, result -> result.replies().getFirst());
+        };
+    }
+
+    private void check(RedisWords words, String label, @Nullable MemberCommand own) {
+        if (label.equals("post") || label.equals("host:")) {
+            // A web page can make a browser send HTTP to this port, with commands in the body.
+            connection.closeAfterReplies();
+        }
+        RedisCommand stored = own == null ? RedisCommands.of(words) : null;
+        if (own != null && !words.fits(own.arity)) {
+            throw CommandException.arity(label);
+        }
+        if (own == null || own.access() != RouteAccess.PUBLIC) {
+            if (!isAdmitted()) {
+                throw new CommandException(RedisFailures.NO_LOGIN);
+            }
+            wasAdmitted = true;
+            client.meter().admit(caller());
+        }
+        if (stored != null) {
+            RedisExecution.requireKeys(rights(), stored, words);
+        }
+        if (!isResp3 && subscriptions.count() > 0 && !WHILE_SUBSCRIBED.contains(label)) {
+            throw new CommandException("ERR Can't execute '" + label
+                    + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
+        }
+        boolean isOfConnection = own == null
+                ? label.equals("select")
+                : !own.isOfTransaction() && !Set.of("watch", "quit", "reset").contains(label);
+        if (transaction.isOpen() && isOfConnection) {
+            throw new CommandException("ERR Command not allowed inside a transaction");
+        }
+    }
+
+    private PlannedReply plan(MemberCommand command, RedisWords words) {
+        var server = new ServerCommands(this);
+        var login = new ClientCommands(this);
+        return switch (command) {
+            case AUTH -> login.authenticate(words);
+            case HELLO -> login.hello(words);
+            case CLIENT -> new Known(login.client(words));
+            case QUIT -> ok(connection::closeAfterReplies);
+            case RESET -> reset();
+            case MULTI -> ok(transaction::begin);
+            case EXEC -> transaction.execute();
+            case DISCARD -> ok(transaction::discard);
+            case WATCH -> transaction.watch(words);
+            case SUBSCRIBE, PSUBSCRIBE -> subscriptions.subscribe(words, command == MemberCommand.PSUBSCRIBE);
+            case UNSUBSCRIBE, PUNSUBSCRIBE -> subscriptions.unsubscribe(words, command == MemberCommand.PUNSUBSCRIBE);
+            case PUBSUB -> new Known(subscriptions.describe(words));
+            case INFO -> new Known(server.info(words));
+            case COMMAND -> new Known(ServerCommands.command(words));
+            case CONFIG -> new Known(ServerCommands.config(words));
+            case ROLE ->
+                new Known(array(
+                        text("master"),
+                        integer(environment.context.member().store().revision()),
+                        array()));
+            case WAIT -> new Known(server.replicas(words));
+            case SENTINEL -> new Known(environment.sentinel.respond(words));
+        };
+    }
+
+    private static PlannedReply ok(Runnable action) {
+        action.run();
+        return new Known(OK);
+    }
+
+    private PlannedReply awaited(RedisWords words, Function<RedisResult, RedisReply> reply) {
+        return new PlannedReply.Awaited(RedisOperation.Execute.of(database, words, rights()), reply);
+    }
+
+    private RedisReply ping(RedisWords words) {
+        if (words.size() > 2) {
+            throw CommandException.arity("ping");
+        }
+        if (!isResp3 && subscriptions.count() > 0) {
+            return array(text("pong"), bulk(words.size() == 2 ? words.get(1) : Bytes.EMPTY));
+        }
+        return words.size() == 2 ? bulk(words.get(1)) : new RedisReply.Status("PONG");
+    }
+
+    private PlannedReply reset() {
+        transaction.reset();
+        subscriptions.clear();
+        isResp3 = false;
+        wasAdmitted = false;
+        database = 0;
+        name = "";
+        user = null;
+        return new Known(new RedisReply.Status("RESET"));
+    }
+}

@@ -1,0 +1,136 @@
+package io.althing.protocol.redis.connection;
+
+import io.althing.feature.redis.state.RedisOperation;
+import io.althing.feature.redis.state.command.RedisReplies;
+import io.althing.feature.redis.state.command.RedisWords;
+import io.althing.feature.redis.state.data.CommandException;
+import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.protocol.redis.wire.RespDecoder;
+import io.althing.store.data.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// `MULTI`, `EXEC`, `DISCARD` and `WATCH` of one connection. The commands of a transaction become
+/// one operation.
+final class RedisTransaction {
+    private static final RedisReply QUEUED = new RedisReply.Status("QUEUED");
+
+    private final RedisSession session;
+    private final List<RedisWords> commands = new ArrayList<>();
+    private final List<RedisOperation.Watched> watched = new ArrayList<>();
+    private long sizeBytes;
+    private boolean isOpen;
+    private boolean isSpoilt;
+
+    /// A client that ignores a failed `WATCH` must not get an `EXEC` without the condition.
+    private boolean isWatchLost;
+
+    RedisTransaction(RedisSession session) {
+        this.session = session;
+    }
+
+    boolean isOpen() {
+        return isOpen;
+    }
+
+    long sizeBytes() {
+        return sizeBytes;
+    }
+
+    void begin() {
+        requireClosed("multi");
+        isOpen = true;
+    }
+
+    private void requireClosed(String command) {
+        if (isOpen) {
+            isSpoilt = true;
+            throw new CommandException("ERR Command '" + command + "' not allowed inside a transaction");
+        }
+    }
+
+    /// A command was refused. If a transaction is open, its `EXEC` will fail.
+    void spoil() {
+        isSpoilt = isOpen;
+    }
+
+    private void count(RedisWords words) {
+        sizeBytes += RedisSession.sizeOf(words);
+        if (sizeBytes > RespDecoder.REQUEST_BYTES_MAX) {
+            spoil();
+            throw new CommandException("ERR a transaction and its watched keys can have "
+                    + RespDecoder.REQUEST_BYTES_MAX + " bytes: split it");
+        }
+    }
+
+    RedisReply add(RedisWords words) {
+        count(words);
+        commands.add(words);
+        return QUEUED;
+    }
+
+    PlannedReply watch(RedisWords words) {
+        requireClosed("watch");
+        boolean wasLost = isWatchLost;
+        isWatchLost = true;
+        count(words);
+        // The read also removes those of the keys that have expired, which would count as a change later.
+        var exists = new ArrayList<>(words.words());
+        exists.set(0, Bytes.utf8("exists"));
+        int database = session.database;
+        var revision = new AtomicLong(-1);
+        var read = new PlannedReply.Awaited(
+                RedisOperation.Execute.of(database, new RedisWords(exists), session.rights()), result -> {
+                    revision.set(result.revision());
+                    return result.replies().getFirst();
+                });
+        return new PlannedReply.Deferred(new OperationGroups(session.environment)
+                .execute(session, session.caller(), List.of(read))
+                .thenApply(replies -> () -> {
+                    if (replies.getFirst() instanceof RedisReply.Failure failure) {
+                        return new PlannedReply.Known(failure);
+                    }
+                    words.from(1)
+                            .forEach(name -> watched.add(new RedisOperation.Watched(database, name, revision.get())));
+                    isWatchLost = wasLost;
+                    return new PlannedReply.Known(RedisReplies.OK);
+                }));
+    }
+
+    PlannedReply execute() {
+        if (!isOpen) {
+            throw new CommandException("ERR EXEC without MULTI");
+        }
+        PlannedReply planned;
+        if (isSpoilt) {
+            planned = new PlannedReply.Known(
+                    RedisReplies.failure("EXECABORT Transaction discarded because of previous errors."));
+        } else if (isWatchLost) {
+            planned = new PlannedReply.Known(RedisReplies.NULL_ARRAY);
+        } else {
+            planned = new PlannedReply.Awaited(
+                    new RedisOperation.Execute(
+                            session.database, List.copyOf(commands), List.copyOf(watched), session.rights()),
+                    result -> result.isExecuted() ? new RedisReply.Array(result.replies()) : RedisReplies.NULL_ARRAY);
+        }
+        reset();
+        return planned;
+    }
+
+    void discard() {
+        if (!isOpen) {
+            throw new CommandException("ERR DISCARD without MULTI");
+        }
+        reset();
+    }
+
+    void reset() {
+        commands.clear();
+        watched.clear();
+        sizeBytes = 0;
+        isOpen = false;
+        isSpoilt = false;
+        isWatchLost = false;
+    }
+}

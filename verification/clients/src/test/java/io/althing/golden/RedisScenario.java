@@ -1,0 +1,43 @@
+package io.althing.golden;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.feature.redis.state.RedisModule;
+import io.althing.feature.redis.state.RedisOperation;
+import io.althing.feature.redis.state.RedisResult;
+import io.althing.feature.redis.state.command.RedisWords;
+import io.althing.feature.redis.state.data.RedisRights;
+import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.store.data.Bytes;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Every operation and table of the feature `redis`, and each command that writes.
+record RedisScenario(Recording log) {
+    private static final String COMMANDS = """
+            set lock holder nx px 86400000, set lock holder ifeq holder keepttl, setnx a 1, setex b 86400 x, psetex c 86400000 x
+            getset a 2, getex b persist, getdel c, append b y, delifeq b xy, mset b 1 c 2, msetnx d 1, delex d ifeq 1
+            incr a, incrby a 5, decr a, decrby a 2, incrbyfloat a 0.1, rename b e, renamenx c f, del e, unlink f
+            expire a 86400 nx, pexpire a 96400000 gt, persist a, pexpireat a 4000000000000, expireat a 9000000000
+            hset hash f 1 g 2, hmset hash h 3, hsetnx hash i 4, hincrby hash f 2, hincrbyfloat hash g 0.5, hdel hash h
+            rpush list a b c d e, lpush list f g, lpushx list h, rpushx list i, lpop list, rpop list, lset list 1 j
+            lrem list 1 b, ltrim list 0 4, zadd ranked 1 a 2 b 3 c 4 d 5 e -6.5 f 1800000000001 g, zincrby ranked 0.25 d
+            zrem ranked a, zremrangebyscore ranked 2 (3, zremrangebyrank ranked 1 1, zpopmin ranked, zpopmax ranked
+            eval redis.call('set',KEYS[1],redis.call('time')[1]..math.random(9)) 1 scripted, publish news hello
+            select 1, set other 1, flushdb""";
+
+    void run() {
+        var rights = new RedisRights(
+                List.of(new RedisRights.Granted(Bytes.utf8("redis/a"), Bytes.utf8("redis/z"), true, true)));
+        var watched = new RedisOperation.Watched(2, Bytes.utf8("absent"), 1);
+        var commands = Stream.of(COMMANDS.split(", |\n"))
+                .map(line -> new RedisWords(
+                        Stream.of(line.split(" ", -1)).map(Bytes::utf8).toList()))
+                .toList();
+        var result = log.write(RedisModule.MACHINE, new RedisOperation.Execute(2, commands, List.of(watched), rights));
+        assertThat(((RedisResult) result.response()).replies())
+                .hasSameSizeAs(commands)
+                .noneMatch(RedisReply.Failure.class::isInstance);
+        log.write(RedisModule.MACHINE, new RedisOperation.RemoveExpired());
+    }
+}

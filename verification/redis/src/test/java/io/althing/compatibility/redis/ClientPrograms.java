@@ -1,0 +1,80 @@
+package io.althing.compatibility.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.althing.testkit.process.ForeignPrograms;
+import io.althing.testkit.process.ServerProgram;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+
+/// The parts of [KilledLeaderTest] for programs in other languages. Each gets the Sentinels as
+/// arguments, prints `held`, goes on after a line of input, and prints `done`.
+record ClientPrograms(Path folder, List<String> sentinels) {
+    private static final String GO_MODULE = """
+            module locks
+
+            go 1.25
+
+            require (
+                github.com/go-redsync/redsync/v4 v4.18.1
+                github.com/redis/go-redis/v9 v9.23.0
+            )
+            """;
+
+    Callable<?> python() throws IOException {
+        return start(ForeignPrograms.pythonWith("redis").toString(), copy("redis_py_locks.py"));
+    }
+
+    Callable<?> redlock() throws IOException {
+        return start(ForeignPrograms.nodeWith("redlock").toString(), copy("redlock_locks.js"));
+    }
+
+    /// Builds from the module cache only.
+    Callable<?> redsync() throws IOException {
+        Files.writeString(folder.resolve("go.mod"), GO_MODULE);
+        var build = new ProcessBuilder(
+                        ForeignPrograms.find("go").toString(), "build", "-o", "locks", copy("redsync_locks.go"))
+                .directory(folder.toFile())
+                .redirectErrorStream(true);
+        build.environment().putAll(Map.of("GOFLAGS", "-mod=mod", "GONOSUMDB", "*", "GOPROXY", "off"));
+        Process go = build.start();
+        String output = new String(go.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assumeTrue(!output.contains("GOPROXY=off"), "Go's module cache lacks redsync: " + output);
+        assertThat(ServerProgram.awaitEnd(go)).as(output).isZero();
+        return start(folder.resolve("locks").toString());
+    }
+
+    private String copy(String name) throws IOException {
+        try (InputStream source = Objects.requireNonNull(ClientPrograms.class.getResourceAsStream(name))) {
+            Files.copy(source, folder.resolve(name));
+        }
+        return folder.resolve(name).toString();
+    }
+
+    private Callable<?> start(String... command) throws IOException {
+        Path errors = Files.createTempFile(folder, "errors", ".txt");
+        Process program = new ProcessBuilder(
+                        Stream.concat(Stream.of(command), sentinels.stream()).toList())
+                .redirectError(errors.toFile())
+                .start();
+        KilledLeaderTest.closedLater(program::destroyForcibly);
+        assertThat(program.inputReader().readLine())
+                .as(Files.readString(errors))
+                .isEqualTo("held");
+        return () -> {
+            program.outputWriter().append('\n').flush();
+            return assertThat(program.inputReader().readLine())
+                    .as(Files.readString(errors))
+                    .isEqualTo("done");
+        };
+    }
+}
