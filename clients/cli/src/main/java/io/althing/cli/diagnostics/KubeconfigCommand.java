@@ -102,7 +102,8 @@ public final class KubeconfigCommand implements Callable<Integer>, HasArguments 
         for (var member : members.entrySet()) {
             String name = "althing-" + member.getValue().get("member").getAsString();
             clusters.add(named(name, "cluster", cluster(member.getKey(), member.getValue())));
-            contexts.add(named(name, "context", Json.object("cluster", name, "user", user)));
+            // Without a namespace here, fabric8's client has no default one.
+            contexts.add(named(name, "context", Json.object("cluster", name, "user", user, "namespace", "default")));
         }
         JsonArray users = new JsonArray();
         users.add(named(user, "user", credentials(first)));

@@ -76,8 +76,12 @@ public final class Authorization {
         return new UserInfo(caller, name, List.copyOf(groups));
     }
 
+    /// While authentication is off, a user that is impersonated or reviewed still has only its roles, so
+    /// that tests of an operator's roles can fail.
     public boolean allowsEverything(UserInfo user) {
-        return !auth.get().isEnabled() || user.groups().contains(MASTERS);
+        return user.groups().contains(MASTERS)
+                || (!auth.get().isEnabled()
+                        && user.name().equals(userOf(user.caller()).name()));
     }
 
     public boolean allows(UserInfo user, AccessRequest request) {

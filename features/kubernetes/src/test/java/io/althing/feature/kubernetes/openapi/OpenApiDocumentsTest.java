@@ -48,8 +48,8 @@ class OpenApiDocumentsTest {
 
     @Test
     void version2AsksForNothingThatTheServerDoesNotNeed() {
-        var resource = SampleResource.of(
-                "{type: object, required: [a, b, c], properties: {a: {type: string, nullable: true}, b: {type: integer, default: 0}, c: {type: string}}}");
+        var resource = SampleResource.of("{type: object, required: [a, b, c], properties: {a: {type: string,"
+                + " nullable: true}, b: {type: integer, default: 0}, c: {type: string}}}");
         JsonNode spec = ObjectJson.parse(new OpenApiDocuments(List.of(resource)).v2())
                 .at("/definitions/com.example.v1.Gadget/properties/spec");
         assertThat(ObjectJson.texts(spec.get("required"))).containsExactly("c");

@@ -19,11 +19,11 @@ class PatchesTest {
     @Test
     void aJsonPatchRunsItsOperationsInOrderOnACopy() {
         ObjectNode object = object("{a: [1, 2], b/c: 3}");
-        assertThat(
-                        Patches.json(
-                                object,
-                                yaml(
-                                        "[{op: test, path: /a/1, value: 2.0}, {op: move, from: /b~1c, path: /a/-}, {op: copy, from: /a, path: /d}, {op: remove, path: /a/0}, {op: replace, path: /d/0, value: x}]")))
+        assertThat(Patches.json(
+                        object,
+                        yaml("[{op: test, path: /a/1, value: 2.0}, {op: move, from: /b~1c, path:"
+                                + " /a/-}, {op: copy, from: /a, path: /d}, {op: remove, path: /a/0},"
+                                + " {op: replace, path: /d/0, value: x}]")))
                 .isEqualTo(object("{a: [2, 3], d: [x, 2, 3]}"));
         assertThat(object).isEqualTo(object("{a: [1, 2], b/c: 3}"));
         assertThat(refusal(() -> Patches.json(object, yaml("[{op: test, path: /a/0, value: 2}]"))))
@@ -49,10 +49,11 @@ class PatchesTest {
 
     @Test
     void aStrategicPatchMergesDeletesAndOrdersItemsByTheirKey() {
-        assertThat(
-                        strategic(
-                                "spec: {containers: [{name: a, args: [x]}, {name: b}, {name: c}, {name: d}]}",
-                                "spec: {$setElementOrder/containers: [{name: c}, {name: e}, {name: a}], containers: [{name: e}, {name: a, args: [z]}, {name: b, $patch: delete}]}"))
+        assertThat(strategic(
+                        "spec: {containers: [{name: a, args: [x]}, {name: b}, {name: c}, {name: d}]}",
+                        "spec: {$setElementOrder/containers: [{name: c}, {name: e}, {name:"
+                                + " a}], containers: [{name: e}, {name: a, args: [z]}, {name: b, $patch:"
+                                + " delete}]}"))
                 .isEqualTo(object("spec: {containers: [{name: c}, {name: e}, {name: a, args: [z]}, {name: d}]}"));
         assertThat(refusal(() -> strategic("spec: {containers: []}", "spec: {containers: [{image: a}]}")))
                 .startsWith("400")
@@ -61,10 +62,11 @@ class PatchesTest {
 
     @Test
     void aStrategicPatchRetainsKeysAndDeletesScalars() {
-        assertThat(
-                        strategic(
-                                "{metadata: {finalizers: [a, b]}, spec: {volumes: [{name: v, emptyDir: {}}]}}",
-                                "{metadata: {finalizers: [c], $deleteFromPrimitiveList/finalizers: [a]}, spec: {volumes: [{name: v, $retainKeys: [name, secret], secret: {}}]}}"))
+        assertThat(strategic(
+                        "{metadata: {finalizers: [a, b]}, spec: {volumes: [{name: v, emptyDir: {}}]}}",
+                        "{metadata: {finalizers: [c], $deleteFromPrimitiveList/finalizers:"
+                                + " [a]}, spec: {volumes: [{name: v, $retainKeys: [name, secret],"
+                                + " secret: {}}]}}"))
                 .isEqualTo(object("{metadata: {finalizers: [c, b]}, spec: {volumes: [{name: v, secret: {}}]}}"));
     }
 

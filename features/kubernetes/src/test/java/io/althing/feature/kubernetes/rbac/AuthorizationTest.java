@@ -68,6 +68,18 @@ class AuthorizationTest implements LocalObjects {
                         + "'},'subjects':[{'kind':'User','name':'ann'}]");
     }
 
+    @Test
+    void anImpersonatedUserHasOnlyItsRolesWhileAuthenticationIsOff() {
+        auth = AuthState.OFF;
+        UserInfo impersonated = authorization.named(Caller.ANONYMOUS, "ann");
+        AccessRequest request = AccessRequest.of("list", ApiResource.PODS, "shop", "");
+        assertThat(authorization.allows(authorization.userOf(Caller.ANONYMOUS), request))
+                .isTrue();
+        assertThat(authorization.allows(impersonated, request)).isFalse();
+        bindInShop("view");
+        assertThat(authorization.allows(impersonated, request)).isTrue();
+    }
+
     private void grant(RangePermission.Access access, String prefix) {
         auth = auth.with(
                 new UserRole("team", List.of(new RangePermission(access, KeyRange.prefix(Bytes.utf8(prefix))))));

@@ -17,8 +17,8 @@ class TypeSchemaTest {
 
     @Test
     void builtinKindsLoseEmptyAndUnknownFieldsButKeepZeroesThatMeanSomething() {
-        ObjectNode pod = object(
-                "{metadata: {labels: {}, creationTimestamp: null}, spec: {hostNetwork: false, priority: 0, containers: [{name: a, colour: red}]}}");
+        ObjectNode pod = object("{metadata: {labels: {}, creationTimestamp: null}, spec: {hostNetwork:"
+                + " false, priority: 0, containers: [{name: a, colour: red}]}}");
         assertThat(POD.decode(pod, problems::add))
                 .isEqualTo(object(
                         "{metadata: {}, spec: {priority: 0, containers: [{name: a, resources: {}}]}, status: {}}"));
@@ -57,8 +57,10 @@ class TypeSchemaTest {
 
     @Test
     void customObjectsArePrunedAndGetDefaults() {
-        TypeSchema schema = SampleResource.of(
-                        "{type: object, properties: {a: {type: string}, b: {type: string, nullable: true, default: x}, c: {type: object, default: {}, properties: {d: {type: integer, default: 1}}}, e: {x-kubernetes-preserve-unknown-fields: true}}}")
+        TypeSchema schema = SampleResource.of("{type: object, properties: {a: {type: string}, b: {type: string,"
+                        + " nullable: true, default: x}, c: {type: object, default: {},"
+                        + " properties: {d: {type: integer, default: 1}}}, e:"
+                        + " {x-kubernetes-preserve-unknown-fields: true}}}")
                 .schema();
         ObjectNode gadget = schema.decode(
                 object("{metadata: {name: a, z: 1}, spec: {a: null, b: null, c: null, e: {f: null}, g: 1}}"),

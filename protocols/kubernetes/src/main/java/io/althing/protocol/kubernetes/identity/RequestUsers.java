@@ -47,9 +47,7 @@ public final class RequestUsers {
         if (call.headers().names().stream().noneMatch(name -> name.regionMatches(true, 0, "Impersonate-", 0, 12))) {
             return sender;
         }
-        if (!isOn()) {
-            call.warn("authentication is off, so every user may do everything: see `ctl auth enable`");
-        }
+
         return () -> impersonated(sender.get(), call.headers());
     }
 
