@@ -116,7 +116,13 @@ class ControllersTest {
         for (int i = 0; i < names.size(); i++) {
             String patch = """
                     {"metadata":{"ownerReferences":[{"apiVersion":"v1","kind":"Secret","name":"%s","uid":"%s","blockOwnerDeletion":true}]}}""";
-            cluster.send(0, "PATCH", secrets + "/" + names.get((i + 1) % names.size()), patch.formatted(names.get(i), uids.get(i)), "Content-Type", "application/merge-patch+json");
+            cluster.send(
+                    0,
+                    "PATCH",
+                    secrets + "/" + names.get((i + 1) % names.size()),
+                    patch.formatted(names.get(i), uids.get(i)),
+                    "Content-Type",
+                    "application/merge-patch+json");
         }
         cluster.send(0, "DELETE", secrets + "/a?propagationPolicy=Foreground", "");
         await("no secrets", () -> fields("/api/v1", "secrets", "/metadata/name").isEmpty());

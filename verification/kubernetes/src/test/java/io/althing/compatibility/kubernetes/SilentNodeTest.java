@@ -1,6 +1,7 @@
 package io.althing.compatibility.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.althing.testkit.process.Polling;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,10 @@ class SilentNodeTest {
     }
 
     private static void await(KubernetesCluster cluster, String path, String text) {
-        Polling.await(text, Duration.ofSeconds(60), () -> cluster.send(0, "GET", path, "").body().contains(text));
+        Polling.await(
+                text,
+                Duration.ofSeconds(60),
+                () -> cluster.send(0, "GET", path, "").body().contains(text));
     }
 
     @Test
@@ -25,8 +29,12 @@ class SilentNodeTest {
             String leases = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases";
             send(cluster, "POST", leases, "{'metadata':{'name':'silent'},'spec':{'leaseDurationSeconds':3600}}");
             send(cluster, "POST", "/api/v1/nodes", "{'metadata':{'name':'silent'}," + READY + "}");
-            send(cluster, "POST", "/api/v1/namespaces/default/pods", "{'metadata':{'name':'web'},'spec':{'nodeName':'silent','containers':[{'name':'main','image':'v1'}],"
-                    + "'tolerations':[{'operator':'Exists','effect':'NoExecute','tolerationSeconds':0}]}}");
+            send(
+                    cluster,
+                    "POST",
+                    "/api/v1/namespaces/default/pods",
+                    "{'metadata':{'name':'web'},'spec':{'nodeName':'silent','containers':[{'name':'main','image':'v1'}],"
+                            + "'tolerations':[{'operator':'Exists','effect':'NoExecute','tolerationSeconds':0}]}}");
             send(cluster, "PUT", POD + "/status", "{'metadata':{'name':'web'}," + READY + "}");
 
             send(cluster, "DELETE", leases + "/silent", "");

@@ -20,7 +20,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-class RolloutTest {
+class RolloutStepsTest {
     private final ObjectCache cache = new ObjectCache(List.of(DEPLOYMENTS, REPLICA_SETS, PODS));
 
     private void deploy(int replicas, String strategy) {
