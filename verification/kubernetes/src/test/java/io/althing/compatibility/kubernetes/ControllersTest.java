@@ -16,7 +16,7 @@ class ControllersTest {
     private final KubernetesCluster cluster = KubernetesCluster.shared();
     private final String namespace = cluster.newNamespace();
     private final Kubectl kubectl = cluster.kubectl().in(namespace);
-    private final PodStatuses statuses = new PodStatuses(cluster, namespace, false);
+    private final PretendedNodes statuses = new PretendedNodes(cluster, namespace, false);
 
     @AfterEach
     void stop() {
@@ -44,7 +44,8 @@ class ControllersTest {
 
     /// No scheduler has this name, so the nodes of other tests get none of these pods.
     private static String template(String name, String restartPolicy) {
-        return "template: {metadata: {labels: {app: %s}}, spec: {schedulerName: none, restartPolicy: %s, containers: [{name: main, image: v1, command: [run]}]}}"
+        return ("template: {metadata: {labels: {app: %s}}, spec: {schedulerName: none, restartPolicy: %s,"
+                        + " containers: [{name: main, image: v1, command: [run]}]}}")
                 .formatted(name, restartPolicy);
     }
 
@@ -69,7 +70,8 @@ class ControllersTest {
         kubectl.ok("expose deployment/web --port=80 --cluster-ip=None");
         kubectl.ok("patch deployment/web -p", """
                 {"metadata":{"annotations":{"kubernetes.io/change-cause":"a mistake"}},
-                "spec":{"progressDeadlineSeconds":1,"template":{"spec":{"containers":[{"name":"main","image":"broken"}]}}}}""");
+                "spec":{"progressDeadlineSeconds":1,
+                "template":{"spec":{"containers":[{"name":"main","image":"broken"}]}}}}""");
         assertThat(kubectl.run("rollout status deployment/web").failed()).contains("exceeded its progress deadline");
         assertThat(images()).containsExactlyInAnyOrder("v1", "v1", "v1", "broken");
 
@@ -115,7 +117,8 @@ class ControllersTest {
         List<String> uids = fields("/api/v1", "secrets", "/metadata/uid");
         for (int i = 0; i < names.size(); i++) {
             String patch = """
-                    {"metadata":{"ownerReferences":[{"apiVersion":"v1","kind":"Secret","name":"%s","uid":"%s","blockOwnerDeletion":true}]}}""";
+                    {"metadata":{"ownerReferences":[{"apiVersion":"v1","kind":"Secret",
+                    "name":"%s","uid":"%s","blockOwnerDeletion":true}]}}""";
             cluster.send(
                     0,
                     "PATCH",

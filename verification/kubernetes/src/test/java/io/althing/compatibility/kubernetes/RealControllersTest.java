@@ -26,7 +26,7 @@ class RealControllersTest {
             Kubectl kubectl = cluster.kubectl();
             kubectl.input(NODE).ok("create -f -");
             String flags = "--secure-port=0 --kubeconfig=" + cluster.kubeconfig();
-            try (var _ = new PodStatuses(cluster, "default", true);
+            try (var _ = new PretendedNodes(cluster, "default", true);
                     var scheduler = kubectl.program("kube-scheduler").start(flags);
                     var manager = kubectl.program("kube-controller-manager")
                             .start(flags, "--node-monitor-grace-period=10m", "--node-startup-grace-period=10m")) {

@@ -33,7 +33,8 @@ class SilentNodeTest {
                     cluster,
                     "POST",
                     "/api/v1/namespaces/default/pods",
-                    "{'metadata':{'name':'web'},'spec':{'nodeName':'silent','containers':[{'name':'main','image':'v1'}],"
+                    "{'metadata':{'name':'web'},'spec':{'nodeName':'silent',"
+                            + "'containers':[{'name':'main','image':'v1'}],"
                             + "'tolerations':[{'operator':'Exists','effect':'NoExecute','tolerationSeconds':0}]}}");
             send(cluster, "PUT", POD + "/status", "{'metadata':{'name':'web'}," + READY + "}");
 

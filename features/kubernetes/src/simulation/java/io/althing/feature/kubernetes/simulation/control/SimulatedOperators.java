@@ -29,7 +29,8 @@ final class SimulatedOperators {
     static final int COMPLETIONS = 3;
 
     private static final String POD =
-            "'containers':[{'name':'main','image':'v0'}],'tolerations':[{'key':'node.kubernetes.io/unreachable','operator':'Exists','effect':'NoExecute','tolerationSeconds':1}]";
+            "'containers':[{'name':'main','image':'v0'}]," + "'tolerations':[{'key':'node.kubernetes.io/unreachable',"
+                    + "'operator':'Exists','effect':'NoExecute','tolerationSeconds':1}]";
     private static final String JOB = "'completions':" + COMPLETIONS
             + ",'parallelism':2,'backoffLimit':1000,'template':{'spec':{'restartPolicy':'Never'," + POD + "}}";
     private static final List<String> POLICIES = List.of("Background", "Foreground", "Orphan");
@@ -56,7 +57,8 @@ final class SimulatedOperators {
                 "'spec':{'replicas':" + REPLICAS
                         + ",'revisionHistoryLimit':1,'strategy':{'rollingUpdate':{'maxUnavailable':1,'maxSurge':"
                         + SURGE + "}},"
-                        + "'selector':{'matchLabels':{'app':'web'}},'template':{'metadata':{'labels':{'app':'web'}},'spec':{"
+                        + "'selector':{'matchLabels':{'app':'web'}},"
+                        + "'template':{'metadata':{'labels':{'app':'web'}},'spec':{"
                         + POD + "}}}");
         view.ensure(
                 SERVICES,

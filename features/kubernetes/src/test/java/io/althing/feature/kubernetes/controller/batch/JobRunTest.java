@@ -122,9 +122,9 @@ class JobRunTest {
 
     @Test
     void theFailurePolicyIgnoresOrEnds() {
-        start(
-                "'completions':2,'backoffLimit':0,'podFailurePolicy':{'rules':[{'action':'Ignore','onExitCodes':{'operator':'In','values':[3]}},"
-                        + "{'action':'FailJob','onExitCodes':{'operator':'NotIn','values':[1]}}]}");
+        start("'completions':2,'backoffLimit':0,'podFailurePolicy':{'rules':["
+                + "{'action':'Ignore','onExitCodes':{'operator':'In','values':[3]}},"
+                + "{'action':'FailJob','onExitCodes':{'operator':'NotIn','values':[1]}}]}");
         exit(active().getFirst(), 3);
         settle(NOW);
         assertThat(ending()).isEmpty();

@@ -191,8 +191,8 @@ class RolloutStepsTest {
 
     @Test
     void podsAreRemovedInTheOrderOfTheirUse() {
-        String ready =
-                "'spec':{'nodeName':'n'},'status':{'phase':'Running','conditions':[{'type':'Ready','status':'True','lastTransitionTime':'2026-03-02T1%d:00:00Z'}]}";
+        String ready = "'spec':{'nodeName':'n'},'status':{'phase':'Running',"
+                + "'conditions':[{'type':'Ready','status':'True','lastTransitionTime':'2026-03-02T1%d:00:00Z'}]}";
         List<ObjectNode> pods = List.of(
                 object(PODS, "old", ready.formatted(0)),
                 object(PODS, "young", ready.formatted(1)),

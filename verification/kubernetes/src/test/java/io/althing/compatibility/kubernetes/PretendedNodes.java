@@ -5,14 +5,14 @@ import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 
 /// Stands in for nodes: it makes the pods of a namespace ready, lets those of Jobs succeed, and confirms deletions.
-final class PodStatuses implements AutoCloseable {
+final class PretendedNodes implements AutoCloseable {
     private static final String READY = """
             {"status":{"phase":"Running","podIP":"10.0.0.1","conditions":[{"type":"Ready","status":"True"}]}}""";
 
     private final SharedIndexInformer<Pod> informer;
 
     /// @param needsNode whether a pod starts only after a scheduler has bound it
-    PodStatuses(KubernetesCluster cluster, String namespace, boolean needsNode) {
+    PretendedNodes(KubernetesCluster cluster, String namespace, boolean needsNode) {
         informer = cluster.client().pods().inNamespace(namespace).inform(new ResourceEventHandler<>() {
             @Override
             public void onAdd(Pod pod) {
