@@ -75,8 +75,10 @@ public final class RegistryCheck {
             follow(revision.getValue(), history.firstObservedNanos(revision.getKey()));
         }
         confirmBefore(Long.MAX_VALUE);
+        // The Services of Kubernetes have no lease, and stay as long as their pods.
         Checks.require(
-                view.services().keySet().stream().allMatch(MemberCheck.INSTANCE::equals),
+                view.services().keySet().stream()
+                        .allMatch(name -> name.equals(MemberCheck.INSTANCE) || name.endsWith(".svc")),
                 () -> "all leases have ended, but not these services: " + view.services());
     }
 
