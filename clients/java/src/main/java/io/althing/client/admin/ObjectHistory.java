@@ -28,7 +28,8 @@ public final class ObjectHistory {
     ///
     /// @param type `ADDED`, `MODIFIED` or `DELETED`
     /// @param user empty for a deletion by age
-    /// @param yaml the object after the change, or before its deletion; without the values of a Secret
+    /// @param yaml the object after the change, or before its deletion; without the values of a
+    ///     Secret
     public record Change(long revision, String type, Instant time, String user, String yaml) {}
 
     /// The outcome of a restore.

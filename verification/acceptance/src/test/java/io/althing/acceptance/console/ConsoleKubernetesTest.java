@@ -13,7 +13,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import org.junit.jupiter.api.Test;
 
-/// The page Kubernetes, with the real controllers. The test reports the pods' status, as a node would.
+/// The page Kubernetes, with the real controllers. The test reports the pods' status, as a node
+/// would.
 class ConsoleKubernetesTest {
     private static final String DEPLOYMENT = """
             {apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 3,
@@ -65,11 +66,14 @@ class ConsoleKubernetesTest {
             expect(page.locator("[data-test=events]")).containsText("Scaled up");
             ConsoleBrowser.picture(page, "kubernetes-rollout");
 
-            while (ConsoleBrowser.button(page, "Show 10 more").isVisible()) {
-                ConsoleBrowser.button(page, "Show 10 more").click();
-            }
-            page.locator("[data-test=history] tr:has-text('created') button:text('Restore')")
-                    .click();
+            expect(page.locator("[data-test=rollout]")).containsText("Up to date1");
+            Locator oldest = page.locator("[data-test=history] tr:has-text('created') button:text('Restore')");
+            page.waitForCondition(() -> {
+                // Whether the history has a second page depends on how often the controller has written.
+                page.evaluate("document.querySelector('[data-test=history] > button')?.click()");
+                return oldest.isVisible();
+            });
+            oldest.click();
             page.locator("dialog button[type=submit]").click();
             expect(page.locator(".replica-set").first()).containsText("web:1 · 3 of 3 ready");
             expect(page.locator("[data-test=rollout]")).containsText("complete");

@@ -8,8 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// Parses the [grammar of CEL](https://github.com/google/cel-spec/blob/master/doc/langdef.md#syntax),
-/// with optional fields and without messages.
+/// Parses the [grammar of
+/// CEL](https://github.com/google/cel-spec/blob/master/doc/langdef.md#syntax), with optional fields
+/// and without messages.
 final class CelParser {
     @Limit(of = "nesting of a CEL expression")
     static final int DEPTH_MAX = 100;

@@ -14,7 +14,8 @@ public final class CelProgram {
 
     private static final int COMPILE_STEPS = 50;
 
-    /// @param schema a structural schema, against which fields and types are checked; a missing node for none
+    /// @param schema a structural schema, against which fields and types are checked; a missing
+    ///     node for none
     /// @param isOptional whether the expression sees an optional, which is empty for a missing node
     public record Variable(String name, JsonNode schema, boolean isOptional) {}
 

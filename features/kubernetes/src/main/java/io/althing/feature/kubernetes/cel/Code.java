@@ -38,8 +38,8 @@ record Code(CelType type, Body body) {
         return kind.cast(value);
     }
 
-    /// Returns `decisive` if one of the conditions has that value, even if others fail: `||` and `&&`
-    /// are commutative.
+    /// Returns `decisive` if one of the conditions has that value, even if others fail: `||` and
+    /// `&&` are commutative.
     static boolean decide(boolean decisive, int count, IntPredicate condition, Steps steps) {
         CelException failure = null;
         for (int i = 0; i < count; i++) {

@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// Shows JSON trees as values, without copying them. The schema decides which texts are times and
 /// which numbers are doubles.
 final class JsonValues {
-    private static final Pattern KEYWORD = Pattern.compile(
-            "__(true|false|null|in|as|break|const|continue|else|for|function|if|import|let|loop|package|namespace|return|var|void|while)__");
+    private static final Pattern KEYWORD =
+            Pattern.compile("__(true|false|null|in|as|break|const|continue|else|for|function|if|"
+                    + "import|let|loop|package|namespace|return|var|void|while)__");
 
     private JsonValues() {}
 
@@ -67,7 +68,8 @@ final class JsonValues {
         }
     }
 
-    /// Returns the name of a property that an expression writes as `max__dash__size` or `__namespace__`.
+    /// Returns the name of a property that an expression writes as `max__dash__size` or
+    /// `__namespace__`.
     static String unescaped(String name) {
         if (!name.contains("__")) {
             return name;

@@ -170,7 +170,8 @@ final class ListFunctions {
         return kept;
     }
 
-    /// In a set or a list with keys, an element of the second list replaces the same one of the first.
+    /// In a set or a list with keys, an element of the second list replaces the same one of the
+    /// first.
     private static List<Object> concat(Given given) {
         List<?> first = given.list(0);
         if (!JsonValues.isUnordered(first)) {

@@ -54,7 +54,8 @@ public final class StringFormats {
                     "mac",
                     form(
                             59,
-                            "\\p{XDigit}{2}(?:[:-]\\p{XDigit}{2}){5}(?:(?:[:-]\\p{XDigit}{2}){2}|(?:[:-]\\p{XDigit}{2}){14})?|\\p{XDigit}{4}(?:\\.\\p{XDigit}{4}){2,3}")),
+                            "\\p{XDigit}{2}(?:[:-]\\p{XDigit}{2}){5}(?:(?:[:-]\\p{XDigit}{2}){2}|"
+                                    + "(?:[:-]\\p{XDigit}{2}){14})?|\\p{XDigit}{4}(?:\\.\\p{XDigit}{4}){2,3}")),
             Map.entry("uuid", uuid("\\p{XDigit}", "\\p{XDigit}")),
             Map.entry("uuid3", uuid("3", "\\p{XDigit}")),
             Map.entry("uuid4", uuid("4", "[89abAB]")),
@@ -91,7 +92,8 @@ public final class StringFormats {
 
     private StringFormats() {}
 
-    /// Returns whether a text has the `format` of a schema. As in Kubernetes, an unknown format accepts all.
+    /// Returns whether a text has the `format` of a schema. As in Kubernetes, an unknown format
+    /// accepts all.
     public static boolean matches(String format, String text) {
         return OF_SCHEMAS.getOrDefault(format.replace("-", ""), _ -> true).test(text);
     }

@@ -136,6 +136,14 @@ final class CustomResource implements Resource {
         }
     }
 
+    /// A creation has lost its `status` by now, and with it the defaults of that.
+    @Override
+    public void prepare(ObjectWrite write, ObjectNode object) {
+        if (hasStatus() && !object.has("status")) {
+            setDefaults(object);
+        }
+    }
+
     @Override
     public List<FieldError> validate(ObjectWrite write, ObjectNode object) {
         List<FieldError> errors = new ArrayList<>(ValueCheck.errorsOf(
@@ -216,8 +224,8 @@ final class CustomResource implements Resource {
         return cells;
     }
 
-    /// An object was pruned and got its defaults when it was stored, so only a change of the definition, or a
-    /// conversion, leaves work for a read.
+    /// An object was pruned and got its defaults when it was stored, so only a change of the
+    /// definition, or a conversion, leaves work for a read.
     @Override
     public boolean isServedAsStored() {
         return Metadata.generation(definition) == 1

@@ -33,7 +33,8 @@ public final class CustomResources {
         return definitions;
     }
 
-    /// Returns the served versions of a stored definition. Their rules are compiled at their first use.
+    /// Returns the served versions of a stored definition. Their rules are compiled at their first
+    /// use.
     public List<Resource> definedBy(ObjectNode definition) {
         if (!StatusConditions.isTrue(definition.path("status"), "Established")) {
             return List.of();

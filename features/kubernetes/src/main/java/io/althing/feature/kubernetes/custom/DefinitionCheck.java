@@ -75,11 +75,11 @@ final class DefinitionCheck {
             errors.add(FieldError.unsupported("spec.scope", spec.path("scope").asText(""), scopes));
         }
         if (spec.path("preserveUnknownFields").asBoolean()) {
-            errors.add(
-                    FieldError.invalid(
-                            "spec.preserveUnknownFields",
-                            true,
-                            "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead"));
+            errors.add(FieldError.invalid(
+                    "spec.preserveUnknownFields",
+                    true,
+                    "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in "
+                            + "spec.versions[*].schema instead"));
         }
     }
 
@@ -231,11 +231,12 @@ final class DefinitionCheck {
         Set<String> names = new HashSet<>(versionNames());
         for (int i = 0; i < stored.size(); i++) {
             if (!names.contains(stored.get(i))) {
-                errors.add(
-                        FieldError.invalid(
-                                "status.storedVersions[" + i + "]",
-                                stored.get(i),
-                                "missing from spec.versions; objects may still be stored in it: keep it until the migration to the storage version has removed it from status.storedVersions"));
+                errors.add(FieldError.invalid(
+                        "status.storedVersions[" + i + "]",
+                        stored.get(i),
+                        "missing from spec.versions; objects may still be stored in it: keep it "
+                                + "until the migration to the storage version has removed it from "
+                                + "status.storedVersions"));
             }
         }
     }

@@ -23,9 +23,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Deletes the objects of a definition that is being deleted, migrates objects to the storage version, and accepts
-/// names that have
-/// become free.
+/// Deletes the objects of a definition that is being deleted, migrates objects to the storage
+/// version, and accepts names that have become free.
 public final class DefinitionReconciler implements ObjectReconciler {
     public static final ReconcilerSpec SPEC =
             new ReconcilerSpec("customresourcedefinition", List.of(ApiResource.DEFINITIONS), DefinitionReconciler::new);
@@ -38,7 +37,8 @@ public final class DefinitionReconciler implements ObjectReconciler {
 
     private final ReconcilerContext context;
 
-    /// The last key that was tried for each definition, so that objects which fail do not hold up the others.
+    /// The last key that was tried for each definition, so that objects which fail do not hold up
+    /// the others.
     private final Map<ObjectKey, ObjectKey> cursors = new TreeMap<>();
 
     private DefinitionReconciler(ReconcilerContext context) {

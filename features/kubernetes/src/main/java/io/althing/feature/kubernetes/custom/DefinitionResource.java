@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The CustomResourceDefinitions. A write decides about the names, so a new kind is served as soon as its definition is
-/// stored.
+/// The CustomResourceDefinitions. A write decides about the names, so a new kind is served as soon
+/// as its definition is stored.
 record DefinitionResource(LocalObjects objects) implements Resource {
     @Override
     public ApiResource type() {

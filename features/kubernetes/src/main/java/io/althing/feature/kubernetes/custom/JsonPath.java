@@ -15,14 +15,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The JSONPath of a printer column, such as `.status.conditions[?(@.type=="Ready")].status`: fields,
-/// indexes, slices, `*`, `..` and comparing filters.
+/// The JSONPath of a printer column, such as `.status.conditions[?(@.type=="Ready")].status`:
+/// fields, indexes, slices, `*`, `..` and comparing filters.
 record JsonPath(List<Function<JsonNode, Stream<JsonNode>>> parts) {
     private static final int LENGTH_MAX = 1_000;
-    private static final Pattern PART = Pattern.compile(
-            "(?<deep>\\.(?=\\.))|(?<all>\\.\\*|\\[\\*])|\\.(?<field>(?:[^.\\[\\\\]++|\\\\.)*+)|\\[['\"](?<quoted>[^'\"]*+)['\"]]"
+    private static final Pattern PART =
+            Pattern.compile("(?<deep>\\.(?=\\.))|(?<all>\\.\\*|\\[\\*])|\\.(?<field>(?:[^.\\[\\\\]++|"
+                    + "\\\\.)*+)|\\[['\"](?<quoted>[^'\"]*+)['\"]]"
                     + "|\\[(?<from>-?\\d{1,9})?(?<slice>:(?<to>-?\\d{1,9})?)?]"
-                    + "|\\[\\?\\(\\s*+@(?<left>[^\\s=!<>()]*+)\\s*+(?:(?<operator>[=!]=|[<>]=?)\\s*+(?:['\"](?<text>[^'\"]*+)['\"]|(?<bare>[\\w.-]++))\\s*+)?\\)]");
+                    + "|\\[\\?\\(\\s*+@(?<left>[^\\s=!<>()]*+)\\s*+(?:(?<operator>[=!]=|"
+                    + "[<>]=?)\\s*+(?:['\"](?<text>[^'\"]*+)['\"]|" + "(?<bare>[\\w.-]++))\\s*+)?\\)]");
 
     /// @throws IllegalArgumentException if the text is no such path
     static JsonPath parse(String text) {

@@ -45,7 +45,8 @@ final class SchemaPrograms {
         return schema == root;
     }
 
-    /// Rules of the root see `apiVersion`, `kind` and `metadata`, whether or not the schema has them.
+    /// Rules of the root see `apiVersion`, `kind` and `metadata`, whether or not the schema has
+    /// them.
     private static JsonNode asEmbedded(JsonNode schema) {
         ObjectNode copy = ObjectJson.object().put("x-kubernetes-embedded-resource", true);
         schema.properties().forEach(each -> copy.putIfAbsent(each.getKey(), each.getValue()));

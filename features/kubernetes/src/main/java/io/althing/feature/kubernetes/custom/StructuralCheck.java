@@ -16,9 +16,8 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Checks that a schema is structural: each field has one type, which is declared outside of `anyOf` and its like. It
-/// also
-/// compiles the patterns and rules, and validates the defaults.
+/// Checks that a schema is structural: each field has one type, which is declared outside of
+/// `anyOf` and its like. It also compiles the patterns and rules, and validates the defaults.
 final class StructuralCheck {
     private static final List<String> TYPES = List.of("array", "boolean", "integer", "number", "object", "string");
     private static final List<String> UNSUPPORTED =
@@ -62,10 +61,10 @@ final class StructuralCheck {
         if (!metadata.path("properties").properties().stream()
                         .allMatch(each -> Set.of("name", "generateName").contains(each.getKey()))
                 || metadata.findValue("default") != null) {
-            errors.add(
-                    FieldError.forbidden(
-                            path + ".properties[metadata]",
-                            "must not specify anything other than name and generateName, but metadata is implicitly specified"));
+            errors.add(FieldError.forbidden(
+                    path + ".properties[metadata]",
+                    "must not specify anything other than name and generateName, but "
+                            + "metadata is implicitly specified"));
         }
         new StructuralCheck(root, errors).visit(root, path, "at the root", true);
     }
@@ -166,10 +165,10 @@ final class StructuralCheck {
                 errors.add(FieldError.invalid(
                         path + ".type", type, "must be object if x-kubernetes-embedded-resource is true"));
             } else if (!preserves && schema.path("properties").isEmpty()) {
-                errors.add(
-                        FieldError.required(
-                                path + ".properties",
-                                "must not be empty if x-kubernetes-embedded-resource is true without x-kubernetes-preserve-unknown-fields"));
+                errors.add(FieldError.required(
+                        path + ".properties",
+                        "must not be empty if x-kubernetes-embedded-resource is true without "
+                                + "x-kubernetes-preserve-unknown-fields"));
             }
         } else if (type.isEmpty()
                 && !preserves
@@ -229,10 +228,10 @@ final class StructuralCheck {
                         key,
                         "entries must all be names of item properties with a scalar type"));
             } else if (!field.has("default") && !required.contains(key)) {
-                errors.add(
-                        FieldError.required(
-                                path + ".items.properties[" + key + "].default",
-                                "this property is in x-kubernetes-list-map-keys, so it must have a default or be a required property"));
+                errors.add(FieldError.required(
+                        path + ".items.properties[" + key + "].default",
+                        "this property is in x-kubernetes-list-map-keys, so it must have a "
+                                + "default or be a required property"));
             }
         }
     }
@@ -282,11 +281,11 @@ final class StructuralCheck {
         try {
             boolean isTransition = programs.rule(source, schema).isTransition();
             if (isTransition && !hasOld) {
-                errors.add(
-                        FieldError.invalid(
-                                path + ".rule",
-                                text,
-                                "oldSelf cannot be used on the uncorrelatable portion of the schema: give the lists above it x-kubernetes-list-type: map"));
+                errors.add(FieldError.invalid(
+                        path + ".rule",
+                        text,
+                        "oldSelf cannot be used on the uncorrelatable portion of the schema: "
+                                + "give the lists above it x-kubernetes-list-type: map"));
             } else if (!isTransition && source.path("optionalOldSelf").asBoolean()) {
                 errors.add(FieldError.invalid(
                         path + ".optionalOldSelf", true, "may not be set if oldSelf is not used in rule"));

@@ -20,9 +20,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/// Validates a value against a structural schema, with the texts of Kubernetes. What an update leaves unchanged is
-/// accepted
-/// ("ratcheting"), so that a stricter schema does not freeze the stored objects.
+/// Validates a value against a structural schema, with the texts of Kubernetes. What an update
+/// leaves unchanged is accepted ("ratcheting"), so that a stricter schema does not freeze the
+/// stored objects.
 final class ValueCheck {
     /// A response has no more causes.
     static final int ERRORS_MAX = 100;
@@ -56,11 +56,11 @@ final class ValueCheck {
         try {
             check.visit(value, old, schema, path, false);
             if (!check.rules.isEmpty() && check.errors.stream().anyMatch(each -> BLOCKING.contains(each.reason()))) {
-                check.errors.add(
-                        FieldError.invalid(
-                                shown(path),
-                                NullNode.instance,
-                                "some validation rules were not checked because the object was invalid; correct the existing errors to complete validation"));
+                check.errors.add(FieldError.invalid(
+                        shown(path),
+                        NullNode.instance,
+                        "some validation rules were not checked because the object was invalid; "
+                                + "correct the existing errors to complete validation"));
             } else {
                 check.rules.forEach(rule -> rule.get().ifPresent(check::add));
             }

@@ -46,8 +46,8 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/// Calls webhooks over HTTPS, and only in the networks that the operator allows. Connections stay open
-/// for the next call.
+/// Calls webhooks over HTTPS, and only in the networks that the operator allows. Connections stay
+/// open for the next call.
 public final class HttpsTransport implements WebhookTransport {
     public static final ProtocolSetting<TargetNetworks> NETWORKS = new ProtocolSetting<>(
             "webhook-networks",

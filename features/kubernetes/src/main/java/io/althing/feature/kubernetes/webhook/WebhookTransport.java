@@ -17,7 +17,7 @@ public interface WebhookTransport {
     /// @param path with its query
     record Post(String path, byte[] json) {}
 
-    /// Returns the body of a successful response, on a thread that may compute. The message of a failure names its
-    /// cause.
+    /// Returns the body of a successful response, on a thread that may compute. The message of a
+    /// failure names its cause.
     CompletableFuture<byte[]> send(Target target, Post request, Duration timeout);
 }

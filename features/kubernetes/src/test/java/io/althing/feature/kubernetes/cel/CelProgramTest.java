@@ -58,25 +58,31 @@ class CelProgramTest {
                 self.ports.exists(p, p.n == 443) && !self.ports.all(p, p.n == 80)
                 self.ports.filter(p, has(p.n)).map(p, p.n).sum() == 523 && [1, 2].exists_one(n, n > 1)
                 self.labels.all(k, v, k == 'a' ? v == '1' : v == '2') && [5, 6].transformList(i, v, i * v) == [0, 6]
-                self.labels.transformMap(k, v, v + k) == {'a': '1a', 'b': '2b'} && [1, 2, 3].map(n, n > 1, -n) == [-2, -3]
+                self.labels.transformMap(k, v, v + k) == {'a': '1a', 'b': '2b'}
+                [1, 2, 3].map(n, n > 1, -n) == [-2, -3]
                 [1, 2, 2].isSorted() && [3, 1].min() == 1 && [1, 2, 1].lastIndexOf(1) == 2 && [2, 1].sort() == [1, 2]
                 [[1], [2, 1]].flatten().distinct() == [1, 2] && lists.range(3).slice(1, 3).reverse() == [2, 1]
                 sets.contains([1, 2], [2]) && sets.equivalent([1, 1], [1]) && !sets.intersects([1], [2])
-                'a,b,'.split(',') == ['a', 'b', ''] && 'a,b,c'.split(',', 2) == ['a', 'b,c'] && 'ab'.split('').size() == 2
-                'aXa'.replace('a', 'b') == 'bXb' && 'aa'.replace('a', 'b', 1) == 'ba' && 'ab'.replace('', '-') == '-a-b-'
+                'a,b,'.split(',') == ['a', 'b', ''] && 'a,b,c'.split(',', 2) == ['a', 'b,c']
+                'ab'.split('').size() == 2
+                'aXa'.replace('a', 'b') == 'bXb' && 'aa'.replace('a', 'b', 1) == 'ba'
+                'ab'.replace('', '-') == '-a-b-'
                 '😀bc'.size() == 3 && '😀bc'.indexOf('c') == 2 && '😀bc'.substring(1, 2) == 'b' && 'ab'.charAt(2) == ''
-                ' Ab '.trim().lowerAscii() == 'ab' && ['a', 'b'].join('-') == 'a-b' && r'\\n'.size() == 2 && '\\x41' == 'A'
+                ' Ab '.trim().lowerAscii() == 'ab' && ['a', 'b'].join('-') == 'a-b' && r'\\n'.size() == 2
+                '\\x41' == 'A'
                 '%s has %d, %.1f%%'.format([self.name, 3, 0.26]) == 'web has 3, 0.3%' && size(b'\\xff') == 1
                 'a1b22'.findAll('[0-9]+') == ['1', '22'] && 'a1'.find('[0-9]') == '1' && 'web'.matches('^' + self.name)
                 self.at + self.wait == timestamp('2026-03-01T10:01:30Z') && self.at.getMonth() == 2
                 self.wait > duration('1.4m') && string(self.wait) == '90s' && int('-3') == -3 && int(2.9) == 2
                 url('https://u@[::1]:80/a b?k=1&k=2').getHostname() == '::1' && !isURL('relative/path')
                 url('https://x/a b?k=1&k=2').getQuery() == {'k': ['1', '2']} && url('/a b').getEscapedPath() == '/a%20b'
-                isIP('::1') && !isIP('1.2.3.04') && !isIP('::ffff:1.2.3.4') && !isIP('fe80::1%0') && ip('::1').isLoopback()
+                isIP('::1') && !isIP('1.2.3.04') && !isIP('::ffff:1.2.3.4') && !isIP('fe80::1%0')
+                ip('::1').isLoopback()
                 cidr('10.1.0.0/16').containsIP('10.1.9.9') && !cidr('10.1.0.0/16').containsCIDR('10.0.0.0/8')
                 string(cidr('10.1.2.3/8').masked()) == '10.0.0.0/8' && !ip.isCanonical('2001:DB8::0')
                 quantity('1Gi').isGreaterThan(quantity('1G')) && quantity('500m').add(quantity('0.5')) == quantity('1')
-                !format.dns1123Label().validate('web').hasValue() && format.named('uuid').value().validate('x').hasValue()
+                !format.dns1123Label().validate('web').hasValue()
+                format.named('uuid').value().validate('x').hasValue()
                 """.lines();
     }
 

@@ -72,8 +72,8 @@ class SchemaRulesTest {
 
     @Test
     void aTransitionRuleFindsTheOldElementByItsKey() {
-        String schema =
-                "{x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [k], items: {properties: {v: {x-kubernetes-validations: [{rule: self >= oldSelf}]}}}}";
+        String schema = "{x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [k], items: "
+                + "{properties: {v: {x-kubernetes-validations: [{rule: self >= " + "oldSelf}]}}}}";
         assertThat(errors(schema, "[{k: c, v: 0}, {k: b, v: 1}, {k: a, v: 1}]", yaml("[{k: a, v: 1}, {k: b, v: 2}]")))
                 .singleElement()
                 .asString()

@@ -160,9 +160,9 @@ class AdmissionWebhooksTest {
         var released = new CompletableFuture<Void>();
         configure("Validating", "a", server.serve("/slow", (_, _) -> released.join()), "timeoutSeconds: 1");
         assertThat(failure())
-                .contains(
-                        "Internal error occurred: failed calling webhook \"a.example.com\": failed to call webhook: Post \"https://127.0.0.1:"
-                                + server.port() + "/slow?timeout=1s\": context deadline exceeded");
+                .contains("Internal error occurred: failed calling webhook \"a.example.com\": "
+                        + "failed to call webhook: Post \"https://127.0.0.1:" + server.port()
+                        + "/slow?timeout=1s\": context deadline exceeded");
         released.complete(null);
         configure(
                 "Validating",

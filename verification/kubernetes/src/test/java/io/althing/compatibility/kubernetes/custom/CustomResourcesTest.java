@@ -20,7 +20,9 @@ class CustomResourcesTest {
               subresources: {status: {}, scale: {specReplicasPath: .spec.size, statusReplicasPath: .status.size}},
               additionalPrinterColumns: [{name: Size, type: integer, jsonPath: .spec.size}],
               selectableFields: [{jsonPath: .spec.colour}],
-              schema: {openAPIV3Schema: {type: object, properties: {spec: {type: object,
+              schema: {openAPIV3Schema: {type: object, properties: {
+                status: {type: object, default: {size: 0}, properties: {size: {type: integer}}},
+                spec: {type: object,
                 x-kubernetes-validations: [{rule: self.colour == oldSelf.colour, message: colour is immutable}],
                 properties: {size: {type: integer, minimum: 1, default: 2}, %s
                   colour: {type: string, pattern: '^[a-z]+$'}}}}}}}]""";
@@ -51,6 +53,7 @@ class CustomResourcesTest {
         cluster.send(
                 0, "POST", widgets("v1"), "{\"metadata\":{\"name\":\"a\"},\"spec\":{\"colour\":\"red\",\"other\":1}}");
         assertThat(Manifests.get(widgets("v1") + "/a").path("spec")).hasToString("{\"colour\":\"red\",\"size\":2}");
+        assertThat(Manifests.get(widgets("v1") + "/a").path("status")).hasToString("{\"size\":0}");
         assertThatThrownBy(() -> Manifests.widget(group + "/v1", namespace, "a", "{colour: Red, size: 0}"))
                 .hasMessageContaining("colour is immutable")
                 .isInstanceOfSatisfying(
@@ -67,9 +70,11 @@ class CustomResourcesTest {
     @Test
     void aDefinitionIsDeletedAfterItsObjectsAndThenItsNamesAreFree() {
         var definition = Manifests.define(group, "versions: [{name: v1, storage: true, " + OPEN + "}]");
-        Manifests.apply(
-                "apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\nmetadata: {name: others.%s}\nspec: {group: %s, scope: Cluster, names: {plural: others, kind: Widget}, versions: [{name: v2, storage: true, %s}]}"
-                        .formatted(group, group, OPEN));
+        Manifests.apply(("apiVersion: apiextensions.k8s.io/v1\nkind: "
+                        + "CustomResourceDefinition\nmetadata: {name: others.%s}\nspec: {group: "
+                        + "%s, scope: Cluster, names: {plural: others, kind: Widget}, versions: "
+                        + "[{name: v2, storage: true, %s}]}")
+                .formatted(group, group, OPEN));
         assertThat(Manifests.definition("others." + group).path("status").toString())
                 .contains("is already in use", "NotAccepted");
         cluster.send(

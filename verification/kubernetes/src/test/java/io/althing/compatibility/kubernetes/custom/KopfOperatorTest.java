@@ -41,7 +41,9 @@ class KopfOperatorTest {
         String widget = "/apis/" + group + "/v1/namespaces/" + namespace + "/widgets/a";
         Manifests.define(
                 group,
-                "versions: [{name: v1, served: true, storage: true, subresources: {status: {}}, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]");
+                "versions: [{name: v1, served: true, storage: true, subresources: "
+                        + "{status: {}}, schema: {openAPIV3Schema: {type: object, "
+                        + "x-kubernetes-preserve-unknown-fields: true}}}]");
         Path log = cluster.save("");
         var command = new ProcessBuilder(
                 python.toString(),

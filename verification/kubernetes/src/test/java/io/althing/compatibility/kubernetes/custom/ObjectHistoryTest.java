@@ -61,7 +61,8 @@ class ObjectHistoryTest {
                     {apiVersion: rbac.authorization.k8s.io/v1, kind: Role, metadata: {name: r, namespace: default},
                       rules: [{apiGroups: [''], resources: [secrets], verbs: [get, list]}]}
                     ---
-                    {apiVersion: rbac.authorization.k8s.io/v1, kind: RoleBinding, metadata: {name: r, namespace: default},
+                    {apiVersion: rbac.authorization.k8s.io/v1, kind: RoleBinding,
+                      metadata: {name: r, namespace: default},
                       roleRef: {kind: Role, name: r}, subjects: [{kind: User, name: ann}]}
                     """).create();
             for (String command : List.of(
