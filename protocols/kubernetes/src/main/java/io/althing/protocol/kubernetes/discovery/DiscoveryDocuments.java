@@ -92,10 +92,14 @@ final class DiscoveryDocuments {
                 + version;
     }
 
-    static ObjectNode coreVersions() {
+    /// @param address under which the client has reached this member
+    static ObjectNode coreVersions(String address) {
         ObjectNode versions = ObjectJson.object().put("kind", "APIVersions");
         versions.putArray("versions").add("v1");
-        versions.putArray("serverAddressByClientCIDRs");
+        versions.putArray("serverAddressByClientCIDRs")
+                .addObject()
+                .put("clientCIDR", "0.0.0.0/0")
+                .put("serverAddress", address);
         return versions;
     }
 

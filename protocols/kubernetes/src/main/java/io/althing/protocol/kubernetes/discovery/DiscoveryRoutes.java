@@ -88,7 +88,8 @@ public final class DiscoveryRoutes {
             String type = format.mediaType() + ";g=" + format.group() + ";v=" + format.version() + ";as=" + format.as();
             call.respondCacheable(type, ObjectJson.bytes(documents.aggregated(format.apiVersion(), isCore)));
         } else if (isRoot) {
-            call.respond(200, format, isCore ? DiscoveryDocuments.coreVersions() : documents.groupList());
+            call.respond(
+                    200, format, isCore ? DiscoveryDocuments.coreVersions(call.header("Host")) : documents.groupList());
         } else {
             call.respond(
                     200,

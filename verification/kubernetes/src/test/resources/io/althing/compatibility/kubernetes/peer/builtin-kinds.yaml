@@ -124,7 +124,10 @@ cases:
 - {kind: ReplicationController, spec: {template: *template}}
 - {kind: DaemonSet, spec: {selector: *selector, template: *template}}
 - kind: StatefulSet
-  spec: {selector: *selector, template: *template, volumeClaimTemplates: [{metadata: {name: a}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]}
+  spec:
+    selector: *selector
+    template: {metadata: {labels: {app: web}}, spec: {containers: [{name: app, image: a, volumeMounts: [{name: a, mountPath: /a}]}]}}
+    volumeClaimTemplates: [{metadata: {name: a}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]
   then: [{spec: {serviceName: other}}]
 - {kind: Job, spec: {template: *once}, then: [{spec: {completions: 2}}, {spec: {parallelism: 2, suspend: true}}, {spec: {template: {spec: {nodeSelector: {a: b}}}}}]}
 - {kind: Job, metadata: {labels: {a: b}}, spec: {parallelism: 3, template: *once}, status: {succeeded: 1}}

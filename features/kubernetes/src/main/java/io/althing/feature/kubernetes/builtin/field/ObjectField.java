@@ -67,6 +67,11 @@ public final class ObjectField {
         return before.isEmpty() || step.startsWith("[") ? before + step : before + "." + step;
     }
 
+    /// Returns the whole object.
+    public JsonNode object() {
+        return parent == null ? node : parent.object();
+    }
+
     public JsonNode node() {
         return node;
     }

@@ -71,6 +71,8 @@ public final class IgnoredFields {
                     "type clusterIP clusterIPs selector ports externalName publishNotReadyAddresses sessionAffinity sessionAffinityConfig internalTrafficPolicy externalTrafficPolicy"),
             fields("ServicePort", "name port targetPort nodePort appProtocol"),
             fields("ServiceAccount", "apiVersion kind metadata"),
+            fields("discovery.Endpoint", "addresses conditions hostname nodeName targetRef zone"),
+            fields("policy.PodDisruptionBudgetSpec", "selector minAvailable maxUnavailable"),
             fields("NodeSpec", "taints unschedulable providerID"),
             fields(
                     "batch.JobSpec",

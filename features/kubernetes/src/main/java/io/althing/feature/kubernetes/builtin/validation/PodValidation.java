@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.builtin.field.ObjectField;
 import io.althing.feature.kubernetes.object.FieldError;
+import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.NameFormat;
 import java.util.HashSet;
 import java.util.List;
@@ -73,6 +74,8 @@ final class PodValidation {
     private static void spec(ObjectField spec) {
         Set<String> volumes = new HashSet<>();
         spec.get("volumes").items().forEach(each -> each.get("name").unique(volumes));
+        // The pods of a StatefulSet get a volume for each claim.
+        spec.object().at("/spec/volumeClaimTemplates").forEach(each -> volumes.add(Metadata.name(each)));
         spec.get("containers").require();
         Set<String> names = new HashSet<>();
         for (String list : CONTAINER_LISTS) {
