@@ -36,7 +36,8 @@ public enum NameFormat {
     private static final Form SERVICE_FORM = new Form(
             "[a-z]([-a-z0-9]*[a-z0-9])?",
             63,
-            "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character",
+            "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start "
+ + "with an alphabetic character, and end with an alphanumeric character",
             "my-name",
             "abc-123");
     private static final Form NAME_FORM = new Form(NAME, 63, "must " + NAME_RULE, "MyName", "my.name", "123-abc");

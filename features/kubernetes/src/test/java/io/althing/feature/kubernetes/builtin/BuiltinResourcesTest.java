@@ -18,7 +18,8 @@ class BuiltinResourcesTest {
     private static final String TEMPLATE =
             "{selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: %s}}";
     private static final String PLAIN_POD =
-            "{containers: [{name: a, image: a, command: [a], ports: [{containerPort: 1}], readinessProbe: {tcpSocket: {port: 1}}}]}";
+            "{containers: [{name: a, image: a, command: [a], ports: [{containerPort: 1}], "
+ + "readinessProbe: {tcpSocket: {port: 1}}}]}";
 
     @Test
     void defaultsGiveNoWarning() {
@@ -31,7 +32,8 @@ class BuiltinResourcesTest {
     @Test
     void eachFieldWithoutEffectIsNamedByItsPath() {
         String pod =
-                "{securityContext: {runAsUser: 1}, volumes: [{name: v, nfs: {server: a, path: /a}}], containers: [{name: a, image: a, resources: {limits: {cpu: 1}}}]}";
+                "{securityContext: {runAsUser: 1}, volumes: [{name: v, nfs: {server: a, path: /a}}], "
+ + "containers: [{name: a, image: a, resources: {limits: {cpu: 1}}}]}";
 
         assertThat(warnings("apps/v1", "Deployment", TEMPLATE.formatted(pod)))
                 .map(each -> each.substring("spec.template.spec.".length(), each.indexOf(':')))

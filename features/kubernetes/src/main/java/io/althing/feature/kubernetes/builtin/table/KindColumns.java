@@ -41,6 +41,7 @@ public final class KindColumns {
         addCore();
         addPolicies();
         addStorage();
+        addDrivers();
     }
 
     private KindColumns() {}
@@ -192,8 +193,10 @@ public final class KindColumns {
                 text("VolumeBindingMode", "/volumeBindingMode", ""),
                 flag("AllowVolumeExpansion", "/allowVolumeExpansion").typed("string"),
                 AGE);
-        add(
-                "CSIDriver",
+    }
+
+    private static void addDrivers() {
+        add("CSIDriver",
                 NAME,
                 flag("AttachRequired", "/spec/attachRequired"),
                 flag("PodInfoOnMount", "/spec/podInfoOnMount"),

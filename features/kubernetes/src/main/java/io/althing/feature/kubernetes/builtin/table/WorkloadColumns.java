@@ -46,27 +46,7 @@ final class WorkloadColumns {
         KindColumn desired = number("Desired", "/spec/replicas");
         KindColumn current = number("Current", "/status/replicas");
         KindColumn readyCount = number("Ready", "/status/readyReplicas");
-        byKind.put(
-                "Pod",
-                List.of(
-                        NAME,
-                        column("Ready", each -> new PodRow(each).ready()),
-                        column("Status", each -> new PodRow(each).status()),
-                        timed("Restarts", (each, now) -> new PodRow(each).restarts(now)),
-                        AGE,
-                        text("IP", "/status/podIP", NONE).wide(),
-                        text("Node", "/spec/nodeName", NONE).wide(),
-                        text("Nominated Node", "/status/nominatedNodeName", NONE)
-                                .wide(),
-                        column("Readiness Gates", WorkloadColumns::readinessGates)
-                                .wide()));
-        byKind.put(
-                "PodTemplate",
-                List.of(
-                        NAME,
-                        containers("Containers", "/template", "name"),
-                        containers("Images", "/template", "image"),
-                        column("Pod Labels", each -> labels(each.at("/template/metadata/labels")))));
+        addPods(byKind);
         byKind.put(
                 "Deployment",
                 List.of(
@@ -118,6 +98,30 @@ final class WorkloadColumns {
                         images,
                         selector));
         addSchedules(byKind);
+    }
+
+    private static void addPods(Map<String, List<KindColumn>> byKind) {
+        byKind.put(
+                "Pod",
+                List.of(
+                        NAME,
+                        column("Ready", each -> new PodRow(each).ready()),
+                        column("Status", each -> new PodRow(each).status()),
+                        timed("Restarts", (each, now) -> new PodRow(each).restarts(now)),
+                        AGE,
+                        text("IP", "/status/podIP", NONE).wide(),
+                        text("Node", "/spec/nodeName", NONE).wide(),
+                        text("Nominated Node", "/status/nominatedNodeName", NONE)
+                                .wide(),
+                        column("Readiness Gates", WorkloadColumns::readinessGates)
+                                .wide()));
+        byKind.put(
+                "PodTemplate",
+                List.of(
+                        NAME,
+                        containers("Containers", "/template", "name"),
+                        containers("Images", "/template", "image"),
+                        column("Pod Labels", each -> labels(each.at("/template/metadata/labels")))));
     }
 
     private static void addSchedules(Map<String, List<KindColumn>> byKind) {

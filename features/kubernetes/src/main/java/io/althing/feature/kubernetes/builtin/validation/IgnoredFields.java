@@ -50,17 +50,23 @@ public final class IgnoredFields {
     private static final Map<String, Set<String>> ACTED_ON = Map.ofEntries(
             fields(
                     "PodSpec",
-                    "containers initContainers volumes restartPolicy terminationGracePeriodSeconds hostname activeDeadlineSeconds hostNetwork readinessGates enableServiceLinks nodeName nodeSelector affinity tolerations topologySpreadConstraints schedulerName schedulingGates priority priorityClassName overhead"),
+                    "containers initContainers volumes restartPolicy terminationGracePeriodSeconds "
+ + "hostname activeDeadlineSeconds hostNetwork readinessGates enableServiceLinks "
+ + "nodeName nodeSelector affinity tolerations topologySpreadConstraints schedulerName "
+ + "schedulingGates priority priorityClassName overhead"),
             fields(
                     "Container",
-                    "name image command args workingDir env envFrom ports resources volumeMounts lifecycle startupProbe readinessProbe livenessProbe restartPolicy terminationMessagePolicy"),
+                    "name image command args workingDir env envFrom ports resources volumeMounts "
+ + "lifecycle startupProbe readinessProbe livenessProbe restartPolicy "
+ + "terminationMessagePolicy"),
             fields("ContainerPort", "name containerPort hostPort"),
             fields("EnvVarSource", "fieldRef resourceFieldRef configMapKeyRef secretKeyRef"),
             fields("ResourceRequirements", "requests"),
             fields("VolumeMount", "name mountPath subPath"),
             fields(
                     "Probe",
-                    "exec httpGet tcpSocket initialDelaySeconds timeoutSeconds periodSeconds successThreshold failureThreshold"),
+                    "exec httpGet tcpSocket initialDelaySeconds timeoutSeconds periodSeconds "
+ + "successThreshold failureThreshold"),
             fields("Lifecycle", "postStart preStop"),
             fields("LifecycleHandler", "exec httpGet sleep"),
             fields("Volume", "name configMap secret emptyDir downwardAPI projected hostPath"),
@@ -68,7 +74,8 @@ public final class IgnoredFields {
             fields("VolumeProjection", "configMap secret downwardAPI"),
             fields(
                     "ServiceSpec",
-                    "type clusterIP clusterIPs selector ports externalName publishNotReadyAddresses sessionAffinity sessionAffinityConfig internalTrafficPolicy externalTrafficPolicy"),
+                    "type clusterIP clusterIPs selector ports externalName publishNotReadyAddresses "
+ + "sessionAffinity sessionAffinityConfig internalTrafficPolicy externalTrafficPolicy"),
             fields("ServicePort", "name port targetPort nodePort appProtocol"),
             fields("ServiceAccount", "apiVersion kind metadata"),
             fields("discovery.Endpoint", "addresses conditions hostname nodeName targetRef zone"),
@@ -76,7 +83,9 @@ public final class IgnoredFields {
             fields("NodeSpec", "taints unschedulable providerID"),
             fields(
                     "batch.JobSpec",
-                    "template selector manualSelector parallelism completions completionMode suspend backoffLimit activeDeadlineSeconds ttlSecondsAfterFinished podFailurePolicy podReplacementPolicy managedBy"));
+                    "template selector manualSelector parallelism completions completionMode suspend "
+ + "backoffLimit activeDeadlineSeconds ttlSecondsAfterFinished podFailurePolicy "
+ + "podReplacementPolicy managedBy"));
 
     /// The values that the server fills in, or that ask for what happens anyway, as JSON.
     private static final Map<String, Set<String>> HARMLESS = Map.ofEntries(
