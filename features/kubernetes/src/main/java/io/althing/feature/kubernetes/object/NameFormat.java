@@ -37,7 +37,7 @@ public enum NameFormat {
             "[a-z]([-a-z0-9]*[a-z0-9])?",
             63,
             "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start "
- + "with an alphabetic character, and end with an alphanumeric character",
+                    + "with an alphabetic character, and end with an alphanumeric character",
             "my-name",
             "abc-123");
     private static final Form NAME_FORM = new Form(NAME, 63, "must " + NAME_RULE, "MyName", "my.name", "123-abc");

@@ -19,7 +19,7 @@ class BuiltinResourcesTest {
             "{selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: %s}}";
     private static final String PLAIN_POD =
             "{containers: [{name: a, image: a, command: [a], ports: [{containerPort: 1}], "
- + "readinessProbe: {tcpSocket: {port: 1}}}]}";
+                    + "readinessProbe: {tcpSocket: {port: 1}}}]}";
 
     @Test
     void defaultsGiveNoWarning() {
@@ -31,9 +31,8 @@ class BuiltinResourcesTest {
 
     @Test
     void eachFieldWithoutEffectIsNamedByItsPath() {
-        String pod =
-                "{securityContext: {runAsUser: 1}, volumes: [{name: v, nfs: {server: a, path: /a}}], "
- + "containers: [{name: a, image: a, resources: {limits: {cpu: 1}}}]}";
+        String pod = "{securityContext: {runAsUser: 1}, volumes: [{name: v, nfs: {server: a, path: /a}}], "
+                + "containers: [{name: a, image: a, resources: {limits: {cpu: 1}}}]}";
 
         assertThat(warnings("apps/v1", "Deployment", TEMPLATE.formatted(pod)))
                 .map(each -> each.substring("spec.template.spec.".length(), each.indexOf(':')))

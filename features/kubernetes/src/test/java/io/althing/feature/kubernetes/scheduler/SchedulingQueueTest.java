@@ -41,10 +41,9 @@ class SchedulingQueueTest {
                         "big",
                         "{nodeSelector: {disk: ssd}, containers: [%s]}"
                                 .formatted(requesting("{cpu: 4001m, memory: 9Gi}"))))
-                .isEqualTo(
-                        "0/5 nodes are available: 1 node(s) didn't match Pod's node affinity/selector, 1 "
- + "node(s) had untolerated taint {gpu: big}, 1 node(s) were unschedulable, 2 "
- + "Insufficient cpu, 2 Insufficient memory.");
+                .isEqualTo("0/5 nodes are available: 1 node(s) didn't match Pod's node affinity/selector, 1 "
+                        + "node(s) had untolerated taint {gpu: big}, 1 node(s) were unschedulable, 2 "
+                        + "Insufficient cpu, 2 Insufficient memory.");
     }
 
     @Test
@@ -168,9 +167,8 @@ class SchedulingQueueTest {
         zones("x");
         node("full", "{zone: 'y'}", "{unschedulable: true}");
         node("unlabelled", "{}", "{}");
-        String spread =
-                "{topologySpreadConstraints: [{maxSkew: 2, topologyKey: zone, whenUnsatisfiable: "
- + "DoNotSchedule, labelSelector: {matchLabels: {app: web}}}]}";
+        String spread = "{topologySpreadConstraints: [{maxSkew: 2, topologyKey: zone, whenUnsatisfiable: "
+                + "DoNotSchedule, labelSelector: {matchLabels: {app: web}}}]}";
 
         assertThat(List.of(place("web-1", spread), place("web-2", spread))).containsExactly("n0", "n0");
         assertThat(place("web-3", spread))
@@ -345,7 +343,7 @@ class SchedulingQueueTest {
     private ObjectNode node(String name, String labels, String spec) {
         ObjectNode node = yaml(
                 "{metadata: {name: %s, labels: %s}, spec: %s, status: {allocatable: {cpu: '4', "
- + "memory: 8Gi, pods: '110'}}}",
+                        + "memory: 8Gi, pods: '110'}}}",
                 name, labels, spec);
         queue.nodeChanged(name, null, node);
         return node;

@@ -33,8 +33,9 @@ class BuiltinKindsTest {
     private static final String MERGE = "application/merge-patch+json";
 
     /// What differs from run to run, and what follows from admission that only one of the two servers has.
-    private static final Pattern UNSTABLE = Pattern.compile(
-            "uid|.*controller-uid|resourceVersion|managedFields|creationTimestamp|last.*TransitionTime|" + "clusterIPs?|serviceAccount(Name)?|deprecated.daemonset.*");
+    private static final Pattern UNSTABLE =
+            Pattern.compile("uid|.*controller-uid|resourceVersion|managedFields|creationTimestamp|last.*TransitionTime|"
+                    + "clusterIPs?|serviceAccount(Name)?|deprecated.daemonset.*");
 
     private static KubernetesCluster cluster;
     private static JsonApi real;

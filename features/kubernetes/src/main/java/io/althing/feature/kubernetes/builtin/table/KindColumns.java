@@ -196,7 +196,8 @@ public final class KindColumns {
     }
 
     private static void addDrivers() {
-        add("CSIDriver",
+        add(
+                "CSIDriver",
                 NAME,
                 flag("AttachRequired", "/spec/attachRequired"),
                 flag("PodInfoOnMount", "/spec/podInfoOnMount"),

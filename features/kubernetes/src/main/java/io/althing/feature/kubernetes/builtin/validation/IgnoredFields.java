@@ -51,14 +51,14 @@ public final class IgnoredFields {
             fields(
                     "PodSpec",
                     "containers initContainers volumes restartPolicy terminationGracePeriodSeconds "
- + "hostname activeDeadlineSeconds hostNetwork readinessGates enableServiceLinks "
- + "nodeName nodeSelector affinity tolerations topologySpreadConstraints schedulerName "
- + "schedulingGates priority priorityClassName overhead"),
+                            + "hostname activeDeadlineSeconds hostNetwork readinessGates enableServiceLinks "
+                            + "nodeName nodeSelector affinity tolerations topologySpreadConstraints schedulerName "
+                            + "schedulingGates priority priorityClassName overhead"),
             fields(
                     "Container",
                     "name image command args workingDir env envFrom ports resources volumeMounts "
- + "lifecycle startupProbe readinessProbe livenessProbe restartPolicy "
- + "terminationMessagePolicy"),
+                            + "lifecycle startupProbe readinessProbe livenessProbe restartPolicy "
+                            + "terminationMessagePolicy"),
             fields("ContainerPort", "name containerPort hostPort"),
             fields("EnvVarSource", "fieldRef resourceFieldRef configMapKeyRef secretKeyRef"),
             fields("ResourceRequirements", "requests"),
@@ -66,7 +66,7 @@ public final class IgnoredFields {
             fields(
                     "Probe",
                     "exec httpGet tcpSocket initialDelaySeconds timeoutSeconds periodSeconds "
- + "successThreshold failureThreshold"),
+                            + "successThreshold failureThreshold"),
             fields("Lifecycle", "postStart preStop"),
             fields("LifecycleHandler", "exec httpGet sleep"),
             fields("Volume", "name configMap secret emptyDir downwardAPI projected hostPath"),
@@ -75,7 +75,7 @@ public final class IgnoredFields {
             fields(
                     "ServiceSpec",
                     "type clusterIP clusterIPs selector ports externalName publishNotReadyAddresses "
- + "sessionAffinity sessionAffinityConfig internalTrafficPolicy externalTrafficPolicy"),
+                            + "sessionAffinity sessionAffinityConfig internalTrafficPolicy externalTrafficPolicy"),
             fields("ServicePort", "name port targetPort nodePort appProtocol"),
             fields("ServiceAccount", "apiVersion kind metadata"),
             fields("discovery.Endpoint", "addresses conditions hostname nodeName targetRef zone"),
@@ -84,8 +84,8 @@ public final class IgnoredFields {
             fields(
                     "batch.JobSpec",
                     "template selector manualSelector parallelism completions completionMode suspend "
- + "backoffLimit activeDeadlineSeconds ttlSecondsAfterFinished podFailurePolicy "
- + "podReplacementPolicy managedBy"));
+                            + "backoffLimit activeDeadlineSeconds ttlSecondsAfterFinished podFailurePolicy "
+                            + "podReplacementPolicy managedBy"));
 
     /// The values that the server fills in, or that ask for what happens anyway, as JSON.
     private static final Map<String, Set<String>> HARMLESS = Map.ofEntries(

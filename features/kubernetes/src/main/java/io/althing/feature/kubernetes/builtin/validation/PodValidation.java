@@ -154,11 +154,10 @@ final class PodValidation {
             }
         }
         if (!fixedPart(spec.node(), !gates.isEmpty()).equals(fixedPart(spec.old(), !gates.isEmpty()))) {
-            spec.forbid(
-                    "pod updates may not change fields other than `spec.containers[*].image`,"
- + "`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` "
- + "(only additions to existing tolerations),`spec.terminationGracePeriodSeconds` "
- + "(allow it to be set to 1 if it was previously negative)");
+            spec.forbid("pod updates may not change fields other than `spec.containers[*].image`,"
+                    + "`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` "
+                    + "(only additions to existing tolerations),`spec.terminationGracePeriodSeconds` "
+                    + "(allow it to be set to 1 if it was previously negative)");
         }
     }
 

@@ -28,10 +28,9 @@ final class WorkloadValidation {
                 replicated(part, "StatefulSet", "statefulset");
                 if (Stream.of("serviceName", "volumeClaimTemplates", "podManagementPolicy")
                         .anyMatch(each -> part.get(each).isChanged())) {
-                    part.forbid(
-                            "updates to statefulset spec for fields other than 'replicas', 'ordinals', "
- + "'template', 'updateStrategy', 'revisionHistoryLimit', "
- + "'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden");
+                    part.forbid("updates to statefulset spec for fields other than 'replicas', 'ordinals', "
+                            + "'template', 'updateStrategy', 'revisionHistoryLimit', "
+                            + "'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden");
                 }
             }
             case "ReplicationControllerSpec" -> {
@@ -97,9 +96,8 @@ final class WorkloadValidation {
         } else if (PERCENT.matcher(amount.text()).matches()) {
             return Long.parseLong(amount.text().replace("%", ""));
         }
-        amount.invalid(
-                "a valid percent string must be a numeric string followed by an ending '%' (e.g. "
- + "'1%',  or '93%', regex used for validation is '[0-9]+%')");
+        amount.invalid("a valid percent string must be a numeric string followed by an ending '%' (e.g. "
+                + "'1%',  or '93%', regex used for validation is '[0-9]+%')");
         return -1;
     }
 
