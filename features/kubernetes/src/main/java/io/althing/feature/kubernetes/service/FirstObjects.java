@@ -5,7 +5,7 @@ import io.althing.feature.kubernetes.api.WriteOptions;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.resource.Resource;
 import io.althing.feature.kubernetes.service.read.ObjectReader;
-import io.althing.feature.kubernetes.service.storage.ApiErrors;
+import io.althing.feature.kubernetes.service.storage.ClusterFailures;
 import io.althing.feature.kubernetes.service.storage.MemberObjects;
 import io.althing.feature.kubernetes.service.write.ObjectWriter;
 import io.althing.feature.kubernetes.state.ObjectTables;
@@ -50,8 +50,8 @@ final class FirstObjects {
         return CompletableFuture.allOf(objects.stream()
                 .map(object -> writer.create(
                         typeOf(writer.reader().objects(), object), object, WriteOptions.by("kube-apiserver")))
-                .map(created -> created.exceptionallyCompose(
-                        failure -> ApiErrors.hasCode(failure, 409) ? CompletableFuture.completedFuture(null) : created))
+                .map(created -> created.exceptionallyCompose(failure ->
+                        ClusterFailures.hasCode(failure, 409) ? CompletableFuture.completedFuture(null) : created))
                 .toArray(CompletableFuture[]::new));
     }
 

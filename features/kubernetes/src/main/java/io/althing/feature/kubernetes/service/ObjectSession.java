@@ -17,7 +17,7 @@ import io.althing.feature.kubernetes.object.Timestamps;
 import io.althing.feature.kubernetes.object.UserInfo;
 import io.althing.feature.kubernetes.resource.Resource;
 import io.althing.feature.kubernetes.service.read.ObjectReader;
-import io.althing.feature.kubernetes.service.storage.ApiErrors;
+import io.althing.feature.kubernetes.service.storage.ClusterFailures;
 import io.althing.feature.kubernetes.service.storage.StoreLink;
 import io.althing.feature.kubernetes.service.write.ObjectWriter;
 import io.althing.feature.kubernetes.service.write.Scales;
@@ -44,7 +44,7 @@ final class ObjectSession implements ObjectApi {
     }
 
     private <T> CompletableFuture<T> request(Supplier<CompletableFuture<T>> work) {
-        return ApiErrors.spelled(
+        return ClusterFailures.spelled(
                 link,
                 link.begin(() -> FirstObjects.exist(service.objects)
                         ? work.get()
@@ -58,12 +58,12 @@ final class ObjectSession implements ObjectApi {
 
     @Override
     public CompletableFuture<List<Resource>> latestResources() {
-        return ApiErrors.spelled(link, link.catchUp().thenApplyAsync(_ -> resources(), link));
+        return ClusterFailures.spelled(link, link.catchUp().thenApplyAsync(_ -> resources(), link));
     }
 
     @Override
     public CompletableFuture<Resource> resolve(String group, String version, String plural) {
-        return ApiErrors.spelled(
+        return ClusterFailures.spelled(
                 link,
                 link.begin(() -> service.objects.resource(group, version, plural) instanceof Resource known
                         ? CompletableFuture.completedFuture(known)
@@ -115,7 +115,7 @@ final class ObjectSession implements ObjectApi {
             case String name
             when isPod && name.equals("eviction") ->
                 request(() -> writer.evict(object, options).thenApply(deleted -> success(deleted.object())));
-            default -> CompletableFuture.failedFuture(ApiErrors.unknownResource());
+            default -> CompletableFuture.failedFuture(ClusterFailures.unknownResource());
         };
     }
 
@@ -154,8 +154,8 @@ final class ObjectSession implements ObjectApi {
         Function<ObjectNode, CompletableFuture<?>> delete = object -> {
             var deleted =
                     writer.delete(type, Metadata.namespace(object), Metadata.name(object), deleteOptions, options);
-            return deleted.exceptionallyCompose(
-                    failure -> ApiErrors.hasCode(failure, 404) ? CompletableFuture.completedFuture(null) : deleted);
+            return deleted.exceptionallyCompose(failure ->
+                    ClusterFailures.hasCode(failure, 404) ? CompletableFuture.completedFuture(null) : deleted);
         };
         return request(
                 () -> reader.list(type, namespace, selection).thenCompose(part -> deleteFrom(part, 0, delete, 0)));

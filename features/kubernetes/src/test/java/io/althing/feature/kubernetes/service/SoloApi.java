@@ -11,7 +11,7 @@ import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.UserInfo;
-import io.althing.feature.kubernetes.service.storage.ApiErrors;
+import io.althing.feature.kubernetes.service.storage.ClusterFailures;
 import io.althing.feature.kubernetes.state.ObjectState;
 import io.althing.feature.kubernetes.webhook.WebhookTransport;
 import io.althing.platform.ProtocolContext;
@@ -50,8 +50,8 @@ final class SoloApi implements AutoCloseable {
     }
 
     static ApiStatusException failureOf(CompletableFuture<?> request) {
-        return (ApiStatusException)
-                ApiErrors.causeOf(Objects.requireNonNull(catchThrowable(request::join), "the request has succeeded"));
+        return (ApiStatusException) ClusterFailures.causeOf(
+                Objects.requireNonNull(catchThrowable(request::join), "the request has succeeded"));
     }
 
     static ObjectNode object(ApiResource type, String name, String fields) {

@@ -10,7 +10,7 @@ import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.FieldError;
 import io.althing.feature.kubernetes.resource.Resource;
-import io.althing.feature.kubernetes.service.storage.ApiErrors;
+import io.althing.feature.kubernetes.service.storage.ClusterFailures;
 import io.althing.feature.kubernetes.service.storage.MemberObjects;
 import io.althing.feature.kubernetes.service.storage.ObjectCodec;
 import io.althing.feature.kubernetes.service.storage.StoreLink;
@@ -192,7 +192,7 @@ public record ObjectReader(MemberObjects objects, StoreLink link) {
                     0,
                     last == null
                             ? null
-                            : () -> ApiErrors.spelled(
+                            : () -> ClusterFailures.spelled(
                                     link,
                                     CompletableFuture.supplyAsync(
                                                     () -> part(selection, last, revision, limit - items.size()), link)

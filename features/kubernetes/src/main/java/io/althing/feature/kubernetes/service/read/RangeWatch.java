@@ -10,7 +10,7 @@ import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.resource.Resource;
 import io.althing.feature.kubernetes.service.read.OpenWatches.Shown;
-import io.althing.feature.kubernetes.service.storage.ApiErrors;
+import io.althing.feature.kubernetes.service.storage.ClusterFailures;
 import io.althing.feature.kubernetes.state.ObjectState;
 import io.althing.feature.kubernetes.state.ObjectTables;
 import io.althing.platform.read.ChangeCursor;
@@ -69,7 +69,7 @@ final class RangeWatch implements ObjectWatch {
     public CompletableFuture<List<Event>> next() {
         var result = new CompletableFuture<List<Event>>();
         fill(result);
-        return ApiErrors.spelled(reader.link(), result);
+        return ClusterFailures.spelled(reader.link(), result);
     }
 
     /// Composed futures would pile up while a selector lets nothing through.

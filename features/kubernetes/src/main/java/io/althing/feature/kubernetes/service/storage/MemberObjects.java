@@ -166,7 +166,7 @@ public final class MemberObjects implements LocalObjects {
         if (resource(type.group(), type.version(), type.plural()) instanceof Resource resource) {
             return resource;
         }
-        throw ApiErrors.unknownResource();
+        throw ClusterFailures.unknownResource();
     }
 
     @SuppressWarnings("ReferenceEquality") // What has not changed stays the same instance.

@@ -125,6 +125,6 @@ public final class SecretCipher {
     }
 
     private static ApiStatusException failure(Exception cause) {
-        return ApiErrors.unavailable("a Secret cannot be encrypted or decrypted: " + cause.getMessage());
+        return ClusterFailures.unavailable("a Secret cannot be encrypted or decrypted: " + cause.getMessage());
     }
 }

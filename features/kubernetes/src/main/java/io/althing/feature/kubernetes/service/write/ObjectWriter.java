@@ -18,7 +18,7 @@ import io.althing.feature.kubernetes.resource.ObjectWrite.Operation;
 import io.althing.feature.kubernetes.resource.Resource;
 import io.althing.feature.kubernetes.schema.TypeSchema;
 import io.althing.feature.kubernetes.service.read.ObjectReader;
-import io.althing.feature.kubernetes.service.storage.ApiErrors;
+import io.althing.feature.kubernetes.service.storage.ClusterFailures;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -90,8 +90,8 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
         });
         return !isGenerated || number == GENERATED_NAMES_MAX
                 ? created
-                : created.exceptionallyCompose(
-                        failure -> ApiErrors.hasCode(failure, 409) ? create(type, sent, options, number + 1) : created);
+                : created.exceptionallyCompose(failure ->
+                        ClusterFailures.hasCode(failure, 409) ? create(type, sent, options, number + 1) : created);
     }
 
     public CompletableFuture<Written> update(ApiResource type, ObjectNode sent, WriteOptions options) {
@@ -232,7 +232,7 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
             default -> false;
         };
         if (!isServed) {
-            throw ApiErrors.unknownResource();
+            throw ClusterFailures.unknownResource();
         }
     }
 

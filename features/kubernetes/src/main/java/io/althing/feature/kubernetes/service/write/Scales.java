@@ -9,7 +9,7 @@ import io.althing.feature.kubernetes.object.LabelSelector;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.resource.Resource;
-import io.althing.feature.kubernetes.service.storage.ApiErrors;
+import io.althing.feature.kubernetes.service.storage.ClusterFailures;
 import java.util.List;
 
 /// The subresource `scale`: a view of an object's numbers of replicas.
@@ -21,7 +21,7 @@ public final class Scales {
 
     /// Returns the `Scale` of an object.
     public static ObjectNode of(Resource resource, ObjectNode object) {
-        Resource.ScalePaths paths = resource.scale().orElseThrow(ApiErrors::unknownResource);
+        Resource.ScalePaths paths = resource.scale().orElseThrow(ClusterFailures::unknownResource);
         ObjectNode scale = ObjectJson.object().put("kind", TYPE.kind()).put("apiVersion", TYPE.apiVersion());
         for (String field : List.of("name", "namespace", "uid", "resourceVersion", "creationTimestamp")) {
             MetadataRules.copy(object.path("metadata"), field, Metadata.of(scale));
@@ -58,7 +58,7 @@ public final class Scales {
                     List.of(FieldError.invalid("spec.replicas", replicas, "must be greater than or equal to 0")));
         }
         String pointer =
-                resource.scale().orElseThrow(ApiErrors::unknownResource).specReplicas();
+                resource.scale().orElseThrow(ClusterFailures::unknownResource).specReplicas();
         int last = pointer.lastIndexOf('/');
         ObjectNode copy = object.deepCopy();
         copy.withObject(pointer.substring(0, last)).put(pointer.substring(last + 1), replicas);

@@ -5,7 +5,7 @@ import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.resource.Resource;
 import io.althing.feature.kubernetes.service.read.ObjectReader;
-import io.althing.feature.kubernetes.service.storage.ApiErrors;
+import io.althing.feature.kubernetes.service.storage.ClusterFailures;
 import io.althing.feature.kubernetes.service.storage.MemberObjects;
 import io.althing.feature.kubernetes.service.storage.ObjectCodec;
 import io.althing.feature.kubernetes.service.write.WriteTarget.NamespaceState;
@@ -92,7 +92,7 @@ record WriteLoop(
     private CompletableFuture<PlannedWrite> plan(Seen seen) {
         Resource resource = seen.resource;
         if (resource == null) {
-            throw ApiErrors.unknownResource();
+            throw ClusterFailures.unknownResource();
         }
         long nowMillis = reader.objects().member().majorityClock().millis();
         if (seen.version == null) {
@@ -113,7 +113,7 @@ record WriteLoop(
                 Metadata.of(plan.object()).put("resourceVersion", Long.toString(revision));
                 return CompletableFuture.completedFuture(plan);
             } else if (response == ObjectOutcome.Refused.FENCED) {
-                throw ApiErrors.unavailable("this controller's member no longer leads, so its write is refused");
+                throw ClusterFailures.unavailable("this controller's member no longer leads, so its write is refused");
             }
             return again(read(), number);
         });

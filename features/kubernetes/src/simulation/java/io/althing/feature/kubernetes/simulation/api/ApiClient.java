@@ -13,7 +13,7 @@ import io.althing.feature.kubernetes.api.WriteOptions;
 import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
-import io.althing.feature.kubernetes.service.storage.ApiErrors;
+import io.althing.feature.kubernetes.service.storage.ClusterFailures;
 import io.althing.feature.kubernetes.simulation.api.ApiObservation.Period;
 import io.althing.feature.kubernetes.simulation.api.ApiObservation.Verb;
 import io.althing.feature.kubernetes.simulation.api.ApiObservation.Write;
@@ -127,7 +127,9 @@ final class ApiClient {
     }
 
     private static int codeOf(@Nullable Throwable failure) {
-        return failure != null && ApiErrors.causeOf(failure) instanceof ApiStatusException status ? status.code() : 0;
+        return failure != null && ClusterFailures.causeOf(failure) instanceof ApiStatusException status
+                ? status.code()
+                : 0;
     }
 
     private CompletableFuture<?> get(ObjectApi api, String namespace, String name, Supplier<Period> period) {

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 
 /// Spells the failures of the cluster as Kubernetes does.
-public final class ApiErrors {
-    private ApiErrors() {}
+public final class ClusterFailures {
+    private ClusterFailures() {}
 
     /// Returns the failure inside of a future's wrapper.
     public static Throwable causeOf(Throwable failure) {
