@@ -99,7 +99,7 @@ public record SimConditions(
                 random.nextInt(5) == 0 ? 3 : 0,
                 0,
                 isLate && random.nextInt(8) == 0 ? 3 : 0,
-                random.nextInt(10) == 5 ? 3 : 0,
+                isLate && random.nextInt(10) == 5 ? 3 : 0,
                 isLate && random.nextInt(5) == 0 ? 3 : 0);
     }
 
