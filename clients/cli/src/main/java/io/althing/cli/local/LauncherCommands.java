@@ -82,9 +82,8 @@ public final class LauncherCommands {
             }
             announce(supervisor.folder());
             if (hasNode) {
-                out.println(
-                        "The node '" + LocalNode.NAME
-                                + "' runs pods: while authentication is off, each program on this machine can run commands as you.");
+                out.println("The node '" + LocalNode.NAME + "' runs pods: while authentication is off,"
+                        + " each program on this machine can run commands as you.");
             }
             out.println(isDetached ? "Stop it with: " + launcher.downCommand(supervisor.folder()) : "Ctrl-C stops it.");
             if (!isDetached && !supervisor.awaitEnd()) {

@@ -64,8 +64,8 @@ public final class Main {
                     "Starting " + MEMBERS + " members; their data and all logs are in " + supervisor.folder() + " ...");
             supervisor.startAll();
             if (supervisor.folder().servedAddresses().containsKey(LocalProtocol.KUBERNETES.label())) {
-                screen.print(
-                        "Starting a node of Kubernetes. Until the demo ends, programs on this machine can run pods as you.");
+                screen.print("Starting a node of Kubernetes."
+                        + " Until the demo ends, programs on this machine can run pods as you.");
                 supervisor.startNode();
             }
             screen.print("Open the console, or point a client of your own to the cluster:");

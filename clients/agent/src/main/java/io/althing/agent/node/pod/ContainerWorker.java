@@ -96,7 +96,8 @@ final class ContainerWorker {
 
     void start() {
         isActive = true;
-        Thread.startVirtualThread(() -> {
+        // Starting and finding processes would keep the carriers of virtual threads from the proxy.
+        Thread.ofPlatform().name("container").daemon().start(() -> {
             try {
                 run();
             } finally {

@@ -65,13 +65,13 @@ final class ProcessContainer implements RunningContainer {
             kill();
             throw e;
         }
-        Thread reader = reader(() -> output.accept(pipeline.getLast().getInputStream()));
-        Thread.startVirtualThread(() -> awaitEnd(main, pipeline.getLast(), reader));
+        Thread reader = onThread(() -> output.accept(pipeline.getLast().getInputStream()));
+        var _ = main.onExit().thenRun(() -> onThread(() -> awaitEnd(main.exitValue(), pipeline.getLast(), reader)));
     }
 
-    /// A read of a pipe would block the carrier of a virtual thread.
-    private static Thread reader(Runnable task) {
-        return Thread.ofPlatform().name("container-output").daemon().start(task);
+    /// Reading a pipe or searching processes would block the carrier of a virtual thread.
+    private static Thread onThread(Runnable task) {
+        return Thread.ofPlatform().name("container-process").daemon().start(task);
     }
 
     /// Returns the process of a record, unless its id now belongs to another one.
@@ -114,8 +114,7 @@ final class ProcessContainer implements RunningContainer {
                 .toString();
     }
 
-    private void awaitEnd(Process main, Process copy, Thread reader) {
-        int code = main.onExit().join().exitValue();
+    private void awaitEnd(int code, Process copy, Thread reader) {
         try {
             boolean isKilled = false;
             while (isTerminating && !isKilled && known.stream().anyMatch(ProcessTrees::isRunning)) {
@@ -151,7 +150,7 @@ final class ProcessContainer implements RunningContainer {
         }
         Process process = builder(command).start();
         var output = new AtomicReference<>("");
-        Thread reader = reader(() -> {
+        Thread reader = onThread(() -> {
             try (InputStream in = process.getInputStream()) {
                 output.set(new String(in.readNBytes(EXEC_OUTPUT_BYTES_MAX), StandardCharsets.UTF_8));
                 in.transferTo(OutputStream.nullOutputStream());

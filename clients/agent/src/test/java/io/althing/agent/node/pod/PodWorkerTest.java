@@ -97,13 +97,16 @@ class PodWorkerTest {
                     - secret: {name: login, items: [{key: password, path: a/b, mode: 256}]}
                     - downwardAPI: {items: [{path: labels, fieldRef: {fieldPath: metadata.labels}}]}
                 initContainers:
-                - {name: first, command: [sh, -c, echo prepared >out/file], volumeMounts: [{name: shared, mountPath: /out}]}
+                - name: first
+                  command: [sh, -c, echo prepared >out/file]
+                  volumeMounts: [{name: shared, mountPath: /out}]
                 containers:
                 - name: main
                   workingDir: /etc/app
                   command: [sh, -c, 'cat ~/in/file color a/b labels; ls -lL a/b | cut -c1-10;
                     while grep -q red color; do sleep 0.02; done; cat color >$CONTAINER_ROOT/host/seen']
-                  volumeMounts: [{name: shared, mountPath: /in}, {name: all, mountPath: /etc/app}, {name: host, mountPath: /host}]
+                  volumeMounts: [{name: shared, mountPath: /in}, {name: all, mountPath: /etc/app},
+                    {name: host, mountPath: /host}]
                 """.formatted(folder.resolve("host")));
         await(pod, () -> log(pod, "main", false).equals("prepared\nreds3cr3tapp=\"web\"-r--------\n"));
         pods.objects.put("settings", yaml("data: {color: blue}"));
@@ -212,7 +215,8 @@ class PodWorkerTest {
                   command: [sleep, '600']
                   startupProbe: {exec: {command: [test, -e, '%1$s/started']}, timeoutSeconds: 30}
                   readinessProbe: {exec: {command: [test, -e, '%1$s/ready']}, timeoutSeconds: 30}
-                  livenessProbe: {exec: {command: [ls, '%1$s/alive']}, periodSeconds: 1, failureThreshold: 1, timeoutSeconds: 30}
+                  livenessProbe: {exec: {command: [ls, '%1$s/alive']}, periodSeconds: 1,
+                    failureThreshold: 1, timeoutSeconds: 30}
                 """.formatted(folder));
         await(pod, "/phase", "Running");
         assertThat(status(pod).at(FIRST + "/started").asBoolean()).isFalse();
@@ -231,7 +235,8 @@ class PodWorkerTest {
     void aProbeOfAClosedPortNamesTheAssignedOne() throws IOException {
         PodWorker pod = pods.start("""
                 containers:
-                - {name: a, command: [sleep, '600'], ports: [{containerPort: 8080}], livenessProbe: {tcpSocket: {port: 8080}, timeoutSeconds: 30}}
+                - {name: a, command: [sleep, '600'], ports: [{containerPort: 8080}],
+                  livenessProbe: {tcpSocket: {port: 8080}, timeoutSeconds: 30}}
                 """);
         await(
                 pod,
@@ -249,7 +254,8 @@ class PodWorkerTest {
                   command: [sh, -c, 'trap "echo side >>%1$s; exit" TERM; echo up; while :; do sleep 1; done']
                 containers:
                 - name: main
-                  command: [sh, -c, '(trap "sleep 0.2; echo a; echo b; echo child >>%1$s; exit" TERM; echo up; while :; do sleep 1; done); :']
+                  command: [sh, -c, '(trap "sleep 0.2; echo a; echo b; echo child >>%1$s; exit" TERM;
+                    echo up; while :; do sleep 1; done); :']
                   lifecycle: {preStop: {exec: {command: [sh, -c, 'echo hook >>%1$s']}}}
                 """.formatted(folder.resolve("order")));
         await(pod, () -> (log(pod, "main", false) + log(pod, "side", false)).equals("up\nup\n"));

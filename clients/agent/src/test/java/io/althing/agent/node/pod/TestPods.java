@@ -60,9 +60,8 @@ final class TestPods implements AutoCloseable {
                 new ProcessRuntime(folder.resolve("processes"), "/usr/bin:/bin"),
                 ports,
                 this::find,
-                () -> List.of(
-                        yaml(
-                                "{metadata: {namespace: shop, name: my-db}, spec: {clusterIP: 127.96.0.9, ports: [{port: 5432}]}}")),
+                () -> List.of(yaml("{metadata: {namespace: shop, name: my-db},"
+                        + " spec: {clusterIP: 127.96.0.9, ports: [{port: 5432}]}}")),
                 events::add,
                 (_, _) -> {},
                 Duration.ofMillis(100),

@@ -66,9 +66,11 @@ class ServiceProxyTest {
     }
 
     private static ObjectNode slice(String address, int port, String more) {
-        return yaml(
-                "{metadata: {labels: {kubernetes.io/service-name: web}}, ports: [{port: %d}], endpoints: [{addresses: [%s], %s}]}"
-                        .formatted(port, address, more));
+        return yaml("""
+                metadata: {labels: {kubernetes.io/service-name: web}}
+                ports: [{port: %d}]
+                endpoints: [{addresses: [%s], %s}]
+                """.formatted(port, address, more));
     }
 
     private static ObjectNode slice(ServerSocket backend) {

@@ -118,7 +118,9 @@ class NodeAgentTest {
     void aJobRunsToItsEnd() {
         cluster.ok("POST", "jobs", """
                 metadata: {name: sum}
-                spec: {completions: 2, template: {spec: {restartPolicy: Never, containers: [{name: a, image: none, command: ['true']}]}}}
+                spec:
+                  completions: 2
+                  template: {spec: {restartPolicy: Never, containers: [{name: a, image: none, command: ['true']}]}}
                 """);
         cluster.await("jobs/sum", "/status/succeeded", "2");
     }
@@ -132,7 +134,8 @@ class NodeAgentTest {
                   containers:
                   - name: main
                     image: none
-                    command: [node, -e, 'http.createServer((q, r) => r.end("hello")).listen(process.env.PORT, process.env.POD_IP)']
+                    command: [node, -e, 'http.createServer((q, r) => r.end("hello"))
+                      .listen(process.env.PORT, process.env.POD_IP)']
                     ports: [{containerPort: 8080}]
                     readinessProbe: {httpGet: {port: 8080}}
                 """);
@@ -223,7 +226,8 @@ class NodeAgentTest {
         cluster.ok(
                 "POST",
                 "pods",
-                "{metadata: {name: sleeper}, spec: {nodeName: k, containers: [{name: a, image: none, command: [sleep, '601']}]}}");
+                "{metadata: {name: sleeper}, spec: {nodeName: k,"
+                        + " containers: [{name: a, image: none, command: [sleep, '601']}]}}");
         ProcessHandle first = process(cluster.await("pods/sleeper", CONTAINER + "/ready", "true"));
 
         agent.destroyForcibly().onExit().join();
@@ -258,7 +262,8 @@ class NodeAgentTest {
                 metadata: {name: narrow}
                 spec:
                   nodeName: narrow
-                  containers: [{name: a, image: none, command: [sh, -c, 'echo $WORD; sleep 600'], envFrom: [{secretRef: {name: login}}]}]
+                  containers: [{name: a, image: none, command: [sh, -c, 'echo $WORD; sleep 600'],
+                    envFrom: [{secretRef: {name: login}}]}]
                 """);
         for (String each :
                 List.of("user add root:secret", "user grant-role root root", "user add node:secret", "auth enable")) {

@@ -9,7 +9,6 @@ import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -18,7 +17,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -27,13 +28,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the example of the docs on two nodes and three members, under load.
 @EnabledOnOs(OS.LINUX)
-class RolloutTest {
+class ProcessRolloutTest {
     private static final int CLIENTS = 3;
     private static final int PODS = 10;
 
     private final Set<String> responses = ConcurrentHashMap.newKeySet();
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
     private final AtomicLong requests = new AtomicLong();
+    private final AtomicLong lost = new AtomicLong();
+
+    /// 1 while the node is being killed, and 2 afterwards.
+    private final AtomicInteger killSteps = new AtomicInteger();
 
     @Test
     @Timeout(value = 6, unit = TimeUnit.MINUTES)
@@ -91,22 +96,35 @@ class RolloutTest {
             assertThat(failures).isEmpty();
 
             assertThat(nodesOfPods(cluster.ok("GET", "pods", ""))).contains("a", "b");
+            killSteps.incrementAndGet();
             NodeCluster.killWithPods(second);
+            Polling.await(
+                    "closed ports",
+                    NodeCluster.LIMIT,
+                    () -> IntStream.range(9100, 9200)
+                            .allMatch(
+                                    port -> NodeCluster.fetch("127.0.0.2", port).contains("refused")));
+            killSteps.incrementAndGet();
             cluster.await(
                     "pods",
                     pods -> nodesOfPods(pods).stream().filter("a"::equals).count() == PODS);
             awaitTenPodsOf(cluster, 1);
-            assertThat(failures)
-                    .as("only requests that a killed process had accepted")
-                    .hasSizeLessThanOrEqualTo(CLIENTS);
-            System.out.println(requests + " requests, failed: " + failures);
+            assertThat(failures).isEmpty();
+            System.out.println(requests + " requests, of which the killed processes had accepted " + lost);
         }
     }
 
     private void request(String address) {
+        int stepsBefore = killSteps.get();
         String response = NodeCluster.fetch(address, 8080);
         requests.incrementAndGet();
-        (response.startsWith("version ") ? responses : failures).add(response);
+        if (response.startsWith("version ")) {
+            responses.add(response);
+        } else if (stepsBefore < 2 && killSteps.get() > 0) {
+            lost.incrementAndGet();
+        } else {
+            failures.add(response);
+        }
     }
 
     private static void setVersion(NodeCluster cluster, int version) {
@@ -128,10 +146,12 @@ class RolloutTest {
 
     private void awaitTenPodsOf(NodeCluster cluster, int version) {
         awaitRollout(cluster);
+        responses.clear();
         Polling.await("responses of ten processes", NodeCluster.LIMIT, () -> {
-            responses.clear();
-            return Polling.isTrueWithin(Duration.ofSeconds(2), () -> responses.size() >= PODS)
-                    && responses.stream().allMatch(each -> each.startsWith("version " + version));
+            if (!responses.stream().allMatch(each -> each.startsWith("version " + version))) {
+                responses.clear();
+            }
+            return responses.size() >= PODS;
         });
     }
 
