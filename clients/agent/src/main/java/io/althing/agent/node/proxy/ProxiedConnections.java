@@ -119,6 +119,11 @@ final class ProxiedConnections {
         }
     }
 
+    /// Tries a backend last for some time, and a little longer.
+    void avoid(InetSocketAddress backend, Duration time) {
+        failedNanos.put(backend, System.nanoTime() + time.toNanos());
+    }
+
     Stream<InetSocketAddress> backendsInUse() {
         return open.values().stream();
     }

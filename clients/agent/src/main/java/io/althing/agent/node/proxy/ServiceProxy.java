@@ -79,6 +79,8 @@ public final class ServiceProxy implements AutoCloseable {
         Predicate<InetSocketAddress> isDrained =
                 each -> each.getAddress().equals(nodeAddress) && ports.contains(each.getPort());
         if (!ports.isEmpty() && !listeners.isEmpty()) {
+            // Without a leader, the endpoints do not change in time.
+            ports.forEach(port -> connections.avoid(new InetSocketAddress(nodeAddress, port), timeout));
             wakeups.await(
                     () -> listeners.values().stream()
                             .flatMap(each -> each.route().backends().stream())

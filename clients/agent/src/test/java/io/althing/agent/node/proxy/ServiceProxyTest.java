@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -97,6 +98,13 @@ class ServiceProxyTest {
         assertThat(ask(4)).isEqualTo("aaaa");
         proxy.update(service("sessionAffinity: ClientIP"), List.of(slice(first), slice(backend("b"))));
         assertThat(ask(4)).isIn("aaaa", "bbbb");
+    }
+
+    @Test
+    void aPodThatStopsGetsNoConnectionsAlthoughItIsStillAnEndpoint() throws IOException {
+        proxy.update(service(""), List.of(slice(first), slice(backend("b"))));
+        proxy.drain(List.of(first.getLocalPort()), Duration.ZERO);
+        assertThat(ask(2)).isEqualTo("bb");
     }
 
     @Test
