@@ -6,7 +6,7 @@ import io.althing.feature.kubernetes.controller.ReconcilerMetrics;
 import io.althing.feature.kubernetes.controller.RootCertificate;
 import io.althing.feature.kubernetes.controller.all.KubernetesControllers;
 import io.althing.feature.kubernetes.nativeapi.KubernetesService;
-import io.althing.feature.kubernetes.nativeapi.ObjectNames;
+import io.althing.feature.kubernetes.nativeapi.SearchedObjects;
 import io.althing.feature.kubernetes.service.ObjectService;
 import io.althing.feature.kubernetes.state.ObjectOperation;
 import io.althing.feature.kubernetes.state.ObjectState;
@@ -66,7 +66,7 @@ public final class KubernetesFeature implements Feature {
 
     @Override
     public List<NameSource> nameSources() {
-        return List.of(ObjectNames.SOURCE);
+        return List.of(SearchedObjects.SOURCE);
     }
 
     @Override

@@ -1,11 +1,11 @@
 package io.althing.feature.kubernetes.cel;
 
-import io.althing.feature.kubernetes.cel.Expression.Aggregate;
-import io.althing.feature.kubernetes.cel.Expression.Call;
-import io.althing.feature.kubernetes.cel.Expression.Index;
-import io.althing.feature.kubernetes.cel.Expression.Literal;
-import io.althing.feature.kubernetes.cel.Expression.Name;
-import io.althing.feature.kubernetes.cel.Expression.Select;
+import io.althing.feature.kubernetes.cel.CelExpression.Aggregate;
+import io.althing.feature.kubernetes.cel.CelExpression.Call;
+import io.althing.feature.kubernetes.cel.CelExpression.Index;
+import io.althing.feature.kubernetes.cel.CelExpression.Literal;
+import io.althing.feature.kubernetes.cel.CelExpression.Name;
+import io.althing.feature.kubernetes.cel.CelExpression.Select;
 import io.althing.platform.program.Regex;
 import io.althing.platform.program.Steps;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ final class CelCompiler {
         return scope.size() - 1;
     }
 
-    Code compile(Expression expression) {
+    Code compile(CelExpression expression) {
         if (++depth > 2 * CelParser.DEPTH_MAX) {
             throw new CelException("the expression has too many operators in a row: split it");
         }
@@ -141,10 +141,10 @@ final class CelCompiler {
 
     private Code call(Call call) {
         String function = call.function();
-        List<Expression> arguments = call.arguments();
+        List<CelExpression> arguments = call.arguments();
         if (function.equals("has")) {
             if (arguments.size() != 1
-                    || !(arguments.getFirst() instanceof Select(Expression operand, String field, var _))) {
+                    || !(arguments.getFirst() instanceof Select(CelExpression operand, String field, var _))) {
                 throw new CelException("invalid argument to has() macro: it takes a field, as in has(self.name)");
             }
             Code found = select(new Select(operand, field, true));
@@ -171,7 +171,7 @@ final class CelCompiler {
         return lazy != null ? lazy : CelFunctions.call(function, codes);
     }
 
-    private Code regex(Expression source, Code text) {
+    private Code regex(CelExpression source, Code text) {
         if (source instanceof Literal(String pattern)) {
             return constant(Regex.compile(pattern, compileSteps));
         }

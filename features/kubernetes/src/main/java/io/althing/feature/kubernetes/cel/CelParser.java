@@ -1,8 +1,8 @@
 package io.althing.feature.kubernetes.cel;
 
-import io.althing.feature.kubernetes.cel.Expression.Call;
-import io.althing.feature.kubernetes.cel.Expression.Element;
-import io.althing.feature.kubernetes.cel.Expression.Literal;
+import io.althing.feature.kubernetes.cel.CelExpression.Call;
+import io.althing.feature.kubernetes.cel.CelExpression.Element;
+import io.althing.feature.kubernetes.cel.CelExpression.Literal;
 import io.althing.store.data.Limit;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,39 +30,39 @@ final class CelParser {
         tokens = new CelTokens(text);
     }
 
-    static Expression parse(String text) {
+    static CelExpression parse(String text) {
         var parser = new CelParser(text);
-        Expression all = parser.expression();
+        CelExpression all = parser.expression();
         if (!parser.tokens.isAtEnd()) {
             throw parser.tokens.error("expected an operator or the end");
         }
         return all;
     }
 
-    private Expression nested(Supplier<Expression> part) {
+    private CelExpression nested(Supplier<CelExpression> part) {
         if (++depth > DEPTH_MAX) {
             throw tokens.error("the expression is nested more than " + DEPTH_MAX + " times");
         }
-        Expression result = part.get();
+        CelExpression result = part.get();
         depth--;
         return result;
     }
 
-    private Expression expression() {
-        Expression condition = nested(() -> binary(0));
+    private CelExpression expression() {
+        CelExpression condition = nested(() -> binary(0));
         if (!tokens.accept("?")) {
             return condition;
         }
-        Expression then = nested(() -> binary(0));
+        CelExpression then = nested(() -> binary(0));
         tokens.expect(":");
         return new Call("_?_:_", List.of(condition, then, nested(this::expression)));
     }
 
-    private Expression binary(int level) {
+    private CelExpression binary(int level) {
         if (level == LEVELS.size()) {
             return unary();
         }
-        Expression left = binary(level + 1);
+        CelExpression left = binary(level + 1);
         for (String operator = operator(level); !operator.isEmpty(); operator = operator(level)) {
             left = new Call("_" + operator + "_", List.of(left, binary(level + 1)));
         }
@@ -78,7 +78,7 @@ final class CelParser {
         return "";
     }
 
-    private Expression unary() {
+    private CelExpression unary() {
         Object literal = tokens.literal();
         if (literal != null) {
             return members(new Literal(literal));
@@ -90,18 +90,18 @@ final class CelParser {
         return members(primary());
     }
 
-    private Expression members(Expression first) {
-        Expression operand = first;
+    private CelExpression members(CelExpression first) {
+        CelExpression operand = first;
         while (true) {
             if (tokens.accept(".")) {
                 boolean isOptional = tokens.accept("?");
                 String name = tokens.name();
                 operand = !isOptional && tokens.accept("(")
                         ? call("." + name, List.of(operand))
-                        : new Expression.Select(operand, name, isOptional);
+                        : new CelExpression.Select(operand, name, isOptional);
             } else if (tokens.accept("[")) {
                 boolean isOptional = tokens.accept("?");
-                operand = new Expression.Index(operand, expression(), isOptional);
+                operand = new CelExpression.Index(operand, expression(), isOptional);
                 tokens.expect("]");
             } else {
                 return operand;
@@ -109,9 +109,9 @@ final class CelParser {
         }
     }
 
-    private Expression primary() {
+    private CelExpression primary() {
         if (tokens.accept("(")) {
-            Expression inner = expression();
+            CelExpression inner = expression();
             tokens.expect(")");
             return inner;
         } else if (tokens.accept("[")) {
@@ -123,12 +123,12 @@ final class CelParser {
         return switch (name) {
             case "true", "false" -> new Literal(name.equals("true"));
             case "null" -> new Literal(CelValues.Null.NULL);
-            default -> tokens.accept("(") ? call(name, List.of()) : new Expression.Name(name);
+            default -> tokens.accept("(") ? call(name, List.of()) : new CelExpression.Name(name);
         };
     }
 
-    private Call call(String function, List<Expression> receiver) {
-        List<Expression> arguments = new ArrayList<>(receiver);
+    private Call call(String function, List<CelExpression> receiver) {
+        List<CelExpression> arguments = new ArrayList<>(receiver);
         if (!tokens.accept(")")) {
             do {
                 arguments.add(expression());
@@ -138,12 +138,12 @@ final class CelParser {
         return new Call(function, arguments);
     }
 
-    private Expression aggregate(String end) {
+    private CelExpression aggregate(String end) {
         boolean isMap = end.equals("}");
         List<Element> elements = new ArrayList<>();
         while (!tokens.accept(end)) {
             boolean isOptional = tokens.accept("?");
-            Expression first = expression();
+            CelExpression first = expression();
             if (isMap) {
                 tokens.expect(":");
             }
@@ -153,6 +153,6 @@ final class CelParser {
                 break;
             }
         }
-        return new Expression.Aggregate(elements, isMap);
+        return new CelExpression.Aggregate(elements, isMap);
     }
 }

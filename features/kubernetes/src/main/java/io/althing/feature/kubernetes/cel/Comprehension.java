@@ -41,9 +41,9 @@ record Comprehension(
             ".optMap",
             ".optFlatMap");
 
-    static Code compile(Expression.Call call, CelCompiler compiler) {
+    static Code compile(CelExpression.Call call, CelCompiler compiler) {
         String name = call.function();
-        List<Expression> arguments = call.arguments();
+        List<CelExpression> arguments = call.arguments();
         boolean hasTwo = name.startsWith(".transform") || (TESTS.contains(name) && arguments.size() == 4);
         int bodies = arguments.size() - (hasTwo ? 3 : 2);
         if (bodies < 1 || bodies > (name.equals(".map") || name.startsWith(".transform") ? 2 : 1)) {
@@ -79,8 +79,8 @@ record Comprehension(
         return new Code(resultType, new Comprehension(name, range, first, hasTwo, filter, last));
     }
 
-    private static String variable(Expression argument) {
-        if (argument instanceof Expression.Name(String name)) {
+    private static String variable(CelExpression argument) {
+        if (argument instanceof CelExpression.Name(String name)) {
             return name;
         }
         throw new CelException("the variable of a macro must be a simple name");

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.util.Base64;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -19,6 +20,9 @@ import java.util.stream.IntStream;
 public final class StringFormats {
     private static final String HOST_PART = "[\\p{L}\\d](?:[-\\p{L}\\d]{0,61}[\\p{L}\\d])?";
     private static final String BYTE = "\\s*(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)\\s*";
+    private static final String HEX = "0123456789abcdef";
+    private static final Pattern UUID_FORM =
+            Pattern.compile("[\\da-f]{8}-?[\\da-f]{4}-?(.)[\\da-f]{3}-?(.)[\\da-f]{3}-?[\\da-f]{12}");
     private static final Pattern DURATION_PART =
             Pattern.compile("(\\d{1,19}(?:\\.\\d{0,19})?|\\.\\d{1,19})(ns|us|µs|μs|ms|s|m|h|d|w)");
     private static final Map<String, Long> NANOS = Map.of(
@@ -43,30 +47,30 @@ public final class StringFormats {
 
     /// By their names in schemas, without hyphens.
     private static final Map<String, Predicate<String>> OF_SCHEMAS = Map.ofEntries(
-            Map.entry("bsonobjectid", form(24, "\\p{XDigit}{24}")),
+            Map.entry("bsonobjectid", form(24, Pattern.compile("\\p{XDigit}{24}"))),
             Map.entry("uri", parsed(NetworkFunctions::url)),
-            Map.entry("email", form(320, "(?:[^<>]*<)?[^@\\s<>]+@[^@\\s<>]+>?")),
-            Map.entry("hostname", form(255, HOST_PART + "(?:\\." + HOST_PART + ")*")),
+            Map.entry("email", form(320, Pattern.compile("(?:[^<>]*<)?[^@\\s<>]+@[^@\\s<>]+>?"))),
+            Map.entry("hostname", form(255, Pattern.compile(HOST_PART + "(?:\\." + HOST_PART + ")*"))),
             Map.entry("ipv4", text -> text.contains(".") && NetUtil.isValidIpV4Address(text)),
-            Map.entry("ipv6", form(45, "[\\p{XDigit}:.]+").and(NetUtil::isValidIpV6Address)),
+            Map.entry("ipv6", form(45, Pattern.compile("[\\p{XDigit}:.]+")).and(NetUtil::isValidIpV6Address)),
             Map.entry("cidr", parsed(NetworkFunctions.Cidr::parse)),
             Map.entry(
                     "mac",
                     form(
                             59,
-                            "\\p{XDigit}{2}(?:[:-]\\p{XDigit}{2}){5}(?:(?:[:-]\\p{XDigit}{2}){2}|"
-                                    + "(?:[:-]\\p{XDigit}{2}){14})?|\\p{XDigit}{4}(?:\\.\\p{XDigit}{4}){2,3}")),
-            Map.entry("uuid", uuid("\\p{XDigit}", "\\p{XDigit}")),
-            Map.entry("uuid3", uuid("3", "\\p{XDigit}")),
-            Map.entry("uuid4", uuid("4", "[89abAB]")),
-            Map.entry("uuid5", uuid("5", "[89abAB]")),
+                            Pattern.compile("\\p{XDigit}{2}(?:[:-]\\p{XDigit}{2}){5}(?:(?:[:-]\\p{XDigit}{2}){2}|"
+                                    + "(?:[:-]\\p{XDigit}{2}){14})?|\\p{XDigit}{4}(?:\\.\\p{XDigit}{4}){2,3}"))),
+            Map.entry("uuid", uuid(HEX, HEX)),
+            Map.entry("uuid3", uuid("3", HEX)),
+            Map.entry("uuid4", uuid("4", "89ab")),
+            Map.entry("uuid5", uuid("5", "89ab")),
             Map.entry("isbn", text -> isIsbn(text, 10) || isIsbn(text, 13)),
             Map.entry("isbn10", text -> isIsbn(text, 10)),
             Map.entry("isbn13", text -> isIsbn(text, 13)),
             Map.entry("creditcard", StringFormats::isCardNumber),
-            Map.entry("ssn", form(11, "\\d{3}[- ]\\d{2}[- ]\\d{4}")),
-            Map.entry("hexcolor", form(7, "#?(?:\\p{XDigit}{3}){1,2}")),
-            Map.entry("rgbcolor", form(100, "rgb\\(" + BYTE + "," + BYTE + "," + BYTE + "\\)")),
+            Map.entry("ssn", form(11, Pattern.compile("\\d{3}[- ]\\d{2}[- ]\\d{4}"))),
+            Map.entry("hexcolor", form(7, Pattern.compile("#?(?:\\p{XDigit}{3}){1,2}"))),
+            Map.entry("rgbcolor", form(100, Pattern.compile("rgb\\(" + BYTE + "," + BYTE + "," + BYTE + "\\)"))),
             Map.entry("byte", parsed(text -> Base64.getDecoder().decode(text)).and(text -> text.length() % 4 == 0)),
             Map.entry("date", parsed(LocalDate::parse)),
             Map.entry("datetime", parsed(OffsetDateTime::parse)),
@@ -98,9 +102,8 @@ public final class StringFormats {
         return OF_SCHEMAS.getOrDefault(format.replace("-", ""), _ -> true).test(text);
     }
 
-    private static Predicate<String> form(int lengthMax, String pattern) {
-        Pattern compiled = Pattern.compile(pattern);
-        return text -> text.length() <= lengthMax && compiled.matcher(text).matches();
+    private static Predicate<String> form(int lengthMax, Pattern pattern) {
+        return text -> text.length() <= lengthMax && pattern.matcher(text).matches();
     }
 
     private static Predicate<String> named(NameFormat format) {
@@ -112,11 +115,13 @@ public final class StringFormats {
                 whole.test(text.length() > 1 && text.endsWith("-") ? text.substring(0, text.length() - 1) + "a" : text);
     }
 
+    /// @param version the digits that the third group may begin with
+    /// @param variant the same for the fourth group
     private static Predicate<String> uuid(String version, String variant) {
-        return form(
-                36,
-                "\\p{XDigit}{8}-?\\p{XDigit}{4}-?" + version + "\\p{XDigit}{3}-?" + variant
-                        + "\\p{XDigit}{3}-?\\p{XDigit}{12}");
+        return text -> {
+            Matcher parts = UUID_FORM.matcher(text.toLowerCase(Locale.ROOT));
+            return parts.matches() && version.contains(parts.group(1)) && variant.contains(parts.group(2));
+        };
     }
 
     private static Predicate<String> parsed(Function<String, Object> parse) {

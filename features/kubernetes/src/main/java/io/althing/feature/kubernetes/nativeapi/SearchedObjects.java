@@ -19,10 +19,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Lets the search find objects, as `deployments.apps/default/web`, for users who may list them.
-public final class ObjectNames {
-    public static final NameSource SOURCE = new NameSource("object", ObjectNames::names, ObjectNames::isVisible);
+public final class SearchedObjects {
+    public static final NameSource SOURCE =
+            new NameSource("object", SearchedObjects::names, SearchedObjects::isVisible);
 
-    private ObjectNames() {}
+    private SearchedObjects() {}
 
     private static Stream<Bytes> names(NameSource.Scope scope, String prefix) {
         KeyspaceView keys = scope.keys(ObjectState.NUMBER);
