@@ -13,6 +13,7 @@ import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserRole;
 import io.althing.store.command.Authorizer;
+import io.althing.store.data.Bytes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,7 +121,8 @@ public final class Authorization {
                 .anyMatch(type -> !type.isNamespaced()
                         && type.plural().equals(request.plural())
                         && type.group().equals(request.group()));
-        return KeyPermissions.allows(Authorizer.forReads(state), user.name(), request, hasNoNamespaces);
+        AuthState enforced = state.isEnabled() ? state : state.enabled(Bytes.EMPTY);
+        return KeyPermissions.allows(Authorizer.forReads(enforced), user.name(), request, hasNoNamespaces);
     }
 
     /// Returns all that a user may do in a namespace, as the rules of a role.

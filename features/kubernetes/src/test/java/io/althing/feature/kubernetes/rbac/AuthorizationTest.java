@@ -152,6 +152,18 @@ class AuthorizationTest implements LocalObjects {
     }
 
     @Test
+    void theKeysOfAnImpersonatedUserCountWhileAuthenticationIsOff() {
+        grant(RangePermission.Access.READ, "kubernetes/shop/");
+        auth = auth.disabled();
+        UserInfo ann = authorization.named(Caller.ANONYMOUS, "ann");
+
+        assertThat(authorization.allows(ann, AccessRequest.of("get", ApiResource.PODS, "shop", "a")))
+                .isTrue();
+        assertThat(authorization.allows(ann, AccessRequest.of("get", ApiResource.PODS, "other", "a")))
+                .isFalse();
+    }
+
+    @Test
     void aServiceAccountHasNoneOfTheRightsOfItsIssuer() {
         grant(RangePermission.Access.READ_WRITE, "kubernetes/");
         UserInfo account = authorization.named(Caller.of("ann"), "system:serviceaccount:shop:app");

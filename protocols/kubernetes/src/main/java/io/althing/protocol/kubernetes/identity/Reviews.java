@@ -156,7 +156,9 @@ public final class Reviews {
                                         part.apply("namespace"),
                                         part.apply("name"),
                                         part.apply("path"))));
-        return users.isOn() ? status : status.put("reason", "authentication is off");
+        return !users.isOn() && authorization.allowsEverything(user)
+                ? status.put("reason", "authentication is off")
+                : status;
     }
 
     private ObjectNode rules(UserInfo user, ObjectNode spec) {
