@@ -64,6 +64,8 @@ final class SecuredCluster implements AutoCloseable {
                 "--bcrypt-cost=4",
                 "--protocols=zookeeper,consul,dns,kubernetes,apollo,nacos,seata,redis,rocketmq",
                 "--zookeeper-four-letter-words=*",
+                // Their writes would look like those of a refused request.
+                "--kubernetes-controllers=none",
                 "--nacos-grpc-listen-urls=tcp://127.0.0.1:" + nacosGrpcPort,
                 "--dns-listen-udp=udp://127.0.0.1:0",
                 "--dns-listen-tcp=tcp://127.0.0.1:" + dnsPort);
