@@ -66,12 +66,8 @@ class ProcessRolloutTest {
             Process second = cluster.start(cluster.nodeCommand(
                     "b", "--enable-commands --pod-ports 9100-9199 --address 127.0.0.2 --lease-seconds 6"));
             cluster.await("nodes/b", "/status/conditions/0/status", "True");
-            cluster.ok(
-                    "POST",
-                    "deployments",
-                    manifest[2].replace(
-                            "      containers:",
-                            "      tolerations: [{operator: Exists, effect: NoExecute, tolerationSeconds: 0}]\n      containers:"));
+            String toleration = "tolerations: [{operator: Exists, effect: NoExecute, tolerationSeconds: 0}]";
+            cluster.ok("POST", "deployments", manifest[2].replace("containers:", toleration + "\n      containers:"));
             awaitRollout(cluster);
             Polling.await(
                     "an endpoint",
