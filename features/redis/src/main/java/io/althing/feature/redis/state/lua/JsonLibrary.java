@@ -131,7 +131,7 @@ final class JsonLibrary {
         }
     }
 
-    private LuaError unexpected(String expected) {
+    private LuaException.Catchable unexpected(String expected) {
         int c = peek();
         int symbol = "{}[]:,\"".indexOf(c);
         String found = c < 0
@@ -150,7 +150,7 @@ final class JsonLibrary {
         return problem(expected, found);
     }
 
-    private LuaError problem(String expected, String found) {
+    private LuaException.Catchable problem(String expected, String found) {
         return run.error("Expected " + expected + " but found " + found + " at character " + (at + 1));
     }
 

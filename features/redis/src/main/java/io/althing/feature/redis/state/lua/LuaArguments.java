@@ -72,13 +72,13 @@ final class LuaArguments {
         throw expected(position, "table");
     }
 
-    LuaError expected(int position, String type) {
+    LuaException.Catchable expected(int position, String type) {
         return bad(
                 position,
                 type + " expected, got " + (position > values.length ? "no value" : LuaValues.typeOf(get(position))));
     }
 
-    LuaError bad(int position, String problem) {
+    LuaException.Catchable bad(int position, String problem) {
         return run.error("bad argument #" + position + " to '" + function + "' (" + problem + ")");
     }
 }

@@ -6,6 +6,22 @@ import io.althing.feature.redis.state.reply.RedisReply;
 public final class LuaException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    /// An error that `pcall` can catch. It becomes a [LuaException] if the script does not.
+    static final class Catchable extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private final Object value;
+
+        Catchable(Object value) {
+            super(null, null, false, false);
+            this.value = value;
+        }
+
+        Object value() {
+            return value;
+        }
+    }
+
     private final String text;
     private final boolean isLimit;
 

@@ -116,7 +116,7 @@ final class LuaGlobals {
     private static Object raise(LuaArguments in) {
         String text = LuaValues.toText(in.run, in.get(1));
         in.run.step(50);
-        throw text != null && in.integer(2, 1) > 0 ? in.run.error(text) : new LuaError(in.get(1));
+        throw text != null && in.integer(2, 1) > 0 ? in.run.error(text) : new LuaException.Catchable(in.get(1));
     }
 
     /// Redis gives the text of a command's error, not its table.
@@ -134,7 +134,7 @@ final class LuaGlobals {
         int depth = run.depth;
         try {
             return LuaOperators.prepend(true, LuaOperators.call(run, function, null, arguments));
-        } catch (LuaError e) {
+        } catch (LuaException.Catchable e) {
             // The JVM needs this long to unwind.
             run.step(20L * (run.depth - depth));
             run.depth = depth;

@@ -175,7 +175,8 @@ final class LuaOperators {
         throw run.error("attempt to compare " + (a.equals(b) ? "two " + a + " values" : a + " with " + b));
     }
 
-    private static LuaError typeError(ScriptRun run, String action, Object value, @Nullable Expression source) {
+    private static LuaException.Catchable typeError(
+            ScriptRun run, String action, Object value, @Nullable Expression source) {
         String type = "a " + LuaValues.typeOf(value) + " value";
         String variable = switch (source) {
             case Expression.Local local -> "local '" + local.name() + "'";

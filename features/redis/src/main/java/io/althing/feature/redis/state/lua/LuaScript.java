@@ -111,7 +111,7 @@ public final class LuaScript {
         var run = new ScriptRun(host, keys, arguments);
         try {
             return ReplyConversion.toReply(run, LuaValues.first(LuaInterpreter.execute(run, main)));
-        } catch (LuaError e) {
+        } catch (LuaException.Catchable e) {
             String place = " script: " + sha1 + ", on @user_script:" + run.line + ".";
             throw new LuaException(ReplyConversion.errorText(run, e.value()) + place);
         } finally {

@@ -37,7 +37,7 @@ final class RedisLibrary {
         RedisReply reply = execute(in);
         Object value = ReplyConversion.toValue(in.run, reply);
         if (raises && reply instanceof RedisReply.Failure) {
-            throw new LuaError(value);
+            throw new LuaException.Catchable(value);
         }
         return value;
     }
@@ -74,7 +74,7 @@ final class RedisLibrary {
 
     private static Object sha1(LuaArguments in) {
         if (in.count() != 1) {
-            throw new LuaError(in.run.newTable("err", "ERR wrong number of arguments"));
+            throw new LuaException.Catchable(in.run.newTable("err", "ERR wrong number of arguments"));
         }
         String text = Objects.requireNonNullElse(LuaValues.toText(in.run, in.get(1)), "");
         in.run.step(20 + text.length() / 8);
@@ -83,7 +83,7 @@ final class RedisLibrary {
 
     private static Object setProtocol(LuaArguments in) {
         if (in.integer(1) != 2 && in.integer(1) != 3) {
-            throw new LuaError(in.run.newTable("err", "ERR RESP version must be 2 or 3."));
+            throw new LuaException.Catchable(in.run.newTable("err", "ERR RESP version must be 2 or 3."));
         }
         in.run.isResp3 = in.integer(1) == 3;
         return NONE;

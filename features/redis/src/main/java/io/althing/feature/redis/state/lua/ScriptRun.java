@@ -142,8 +142,8 @@ final class ScriptRun {
     }
 
     /// Returns an error that names the current line.
-    LuaError error(String message) {
+    LuaException.Catchable error(String message) {
         step(50);
-        return new LuaError(counted("user_script:" + line + ": " + message));
+        return new LuaException.Catchable(counted("user_script:" + line + ": " + message));
     }
 }
