@@ -14,6 +14,7 @@ import io.althing.node.maintenance.DiskSpaceMonitor;
 import io.althing.node.maintenance.MemberVolumes;
 import io.althing.node.runtime.MemberStartup;
 import io.althing.node.runtime.RunningMember;
+import io.althing.platform.ProtocolContext;
 import io.althing.platform.ProtocolOptions;
 import io.althing.platform.feature.Features;
 import io.althing.platform.permission.DeclaredRoute;
@@ -202,6 +203,11 @@ public final class AlthingServer implements AutoCloseable {
     /// The addresses that serve only metrics and health.
     public List<InetSocketAddress> metricsAddresses() {
         return clients.metricsAddresses();
+    }
+
+    /// Returns what the features and protocols of this member share, for tests that inject faults.
+    public ProtocolContext context() {
+        return protocols.context();
     }
 
     /// Returns all kinds of requests that this member serves, and who may send them.

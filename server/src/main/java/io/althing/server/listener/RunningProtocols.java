@@ -176,7 +176,7 @@ public final class RunningProtocols implements AutoCloseable {
                 .toList());
     }
 
-    ProtocolContext context() {
+    public ProtocolContext context() {
         return context;
     }
 

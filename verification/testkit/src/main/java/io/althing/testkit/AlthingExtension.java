@@ -13,11 +13,14 @@ public final class AlthingExtension implements ParameterResolver {
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
         Class<?> type = parameter.getParameter().getType();
-        return type.equals(TestCluster.class) || type.equals(Althing.class);
+        return type.equals(TestCluster.class) || type.equals(Althing.class) || type.equals(TestApiServer.class);
     }
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
+        if (parameter.getParameter().getType().equals(TestApiServer.class)) {
+            return apiServer(context);
+        }
         TestCluster cluster = cluster(context);
         return parameter.getParameter().getType().equals(TestCluster.class) ? cluster : client(context, cluster);
     }
@@ -31,6 +34,14 @@ public final class AlthingExtension implements ParameterResolver {
                 .getStore(NAMESPACE)
                 .getOrComputeIfAbsent(test, any -> new Held(TestCluster.start(members, flags)), Held.class)
                 .cluster();
+    }
+
+    private static TestApiServer apiServer(ExtensionContext context) {
+        AlthingTest annotation = context.getRequiredTestClass().getAnnotation(AlthingTest.class);
+        String[] flags = annotation == null ? new String[0] : annotation.flags();
+        return classContext(context)
+                .getStore(NAMESPACE)
+                .getOrComputeIfAbsent(TestApiServer.class, any -> TestApiServer.start(flags), TestApiServer.class);
     }
 
     /// Stored after the cluster, so it is closed before it.

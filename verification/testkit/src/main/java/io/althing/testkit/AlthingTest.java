@@ -18,6 +18,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 ///     void ordersSurviveALeader(Althing althing, TestCluster cluster) { … }
 /// }
 /// ```
+///
+/// A parameter of the type [TestApiServer] gets an API server of Kubernetes, with a member of its own.
 @Documented
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
