@@ -53,6 +53,7 @@
     <module>protocols/rocketmq</module>
     <module>protocols/kubernetes</module>
     <module>protocols/redis</module>
+    <module>lab</module>
     <module>clients/agent</module>
     <module>clients/console</module>
     <module>server</module>
@@ -326,6 +327,11 @@
       <dependency>
         <groupId>io.althing</groupId>
         <artifactId>althing-protocol-redis</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.althing</groupId>
+        <artifactId>althing-lab</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

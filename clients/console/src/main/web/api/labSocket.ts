@@ -1,5 +1,6 @@
 import { credential, noticed, Refusal } from './gateway';
-import type { StartRequest, ContinueRequest, Progress } from './lab';
+import type { StartRequest, ContinueRequest } from './lab';
+import type { CompareRequest } from './models';
 
 /**
  * The WebSocket connection to the page's simulated cluster, which ends with it. It is opened again after a
@@ -15,10 +16,10 @@ const APPLICATION_CODE = 4_000;
 const IDLE = APPLICATION_CODE + 408;
 const OPEN = 1;
 
-export interface Listener {
+export interface Listener<R> {
   /** The connection is open. The server has no simulation yet. */
   opened(): void;
-  received(progress: Progress): void;
+  received(response: R): void;
   /** The connection failed and is retried automatically. */
   disconnected(why: string): void;
   /** The server refused the request. There is no automatic retry. */
@@ -29,14 +30,14 @@ function address(): string {
   return `${location.protocol === 'https:' ? 'wss:' : 'ws:'}//${location.host}/ui/lab`;
 }
 
-export class LabSocket {
+export class LabSocket<R> {
   private socket: WebSocket | null = null;
   private isEnded = false;
   private attempts = 0;
   private retry: ReturnType<typeof setTimeout> | undefined;
   private timeout: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(private readonly listener: Listener) {}
+  constructor(private readonly listener: Listener<R>) {}
 
   get isOpen(): boolean {
     return this.socket?.readyState === OPEN;
@@ -55,13 +56,13 @@ export class LabSocket {
     socket.onmessage = (event) => {
       clearTimeout(this.timeout);
       this.attempts = 0;
-      this.listener.received(JSON.parse(String(event.data)) as Progress);
+      this.listener.received(JSON.parse(String(event.data)) as R);
     };
     socket.onclose = (event) => this.lost(event.code, event.reason);
   }
 
-  send(request: StartRequest | ContinueRequest): void {
-    this.socket?.send(JSON.stringify(request.kind === 'start' ? { ...request, token: credential() } : request));
+  send(request: StartRequest | ContinueRequest | CompareRequest): void {
+    this.socket?.send(JSON.stringify(request.kind === 'continue' ? request : { ...request, token: credential() }));
     this.expect();
   }
 

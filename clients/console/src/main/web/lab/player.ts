@@ -41,7 +41,7 @@ export const notes = signal<readonly Note[]>([]);
 /** The last virtual millisecond that has been reported. */
 export const known = signal(-1);
 
-let socket: LabSocket | null = null;
+let socket: LabSocket<Progress> | null = null;
 
 /** Number of the current timeline. It grows with each restart, so that late responses can be ignored. */
 let timeline = 0;
@@ -249,7 +249,7 @@ export function links(at: number): { cut: Set<string>; slow: Set<string> } {
   return { cut, slow };
 }
 
-function connect(): LabSocket {
+function connect(): LabSocket<Progress> {
   return new LabSocket({
     received,
     opened() {

@@ -1,3 +1,4 @@
+import { compareEn } from './compare';
 import { configsEn } from './configs';
 import { coordinationEn } from './coordination';
 import { emptyEn } from './empty';
@@ -13,6 +14,7 @@ export const en = {
   ...coordinationEn,
   ...servicesEn,
   ...configsEn,
+  ...compareEn,
   ...transactionsEn,
   ...kubernetesEn,
   ...limitsEn,

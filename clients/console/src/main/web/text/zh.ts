@@ -1,4 +1,5 @@
 import type { en } from './en';
+import { compareZh } from './compare';
 import { configsZh } from './configs';
 import { coordinationZh } from './coordination';
 import { emptyZh } from './empty';
@@ -14,6 +15,7 @@ export const zh: Record<keyof typeof en, string> = {
   ...coordinationZh,
   ...servicesZh,
   ...configsZh,
+  ...compareZh,
   ...transactionsZh,
   ...kubernetesZh,
   ...limitsZh,

@@ -2,13 +2,13 @@ package io.althing.server.console;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.althing.lab.Lab;
 import io.althing.node.transport.MemberInfoRequest;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpRouter;
 import io.althing.platform.endpoint.RoutePattern;
 import io.althing.platform.gateway.JsonGateway;
 import io.althing.platform.permission.RouteAccess;
-import io.althing.server.console.lab.Lab;
 import io.althing.server.telemetry.MetricsAccess;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

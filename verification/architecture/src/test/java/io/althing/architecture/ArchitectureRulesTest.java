@@ -109,7 +109,10 @@ class ArchitectureRulesTest {
                 Map.entry("protocol.rocketmq", BELOW_FEATURES + " feature.messaging"),
                 Map.entry("protocol.kubernetes", BELOW_FEATURES + " feature.kubernetes feature.coordination"),
                 Map.entry("protocol.redis", BELOW_FEATURES + " feature.redis"),
-                Map.entry("server", BELOW_FEATURES + " protocol.etcd agent format.snapshot backup journal cli client"),
+                Map.entry(
+                        "server",
+                        BELOW_FEATURES + " protocol.etcd agent format.snapshot backup journal cli client lab"),
+                Map.entry("lab", "raft gossip store"),
                 Map.entry("api", ""),
                 Map.entry("client", "api"),
                 Map.entry("cli", "client"),
@@ -122,7 +125,7 @@ class ArchitectureRulesTest {
                 Map.entry("example.demo", "client cli"),
                 Map.entry("example.todo", "platform api store"),
                 Map.entry("example.transfer", "client testkit chaos"),
-                Map.entry("testkit", "client server platform node raft store feature.coordination"),
+                Map.entry("testkit", "client server platform node raft store feature.coordination feature.kubernetes"),
                 Map.entry("bench", "api client feature.messaging store testkit"),
                 Map.entry("simulation", "raft gossip journal store node platform"),
                 Map.entry("chaos", "client testkit simulation platform raft store node feature.coordination")));

@@ -53,6 +53,38 @@ class ConsoleLabTest {
     }
 
     @Test
+    void twoModelsGetTheSameFaultFromTheKeyboardAtAPhonesWidth() {
+        String address;
+        try (Page page = browser.page(cluster.endpoint(0) + "/ui/#/lab?scenario=quorum-overlap")) {
+            page.setViewportSize(375, 700);
+            Locator verdicts = page.locator(".verdict");
+            assertThat(verdicts).hasCount(2);
+            button(page, "Pause").click();
+            page.getByLabel("Moment").fill("3000");
+            assertThat(verdicts.first()).containsText("No invariant is broken");
+            assertThat(verdicts.last()).containsText("A read returns ∅");
+            assertThat(page.locator("[data-test=counts]").first()).containsText("Messages 6 · rounds 2");
+
+            button(page, "Cut / reconnect link").press("Enter");
+            page.locator("[data-side='0'] [data-node='1']").focus();
+            List.of("Enter", "Tab", "Enter").forEach(page.keyboard()::press);
+            assertThat(page.locator("[data-side='1'] .wire.cut")).hasCount(2);
+            assertThat(page.evaluate("document.documentElement.scrollWidth <= innerWidth"))
+                    .isEqualTo(true);
+
+            page.getByLabel("Second model").selectOption("zab");
+            page.getByLabel("mistake: do not fence an old epoch").check();
+            assertThat(page.locator("[data-side='1'] .node.leader")).isVisible();
+            address = page.url();
+        }
+        try (Page page = browser.page(address)) {
+            assertThat(page.getByLabel("mistake: do not fence an old epoch")).isChecked();
+            page.navigate(cluster.endpoint(0) + "/ui/#/lab?scenario=redlock-pause");
+            assertThat(page.getByLabel("First model")).hasValue("redlock");
+        }
+    }
+
+    @Test
     void theLabPausesRewindsAndInjectsFaults() throws Exception {
         String address;
         try (Page page = open()) {

@@ -1,0 +1,43 @@
+package io.althing.lab;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
+import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
+import io.netty.handler.timeout.ReadTimeoutHandler;
+
+/// Netty's handshake of a WebSocket (RFC 6455), written from the middle of the pipeline. Netty's
+/// own writes from its end, where gRPC's transport holds the data back.
+final class WebSocketHandshake extends WebSocketServerHandshaker13 {
+    static final String VERSION = "13";
+
+    /// No compression: a small message could expand to a very large one.
+    private static final WebSocketDecoderConfig CONFIG = WebSocketDecoderConfig.newBuilder()
+            .maxFramePayloadLength(Lab.MESSAGE_BYTES_MAX)
+            .allowExtensions(false)
+            .build();
+
+    WebSocketHandshake() {
+        super("", null, CONFIG);
+    }
+
+    /// @throws io.netty.handler.codec.http.websocketx.WebSocketServerHandshakeException if the
+    ///     request is no valid WebSocket request; then nothing has been changed
+    void accept(ChannelHandlerContext context, FullHttpRequest request) {
+        FullHttpResponse response = newHandshakeResponse(request, EmptyHttpHeaders.INSTANCE);
+        ChannelPipeline pipeline = context.pipeline();
+        String codec = pipeline.context(HttpServerCodec.class).name();
+        pipeline.addBefore(codec, null, newWebsocketDecoder());
+        pipeline.addBefore(codec, null, newWebSocketEncoder());
+        context.writeAndFlush(response);
+        pipeline.remove(HttpServerCodec.class);
+        pipeline.remove(HttpObjectAggregator.class);
+        // The lab has its own timeout for silent connections.
+        pipeline.remove(ReadTimeoutHandler.class);
+    }
+}

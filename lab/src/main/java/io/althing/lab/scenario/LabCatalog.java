@@ -1,0 +1,48 @@
+package io.althing.lab.scenario;
+
+import com.google.gson.Gson;
+import com.google.gson.reflect.TypeToken;
+import io.althing.lab.model.ModelKind;
+import io.althing.lab.stage.StageMove;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// All that a page can choose.
+///
+/// @param models the options of each model
+/// @param moves those of each scenario
+/// @param texts by name and language
+public record LabCatalog(
+        Map<String, List<ModelKind.Option>> models,
+        List<LabScenario> scenarios,
+        Map<String, List<StageMove>> moves,
+        Map<String, Map<String, String>> texts) {
+    /// Reads it anew, so that a member keeps nothing of it.
+    public static LabCatalog load() {
+        Map<String, List<ModelKind.Option>> models = new LinkedHashMap<>();
+        Stream.of(ModelKind.values()).forEach(kind -> models.put(kind.word(), kind.options()));
+        List<LabScenario> scenarios = read("scenarios.json", new TypeToken<List<LabScenario>>() {});
+        return new LabCatalog(
+                models,
+                scenarios,
+                scenarios.stream().collect(Collectors.toMap(LabScenario::name, LabScenario::moves)),
+                read("texts.json", new TypeToken<Map<String, Map<String, String>>>() {}));
+    }
+
+    private static <T> T read(String name, TypeToken<T> type) {
+        try (var json = new InputStreamReader(
+                Objects.requireNonNull(LabCatalog.class.getResourceAsStream(name)), StandardCharsets.UTF_8)) {
+            return new Gson().fromJson(json, type);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

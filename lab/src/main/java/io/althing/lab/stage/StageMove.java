@@ -1,0 +1,56 @@
+package io.althing.lab.stage;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/// A fault, its repair, or a client's request. A move for a node that the model lacks has no effect, so that two
+/// models can get the same moves.
+///
+/// @param at virtual milliseconds
+/// @param a the node, from 1
+/// @param b the other end of a link; otherwise 0
+public record StageMove(int at, Action action, int a, int b) {
+    /// Links have a direction. `JUMP` sets a node's wall clock ahead.
+    public enum Action {
+        CRASH,
+        START,
+        PAUSE,
+        RESUME,
+        JUMP,
+        CUT,
+        JOIN,
+        SLOW,
+        FAST,
+        WRITE,
+        READ
+    }
+
+    public static final int NODES_MAX = 8;
+
+    public StageMove {
+        if (at < 0 || at > Stage.MILLIS || a < 1 || a > NODES_MAX || b < 0 || b > NODES_MAX) {
+            throw new IllegalArgumentException("a move is out of bounds");
+        }
+    }
+
+    /// Reads `1000 crash 1,2`, or `1000 cut 1,2 3,4` for both directions of all links between two groups, or
+    /// `1000 cut 1>3,4` for one direction.
+    public static List<StageMove> parse(String text) {
+        String[] words = text.split("[ >]", -1);
+        int at = Integer.parseInt(words[0]);
+        var action = Action.valueOf(words[1].toUpperCase(Locale.ROOT));
+        return numbers(words[2])
+                .flatMap(a -> words.length == 3
+                        ? Stream.of(new StageMove(at, action, a, 0))
+                        : numbers(words[3])
+                                .flatMap(
+                                        b -> Stream.of(new StageMove(at, action, a, b), new StageMove(at, action, b, a))
+                                                .limit(text.contains(">") ? 1 : 2)))
+                .toList();
+    }
+
+    private static Stream<Integer> numbers(String list) {
+        return Stream.of(list.split(",", -1)).map(Integer::valueOf);
+    }
+}
