@@ -86,17 +86,7 @@ final class WorkloadColumns {
                         containers,
                         images,
                         selector));
-        byKind.put(
-                "Job",
-                List.of(
-                        NAME,
-                        column("Status", WorkloadColumns::jobStatus),
-                        column("Completions", WorkloadColumns::completions),
-                        timed("Duration", WorkloadColumns::jobDuration),
-                        AGE,
-                        containers,
-                        images,
-                        selector));
+        addJob(byKind, containers, images, selector);
         addSchedules(byKind);
     }
 
@@ -122,6 +112,21 @@ final class WorkloadColumns {
                         containers("Containers", "/template", "name"),
                         containers("Images", "/template", "image"),
                         column("Pod Labels", each -> labels(each.at("/template/metadata/labels")))));
+    }
+
+    private static void addJob(
+            Map<String, List<KindColumn>> byKind, KindColumn containers, KindColumn images, KindColumn selector) {
+        byKind.put(
+                "Job",
+                List.of(
+                        NAME,
+                        column("Status", WorkloadColumns::jobStatus),
+                        column("Completions", WorkloadColumns::completions),
+                        timed("Duration", WorkloadColumns::jobDuration),
+                        AGE,
+                        containers,
+                        images,
+                        selector));
     }
 
     private static void addSchedules(Map<String, List<KindColumn>> byKind) {
