@@ -79,6 +79,12 @@ final class TextFunctions {
                 String.class,
                 Long.class,
                 Long.class);
+        addJoins(all);
+        addSearches(all);
+        addFormats(all);
+    }
+
+    private static void addJoins(CelFunctions all) {
         all.add(".join", String.class, given -> join(given.list(0), "", given.steps()), List.class);
         all.add(
                 ".join",
@@ -87,8 +93,6 @@ final class TextFunctions {
                 List.class,
                 String.class);
         all.add(".format", String.class, TextFunctions::format, String.class, List.class);
-        addSearches(all);
-        addFormats(all);
     }
 
     private static void addSearches(CelFunctions all) {
