@@ -7,6 +7,7 @@ import { count, t } from '../text';
 import { ClaimantLabel, StartTime } from './Holders';
 import { Counters } from './Counters';
 import { Detail } from './Detail';
+import { RedisLocks } from './RedisLocks';
 import { Sessions, type Named } from './Sessions';
 import { paged, usePages } from './usePages';
 
@@ -128,6 +129,7 @@ export function Coordination() {
     <>
       <Resources chosen={chosen} choose={choose} />
       {chosen && <Detail key={`${chosen.kind} ${chosen.name}`} kind={chosen.kind} name={chosen.name} />}
+      <RedisLocks />
       <Sessions choose={choose} />
       <Counters />
     </>

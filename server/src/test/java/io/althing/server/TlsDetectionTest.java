@@ -41,6 +41,28 @@ class TlsDetectionTest {
     }
 
     @Test
+    void aClientOfRedisMayUseTls() throws Exception {
+        TestAuthority authority = TestAuthority.in(directory, "ours");
+        TestAuthority.Issued own = authority.issue("server", TestAuthority.Wanted.of("server", "127.0.0.1"));
+        List<String> flags = List.of(
+                "--cert-file=" + own.certificate(),
+                "--key-file=" + own.key(),
+                "--protocols=redis",
+                "--redis-listen-urls=tcp://127.0.0.1:0");
+        try (AlthingServer server = TlsTestServer.start(directory, "https", flags);
+                Socket socket = authority
+                        .clientContext(authority.issue("ann", TestAuthority.Wanted.of("ann")))
+                        .getSocketFactory()
+                        .createSocket(
+                                "127.0.0.1",
+                                server.protocolAddresses("redis").getFirst().getPort())) {
+            socket.setSoTimeout(60_000);
+            socket.getOutputStream().write("INCR id\r\nQUIT\r\n".getBytes(StandardCharsets.US_ASCII));
+            assertThat(socket.getInputStream()).hasContent(":1\r\n+OK\r\n");
+        }
+    }
+
+    @Test
     @Timeout(60)
     void theCertificateForRocketMqExistsBeforeTheFirstClient() throws Exception {
         List<String> flags = List.of("--protocols=rocketmq", "--rocketmq-listen-urls=tcp://127.0.0.1:0");

@@ -8,7 +8,9 @@ import io.althing.cli.terminal.Terminal;
 import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.admin.HeldResource;
+import io.althing.client.admin.RedisLock;
 import io.althing.client.admin.ResourceKind;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -25,7 +27,9 @@ final class LockListCommand extends ClusterCommand {
     @Override
     public void declare(Arguments arguments) {
         super.declare(arguments);
-        arguments.name("list", "Show locks, semaphores, elections and barriers that are held or waited for.");
+        arguments.name(
+                "list",
+                "Show locks, semaphores, elections and barriers that are held or waited for, and Redis' locks.");
         arguments
                 .parameter("PREFIX", "prefix of the names; all by default", value -> prefix = value)
                 .arity("0..1");
@@ -41,13 +45,16 @@ final class LockListCommand extends ClusterCommand {
 
     @Override
     protected void execute(Althing althing) {
+        List<RedisLock> ofRedis =
+                kinds.isEmpty() || kinds.contains(ResourceKind.LOCK) ? redisLocks(althing) : List.of();
         try (Stream<HeldResource> all = althing.coordinationAdmin().resources(kinds, prefix)) {
             if (commonOptions.isStructured()) {
                 all.forEach(each -> commonOptions.print(ResourceFormat.json(each)));
+                ofRedis.forEach(each -> commonOptions.print(ResourceFormat.json(each)));
                 return;
             }
             var each = all.iterator();
-            if (!each.hasNext()) {
+            if (!each.hasNext() && ofRedis.isEmpty()) {
                 commonOptions.printNote(
                         "nothing is held or waited for" + (prefix.isEmpty() ? "" : " with this prefix"));
                 return;
@@ -55,8 +62,28 @@ final class LockListCommand extends ClusterCommand {
             try (TextTable textTable = commonOptions.table(
                     "NAME", "KIND", "HOLDERS", "WAITING", "FIRST HOLDER", "TOKEN", "FOR", "LABEL")) {
                 each.forEachRemaining(resource -> textTable.row(cells(resource)));
+                ofRedis.forEach(lock -> textTable.row(cells(lock)));
             }
         }
+    }
+
+    private List<RedisLock> redisLocks(Althing althing) {
+        try (Stream<RedisLock> all = althing.coordinationAdmin().redisLocks(prefix)) {
+            return all.sorted(Comparator.comparing(RedisLock::name)).toList();
+        }
+    }
+
+    private static String[] cells(RedisLock lock) {
+        return new String[] {
+            EscapedText.cell(lock.name()),
+            "redis",
+            String.valueOf(lock.holders().size()),
+            "-",
+            EscapedText.cell(lock.holders().get(0)),
+            String.valueOf(lock.token()),
+            ResourceFormat.age(Optional.of(lock.since())),
+            "database " + lock.database() + (lock.expiresAt().isEmpty() ? ", never expires" : "")
+        };
     }
 
     private static String[] cells(HeldResource resource) {

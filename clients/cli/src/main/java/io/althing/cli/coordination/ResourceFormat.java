@@ -6,6 +6,7 @@ import io.althing.cli.command.LeaseId;
 import io.althing.cli.terminal.InstantFormat;
 import io.althing.cli.terminal.Json;
 import io.althing.client.admin.HeldResource;
+import io.althing.client.admin.RedisLock;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -31,6 +32,17 @@ final class ResourceFormat {
         JsonArray waiting = new JsonArray();
         resource.waiting().forEach(each -> waiting.add(json(each)));
         out.add("waiting", waiting);
+        return out;
+    }
+
+    static JsonObject json(RedisLock lock) {
+        JsonObject out =
+                Json.object("kind", "redis", "name", lock.name(), "database", lock.database(), "token", lock.token());
+        JsonArray holders = new JsonArray();
+        lock.holders().forEach(holders::add);
+        out.add("holders", holders);
+        addSince(out, Optional.of(lock.since()));
+        lock.expiresAt().ifPresent(at -> out.addProperty("expiresAtMillis", at.toEpochMilli()));
         return out;
     }
 

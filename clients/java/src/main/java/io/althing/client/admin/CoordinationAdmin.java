@@ -3,10 +3,12 @@ package io.althing.client.admin;
 import io.althing.api.v1.Claimant;
 import io.althing.api.v1.CloseSessionRequest;
 import io.althing.api.v1.ForceReleaseRequest;
+import io.althing.api.v1.ListRedisLocksRequest;
 import io.althing.api.v1.ListResourcesRequest;
 import io.althing.api.v1.ListSessionsRequest;
 import io.althing.api.v1.LocksGrpc;
 import io.althing.api.v1.LookRequest;
+import io.althing.api.v1.RedisKeysGrpc;
 import io.althing.api.v1.SessionsGrpc;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.RetryMode;
@@ -57,6 +59,21 @@ public final class CoordinationAdmin {
                 RetryMode.READ,
                 answer -> new Page<>(
                         answer.getResourcesList().stream().map(HeldResource::of).toList(), answer.getNextPage())));
+    }
+
+    /// Returns the locks of Redis' clients that the user may read, in no order of their names. Pages are
+    /// read while the stream is consumed: it blocks, and fails as [Answer#await()] does.
+    ///
+    /// @param prefix of the names; empty for all
+    public Stream<RedisLock> redisLocks(String prefix) {
+        ListRedisLocksRequest.Builder request =
+                ListRedisLocksRequest.newBuilder().setPrefix(prefix).setLimit(PAGE);
+        return pages(page -> rpc.ask(
+                RedisKeysGrpc.getListLocksMethod(),
+                request.clone().setPage(page).build(),
+                RetryMode.READ,
+                answer -> new Page<>(
+                        answer.getLocksList().stream().map(RedisLock::of).toList(), answer.getNextPage())));
     }
 
     static <T> Stream<T> pages(Function<String, Answer<Page<T>>> ask) {

@@ -75,6 +75,7 @@ final class RequestDescription {
             Map.entry("althing.v1.WorkerNumbers/Take", "request for a worker number of pool"),
             Map.entry("althing.v1.WorkerNumbers/Reserve", "reservation for a worker number of pool"),
             Map.entry("althing.v1.RateLimits/Take", "request for permits of rate"),
+            Map.entry("althing.v1.RedisKeys/ListLocks", "list of Redis locks"),
             Map.entry("althing.v1.ConsulKeys/Get", "read of Consul key"),
             Map.entry("althing.v1.ConsulKeys/List", "list of Consul keys"),
             Map.entry("althing.v1.ConsulKeys/Put", "put of Consul key"),

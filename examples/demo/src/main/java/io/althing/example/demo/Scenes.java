@@ -4,6 +4,7 @@ import static io.althing.cli.local.LocalProtocol.APOLLO;
 import static io.althing.cli.local.LocalProtocol.CONSUL;
 import static io.althing.cli.local.LocalProtocol.KUBERNETES;
 import static io.althing.cli.local.LocalProtocol.NACOS;
+import static io.althing.cli.local.LocalProtocol.REDIS;
 import static io.althing.cli.local.LocalProtocol.ROCKETMQ;
 import static io.althing.cli.local.LocalProtocol.SEATA;
 import static io.althing.cli.local.LocalProtocol.ZOOKEEPER;
@@ -13,6 +14,7 @@ import io.althing.client.config.ConfigName;
 import io.althing.example.demo.client.ApolloClients;
 import io.althing.example.demo.client.ConsulApiKeys;
 import io.althing.example.demo.client.CuratorClients;
+import io.althing.example.demo.client.JedisMutex;
 import io.althing.example.demo.client.JetcdKeys;
 import io.althing.example.demo.client.KubernetesWebTier;
 import io.althing.example.demo.client.NacosClients;
@@ -57,6 +59,7 @@ final class Scenes {
             entry("messages", "RocketMQ", Scenes::webShipping, ROCKETMQ, SEATA),
             entry("messages", SDK, Scenes::appShipping),
             entry("lock", "Curator", shop -> new LockScene(curatorMutex(shop), curatorMutex(shop)), ZOOKEEPER),
+            entry("lock", "Jedis", shop -> new LockScene(jedisMutex(shop, "1"), jedisMutex(shop, "2")), REDIS),
             entry("lock", SDK, shop -> new LockScene(sdkMutex(shop), sdkMutex(shop))),
             entry("keys", "jetcd", shop -> new KeysScene(new JetcdKeys(shop.endpoints), "shop/carts/web/")),
             entry("keys", "Curator", shop -> new KeysScene(curator(shop), "shop/carts/"), ZOOKEEPER),
@@ -113,6 +116,10 @@ final class Scenes {
 
     private static LockScene.Mutex curatorMutex(Shop shop) {
         return curator(shop).mutex("/shop/locks/stocktaking");
+    }
+
+    private static LockScene.Mutex jedisMutex(Shop shop, String worker) {
+        return new JedisMutex(shop.addresses(REDIS), "shop:flash-sale", "worker-" + worker);
     }
 
     private static LockScene.Mutex sdkMutex(Shop shop) {

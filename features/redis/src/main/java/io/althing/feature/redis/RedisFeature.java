@@ -1,5 +1,6 @@
 package io.althing.feature.redis;
 
+import io.althing.feature.redis.service.RedisKeysService;
 import io.althing.feature.redis.state.RedisModule;
 import io.althing.feature.redis.state.RedisOperation;
 import io.althing.feature.redis.state.data.RedisTables;
@@ -8,11 +9,14 @@ import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.controller.HistoryLimit;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
+import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.read.StateAccess;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.StateMachineModule;
+import io.grpc.BindableService;
 import java.util.List;
 
 /// Redis' keys, for locks and counters.
@@ -61,6 +65,18 @@ public final class RedisFeature implements Feature {
     @Override
     public RunningFeature start(ProtocolContext context, ProtocolSettings settings) {
         context.provide(History.class, new History((long) settings.get(HISTORY_MIB) << 20));
-        return new RunningFeature() {};
+        StateAccess<RedisOperation> state = context.access(RedisModule.MACHINE);
+        return new RunningFeature() {
+            @Override
+            public List<BindableService> nativeServices() {
+                return List.of(new RedisKeysService(state));
+            }
+
+            @Override
+            public void writeMetrics(PrometheusText out) {
+                out.gauge("althing_redis_keys", "Keys of Redis' clients, in all databases.")
+                        .sample(state.readNow(RedisTables.KEYS.all()::count));
+            }
+        };
     }
 }

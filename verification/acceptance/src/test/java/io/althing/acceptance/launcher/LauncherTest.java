@@ -169,6 +169,7 @@ class LauncherTest {
                 .containsPattern("Nothing failed: all \\d+ scenes passed their checks. Leaders killed: 1")
                 .containsPattern("RocketMQ +([1-9]\\d*) placed = \\1 shipped")
                 .containsPattern("SDK +([1-9]\\d*) placed = \\1 shipped")
+                .containsPattern("Jedis +[1-9]\\d* times held, 0 times by two")
                 .containsPattern("Curator +[1-9]\\d* times held, 0 times by two")
                 .contains("Nacos", "Apollo", "Seata", "jetcd", "consul-api")
                 .doesNotContain("left out");

@@ -418,6 +418,7 @@ class RbacMatrixTest {
         messagingRules(rules);
         znodeRules(rules);
         consulRules(rules);
+        rules.put("althing.v1.RedisKeys/ListLocks", new Rule(Needs.LOGIN, Empty.getDefaultInstance()));
         rules.put(
                 "althing.v1.Search/Find",
                 new Rule(Needs.LOGIN, FindNamesRequest.newBuilder().setText("k").build()));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.testkit.FreePorts;
 import io.althing.testkit.MemberProcesses;
 import io.althing.testkit.redis.RespClient;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +48,7 @@ class KilledLeaderTest {
                 .mapToObj(i -> "m" + i + "=" + addresses.get(i))
                 .collect(Collectors.joining(","));
         var members = closedLater(new MemberProcesses(
-                folder.resolve("members"),
+                Files.createDirectories(folder.resolve("members")),
                 3,
                 i -> List.of(
                         "--protocols=redis",

@@ -3,11 +3,20 @@ package io.althing.compatibility.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.althing.node.Outcome;
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.RangePermission;
+import io.althing.store.command.AuthChange;
+import io.althing.store.command.CommandResult;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.redis.RespClient;
 import java.io.EOFException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +34,55 @@ class RedisOperationsTest {
             Polling.await("a compaction", LIMIT, () -> cluster.member(0).store().compactedRevision() > 0);
             assertThat(client.run("GET k")).startsWith("$29x");
         }
+    }
+
+    @Test
+    void aUserGetsOnlyTheMessagesThatItMayReadAndIsDisconnectedWhenItLosesAChannel() throws Exception {
+        var channels = KeyRange.prefix(Bytes.utf8("redis/channels/shop"));
+        try (var cluster = RedisCluster.start(1, "--bcrypt-cost=4");
+                var root = new RespClient(cluster.protocolPort(0, "redis"));
+                var shop = new RespClient(cluster.protocolPort(0, "redis"))) {
+            try (var althing = cluster.connect()) {
+                althing.access().addUser("root", "secret").await();
+                althing.access().addUser("shop", "secret").await();
+            }
+            change(cluster, new AuthChange.AddRole("shop"));
+            change(cluster, new AuthChange.GrantRole("shop", "shop"));
+            change(cluster, new AuthChange.GrantRole("root", "root"));
+            change(
+                    cluster,
+                    new AuthChange.GrantPermission("shop", new RangePermission(RangePermission.Access.READ, channels)));
+            change(
+                    cluster,
+                    new AuthChange.GrantPermission(
+                            "shop",
+                            new RangePermission(
+                                    RangePermission.Access.READ_WRITE,
+                                    KeyRange.prefix(Bytes.utf8("redis/keys/shop")))));
+            change(cluster, new AuthChange.Enable(Bytes.utf8("the key of tokens")));
+            assertThat(root.run("AUTH root:secret")).isEqualTo("+OK");
+            assertThat(shop.run("HELLO 3 AUTH shop wrong")).startsWith("-WRONGPASS");
+            assertThat(shop.run("HELLO 3 AUTH shop secret")).contains("$proto, :3");
+            assertThat(shop.call("EVAL", "return redis.call('incr', 'shop-id')", "0"))
+                    .isEqualTo(":1");
+            assertThat(shop.run("PUBLISH shop-a 1")).startsWith("-NOPERM");
+            shop.run("SUBSCRIBE shop-a");
+            shop.run("PSUBSCRIBE *");
+
+            root.run("PUBLISH bank 1");
+            root.run("PUBLISH shop-b 2");
+            assertThat(shop.read()).isEqualTo(">[$pmessage, $*, $shop-b, $2]");
+            change(cluster, new AuthChange.RevokePermission("shop", channels));
+            assertThatThrownBy(shop::read).isInstanceOf(EOFException.class);
+        }
+    }
+
+    private static void change(TestCluster cluster, AuthChange change) {
+        var outcome = new CompletableFuture<Outcome<CommandResult>>();
+        cluster.member(0).write(change.onBehalfOf(Caller.of("root")), outcome::complete);
+        assertThat(outcome.join() instanceof Outcome.Answered<CommandResult>(CommandResult.Done _))
+                .as("%s", outcome.join())
+                .isTrue();
     }
 
     @Test

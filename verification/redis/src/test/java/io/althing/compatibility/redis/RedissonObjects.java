@@ -76,6 +76,8 @@ final class RedissonObjects {
             assertThat(patiently(one.getAtomicLong("long")::get)).isEqualTo(41);
             assertThat(patiently(other.getAtomicLong("long")::get)).isEqualTo(41);
             assertThat(other.getAtomicLong("long").incrementAndGet()).isEqualTo(42);
+            // Redisson replaces its connections for subscriptions later than those for commands.
+            patiently(() -> other.getTopic("probe").addListener(String.class, (_, _) -> {}));
             handOverLocks();
             assertThat(other.getFencedLock("fenced").getToken()).isGreaterThan(token);
             handOverPermits(permit);

@@ -1,0 +1,104 @@
+package io.althing.feature.redis.service;
+
+import static io.althing.platform.authentication.AuthenticationInterceptor.currentCaller;
+import static io.althing.platform.grpc.UnaryResponses.respond;
+
+import io.althing.api.v1.ListRedisLocksRequest;
+import io.althing.api.v1.ListRedisLocksResponse;
+import io.althing.api.v1.RedisKeysGrpc;
+import io.althing.api.v1.RedisLock;
+import io.althing.feature.redis.state.RedisOperation;
+import io.althing.feature.redis.state.command.RedisNumbers;
+import io.althing.feature.redis.state.data.RedisKey;
+import io.althing.feature.redis.state.data.RedisRights;
+import io.althing.feature.redis.state.data.RedisTables;
+import io.althing.feature.redis.state.data.RedisValue;
+import io.althing.platform.grpc.PageLimit;
+import io.althing.platform.read.ReadPermission;
+import io.althing.platform.read.StateAccess;
+import io.althing.store.auth.Caller;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import io.althing.store.module.KeyspaceView;
+import io.grpc.stub.StreamObserver;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/// althing.v1.RedisKeys: the locks of Redis' clients, for operators.
+public final class RedisKeysService extends RedisKeysGrpc.RedisKeysImplBase {
+    private static final int HOLDERS_MAX = 10;
+    private static final int HOLDER_BYTES_MAX = 200;
+
+    /// Redisson's read-write lock has this field beside those of its holders.
+    private static final Bytes MODE = Bytes.utf8("mode");
+
+    /// Redisson's rate limiter is an expiring hash of numbers too, with this field.
+    private static final Bytes RATE = Bytes.utf8("rate");
+
+    private final StateAccess<RedisOperation> state;
+
+    public RedisKeysService(StateAccess<RedisOperation> state) {
+        this.state = state;
+    }
+
+    @Override
+    public void listLocks(ListRedisLocksRequest request, StreamObserver<ListRedisLocksResponse> call) {
+        Caller caller = currentCaller();
+        respond(call, () -> state.read(caller, ReadPermission.ANY_USER, keys -> list(keys, caller, request)));
+    }
+
+    private ListRedisLocksResponse list(KeyspaceView keys, Caller caller, ListRedisLocksRequest request) {
+        KeyRange names = KeyRange.prefix(Bytes.utf8(request.getPrefix()));
+        var page = RedisTables.KEYS
+                .all()
+                .afterToken(keys, request.getPage())
+                .page(
+                        keys,
+                        PageLimit.of(request.getLimit()),
+                        row -> state.mayRead(
+                                caller,
+                                ReadPermission.of(RedisRights.keyOf(
+                                        RedisRights.KEYS, row.key().name()))),
+                        row -> names.contains(row.key().name())
+                                && !holdersOf(keys, row.key(), row.value()).isEmpty());
+        var response = ListRedisLocksResponse.newBuilder().setNextPage(page.token());
+        for (var row : page.rows()) {
+            response.addLocks(RedisLock.newBuilder()
+                    .setDatabase(row.key().database())
+                    .setName(row.key().name().toString())
+                    .addAllHolders(holdersOf(keys, row.key(), row.value()).stream()
+                            .map(RedisKeysService::shortened)
+                            .toList())
+                    .setToken(row.modRevision())
+                    .setSinceMillis(row.value().createdMillis())
+                    .setExpiresAtMillis(row.value().expiresAtMillis()));
+        }
+        return response.build();
+    }
+
+    private static String shortened(Bytes holder) {
+        return new String(holder.array(), 0, Math.min(holder.length(), HOLDER_BYTES_MAX), StandardCharsets.UTF_8);
+    }
+
+    /// Returns none for a key that is no lock.
+    private static List<Bytes> holdersOf(KeyspaceView keys, RedisKey key, RedisValue value) {
+        boolean expires = value.expiresAtMillis() != 0;
+        if (value.isClaimed() && value.type() == RedisValue.Type.STRING) {
+            // A number that stays is a counter with its first value.
+            return expires || RedisNumbers.integerOf(value.text()) == null ? List.of(value.text()) : List.of();
+        }
+        if (!value.isClaimed() || !expires || RedisTables.FIELDS.contains(keys, new RedisTables.Part(key, RATE))) {
+            return List.of();
+        }
+        var fields = RedisTables.FIELDS.where(key).rows(keys, HOLDERS_MAX + 1).stream()
+                .filter(row -> !row.key().name().equals(MODE))
+                .toList();
+        return fields.stream()
+                        .allMatch(row -> RedisNumbers.integerOf(row.value().bytes()) != null)
+                ? fields.stream()
+                        .limit(HOLDERS_MAX)
+                        .map(row -> row.key().name())
+                        .toList()
+                : List.of();
+    }
+}

@@ -1,0 +1,49 @@
+package io.althing.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.redis.RespClient;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// The locks of Redis' clients in the SDK and in `ctl`.
+class RedisLocksTest {
+    private static final String REENTRANT =
+            "redis.call('hset', KEYS[1], 'mode', 'read', ARGV[1], 1) redis.call('pexpire', KEYS[1], 600000)";
+
+    @Test
+    void locksAreListedWithHolderAndAgeButOtherKeysAreNot() throws IOException {
+        try (var cluster = TestCluster.start(1, "--protocols=redis", "--redis-listen-urls=tcp://127.0.0.1:0");
+                var redis = new RespClient(cluster.protocolPort(0, "redis"));
+                var althing = cluster.connect()) {
+            redis.run("SET cached page EX 600");
+            redis.run("SETNX counter 5");
+            redis.run("SETNX stuck web-2");
+            redis.call("EVAL", REENTRANT, "1", "shared", "web-3:17");
+            redis.run("SELECT 2");
+            redis.run("SET report web-1 NX PX 600000");
+            long token = Long.parseLong(redis.run("ALTHING.REVISION report").substring(1));
+
+            assertThat(althing.coordinationAdmin().redisLocks("re"))
+                    .singleElement()
+                    .satisfies(lock -> {
+                        assertThat(lock)
+                                .extracting("database", "name", "holders", "token")
+                                .containsExactly(2, "report", List.of("web-1"), token);
+                        assertThat(lock.expiresAt()).contains(lock.since().plusSeconds(600));
+                    });
+            assertThat(CliRunner.of(cluster).run("lock", "list").out().lines().skip(1))
+                    .satisfiesExactly(
+                            line -> assertThat(line)
+                                    .matches("report +redis +1 +- +web-1 +" + token + " +\\d.* database 2"),
+                            line -> assertThat(line).contains("shared", "web-3:17"),
+                            line -> assertThat(line).contains("stuck", "web-2", "never expires"));
+            assertThat(CliRunner.of(cluster)
+                            .run("lock", "list", "stuck", "-o", "json")
+                            .out())
+                    .contains("\"kind\":\"redis\"", "\"holders\":[\"web-2\"]");
+        }
+    }
+}
