@@ -82,6 +82,11 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>org.mariadb.jdbc</groupId>
+      <artifactId>mariadb-java-client</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <!-- A system to compare with: its client, and its server, which runs in a process of its own. -->
     <dependency>
       <groupId>org.apache.zookeeper</groupId>

@@ -44,6 +44,8 @@ record BenchOptions(
                ./althing bench --endpoints HOST:PORT,... [--workload W,...] [flags]
                ./althing bench --sdk
                ./althing bench --messages
+               ./althing bench --locks
+               ./althing bench --redis-failover
                    ./althing bench kubernetes [--objects N] [--watches N] [--writers N] [--seconds S] [--rate R]
                                               [--peers etcd|etcd36|none]
 
@@ -52,6 +54,7 @@ record BenchOptions(
         The third form measures a running cluster. The fourth form measures the overhead of the Java SDK.
         The fifth form measures the CPU time that a member needs to apply messages.
             The last form compares the Kubernetes API with kube-apiserver on etcd.
+        --locks compares the speed of Redis' locks with others, and --redis-failover the effect of a failover.
 
           --peers P,...         etcd (as installed), etcd36 (built with Go), zookeeper, limit (a gRPC server that
                                 does nothing), or none (default: all that are installed);

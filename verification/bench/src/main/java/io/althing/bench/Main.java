@@ -8,6 +8,8 @@ import io.althing.bench.load.LoadProfile;
 import io.althing.bench.load.LoadResult;
 import io.althing.bench.load.RequestMix;
 import io.althing.bench.message.MessageCost;
+import io.althing.bench.redis.FailoverComparison;
+import io.althing.bench.redis.LockComparison;
 import io.althing.bench.report.BenchReport;
 import io.althing.bench.report.LoadTable;
 import io.althing.bench.report.TrialTable;
@@ -19,13 +21,16 @@ import io.althing.bench.system.KafkaSystem;
 import io.althing.bench.system.NullSystem;
 import io.althing.bench.system.RocketMqSystem;
 import io.althing.bench.system.ZooKeeperSystem;
+import io.althing.testkit.process.FileTrees;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -42,6 +47,8 @@ import org.jspecify.annotations.Nullable;
 public final class Main {
     private static final int MISUSED = 2;
     private static final int ANSWER_SECONDS = 5;
+    private static final Duration LOCKS_WARM_UP = Duration.ofSeconds(20);
+    private static final Duration LOCKS_MEASURED = Duration.ofSeconds(8);
 
     /// A strong reference: a logger that is garbage collected loses its level.
     private static final Logger LOGS = Logger.getLogger("");
@@ -78,6 +85,10 @@ public final class Main {
                         System.out::println);
                 return 0;
             }
+            if (arguments.equals(List.of("--locks")) || arguments.equals(List.of("--redis-failover"))) {
+                compareWithRedis(arguments.contains("--locks"));
+                return 0;
+            }
             BenchOptions benchOptions = BenchOptions.parse(arguments);
             if (benchOptions.endpoints().isEmpty()) {
                 compare(benchOptions);
@@ -101,6 +112,24 @@ public final class Main {
 
     private static Path peerSources() {
         return Path.of(System.getProperty("althing.sources", "."), "verification/bench/peers");
+    }
+
+    private static void compareWithRedis(boolean isSpeed) throws IOException {
+        Path folder = Files.createTempDirectory("althing-bench");
+        try {
+            if (isSpeed) {
+                new LockComparison(folder, LOCKS_WARM_UP, LOCKS_MEASURED, System.out::println)
+                        .run(Path.of(System.getProperty("althing.program", "server/target/althing")));
+            } else {
+                // The members of this comparison run in this process.
+                LOGS.setLevel(Level.OFF);
+                FailoverComparison.run(folder, System.out::println);
+            }
+        } catch (Exception e) {
+            // Curator's methods throw Exception.
+            throw new IOException(e.getMessage(), e);
+        }
+        FileTrees.delete(folder);
     }
 
     /// The same additional options as in the launcher.

@@ -33,8 +33,12 @@ final class CommandSyntax {
             "sim", "io.althing.simulation.command.SimulationOptions");
 
     /// The benchmark looks for these before it calls its parser.
-    private static final List<List<String>> BENCH_MODES =
-            List.of(List.of("--sdk"), List.of("--messages"), List.of("kubernetes"));
+    private static final List<List<String>> BENCH_MODES = List.of(
+            List.of("--sdk"),
+            List.of("--messages"),
+            List.of("--locks"),
+            List.of("--redis-failover"),
+            List.of("kubernetes"));
 
     private final Cli cli = Ctl.withoutCluster().cli();
     private final String launcherHelp;

@@ -9,6 +9,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntFunction;
 
 /// Althing as built from this source tree, started like its launcher does.
 public final class AlthingSystem implements ComparedSystem {
@@ -59,5 +60,12 @@ public final class AlthingSystem implements ComparedSystem {
         return systemApi == SystemApi.ZOOKEEPER
                 ? EtcdLauncher.startForZooKeeper(folder, members, command)
                 : EtcdLauncher.start(SystemApi.ALTHING, folder, members, command);
+    }
+
+    /// Starts members with further flags for each, counted from 0. Their names begin with `m1`.
+    public BenchCluster start(Path folder, int members, IntFunction<List<String>> flags) throws IOException {
+        List<String> command = ServerProgram.in(program).javaCommand(jvmOptions);
+        command.add("serve");
+        return EtcdLauncher.start(SystemApi.ALTHING, folder, members, command, flags);
     }
 }

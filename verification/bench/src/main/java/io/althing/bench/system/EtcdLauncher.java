@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 
 /// Starts members on this machine that support etcd's flags.
 final class EtcdLauncher {
@@ -20,11 +21,19 @@ final class EtcdLauncher {
 
     /// @param command the command of a member without its flags
     static BenchCluster start(SystemApi systemApi, Path folder, int members, List<String> command) throws IOException {
+        return start(systemApi, folder, members, command, _ -> List.of());
+    }
+
+    /// @param flags further ones for each member, counted from 0
+    static BenchCluster start(
+            SystemApi systemApi, Path folder, int members, List<String> command, IntFunction<List<String>> flags)
+            throws IOException {
         EtcdLauncher all = new EtcdLauncher(members);
         BenchCluster benchCluster = new BenchCluster(systemApi, folder, EtcdConnection::plain, HealthPage::isGood);
         for (int i = 0; i < members; i++) {
             List<String> member = new ArrayList<>(command);
             member.addAll(all.flags(i, folder));
+            member.addAll(flags.apply(i));
             benchCluster.add(all.endpoint(i), new ProcessBuilder(member));
         }
         return benchCluster.awaitServing();
