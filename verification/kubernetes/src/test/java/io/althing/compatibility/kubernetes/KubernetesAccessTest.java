@@ -187,7 +187,8 @@ class KubernetesAccessTest {
     @Test
     void aWatchEndsWhenItsUserLosesTheRight() {
         admin.ok("create rolebinding team --clusterrole=view --user=" + team);
-        try (Stream<String> lines = cluster.lines(0, maps + "?watch=1", "Authorization", "Bearer " + token())) {
+        try (Stream<String> lines = cluster.lines(
+                0, maps + "?watch=1&fieldSelector=metadata.name=later", "Authorization", "Bearer " + token())) {
             admin.ok("delete rolebinding team");
             admin.ok("create configmap later");
 
@@ -200,7 +201,8 @@ class KubernetesAccessTest {
         grant("read", "kubernetes/");
         cluster.ctl("limit set user " + team + " --watches 1" + ROOT).ok();
         String token = token();
-        try (var _ = cluster.lines(0, maps + "?watch=1", "Authorization", "Bearer " + token)) {
+        try (var _ = cluster.lines(
+                0, maps + "?watch=1&fieldSelector=metadata.name=later", "Authorization", "Bearer " + token)) {
             HttpResponse<String> second = send(token, "GET", maps + "?watch=1&timeoutSeconds=1", "");
 
             assertThat(second.statusCode()).isEqualTo(429);
@@ -213,7 +215,7 @@ class KubernetesAccessTest {
         grant("read", "kubernetes/");
         String[] login = {"Authorization", "Bearer " + token()};
         assertThat(root.ok("get namespace " + team + " --context=althing-m1")).contains("Active");
-        try (Stream<String> lines = cluster.lines(1, maps + "?watch=1", login)) {
+        try (Stream<String> lines = cluster.lines(1, maps + "?watch=1&fieldSelector=metadata.name=later", login)) {
             cluster.members().stop(1);
             assertThat(lines)
                     .as("a watch ends in the regular way before a stop")

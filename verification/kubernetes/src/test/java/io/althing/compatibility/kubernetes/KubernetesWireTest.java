@@ -25,6 +25,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// What no command of `kubectl` shows.
 class KubernetesWireTest {
+    /// Leaves out the object that a controller adds to each namespace.
+    private static final String OWN = "fieldSelector=metadata.name!=kube-root-ca.crt";
+
     private final KubernetesCluster cluster = KubernetesCluster.shared();
     private final String namespace = cluster.newNamespace();
     private final String maps = "/api/v1/namespaces/" + namespace + "/configmaps";
@@ -113,7 +116,7 @@ class KubernetesWireTest {
         for (int i = 0; i < 8; i++) {
             create("large-" + i, "x".repeat(300_000));
         }
-        HttpResponse<String> response = cluster.send(0, "GET", maps + "?limit=7", "");
+        HttpResponse<String> response = cluster.send(0, "GET", maps + "?limit=7&" + OWN, "");
 
         assertThat(response.headers().firstValue("Transfer-Encoding")).contains("chunked");
         JsonNode list = json(response.body());
@@ -130,7 +133,8 @@ class KubernetesWireTest {
         create("b", "value");
 
         try (Stream<String> lines = cluster.lines(
-                0, maps + "?watch=1&timeoutSeconds=1&allowWatchBookmarks=true&resourceVersion=" + revision)) {
+                0,
+                maps + "?" + OWN + "&watch=1&timeoutSeconds=1&allowWatchBookmarks=true&resourceVersion=" + revision)) {
             assertThat(lines.map(line -> json(line).path("type").asText() + " "
                             + Metadata.name(json(line).path("object"))))
                     .startsWith("ADDED b")
@@ -166,7 +170,7 @@ class KubernetesWireTest {
         try (var http = HttpClient.newHttpClient()) {
             WebSocket socket = http.newWebSocketBuilder()
                     .buildAsync(
-                            URI.create(cluster.url(0).toString().replace("http", "ws") + maps + "?watch=true"),
+                            URI.create(cluster.url(0).toString().replace("http", "ws") + maps + "?watch=true&" + OWN),
                             listener)
                     .join();
             assertThat(messages.poll(60, TimeUnit.SECONDS)).isEqualTo("a");
