@@ -139,7 +139,8 @@ public final class Main {
                     NodeOptions.isSelected(arguments)
                             ? NodeOptions.USAGE
                             : AgentProcess.usage()
-                                    + "\nWith --node and no name, it is a node of Kubernetes: see `althing agent --node --help`.\n");
+                                    + "\nWith --node and no name, it is a node of Kubernetes:"
+                                    + " see `althing agent --node --help`.\n");
             return;
         }
         SLF4JBridgeHandler.removeHandlersForRootLogger();

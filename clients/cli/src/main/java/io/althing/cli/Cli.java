@@ -120,6 +120,7 @@ public final class Cli {
     private List<Subcommand> all() {
         List<Subcommand> all = new ArrayList<>(data());
         all.addAll(coordination());
+        all.addAll(applications());
         all.addAll(cluster());
         all.addAll(more);
         all.addAll(own());
@@ -229,7 +230,11 @@ public final class Cli {
                 Subcommand.of(
                         "id",
                         () -> IdCommands.of(terminal),
-                        "Unique ids: snowflake, segment, sequence, uuid, ulid; decode shows the parts" + " of an id."),
+                        "Unique ids: snowflake, segment, sequence, uuid, ulid; decode shows the parts of an id."));
+    }
+
+    private List<Subcommand> applications() {
+        return List.of(
                 Subcommand.of(
                         "services",
                         () -> ServiceCommands.of(terminal),

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 /// Every operation and table of the feature `redis`, and each command that writes.
 record RedisScenario(Recording log) {
     private static final String COMMANDS = """
-            set lock holder nx px 86400000, set lock holder ifeq holder keepttl, setnx a 1, setex b 86400 x, psetex c 86400000 x
+            set lock holder nx px 86400000, set lock holder ifeq holder keepttl, setnx a 1
+            setex b 86400 x, psetex c 86400000 x
             getset a 2, getex b persist, getdel c, append b y, delifeq b xy, mset b 1 c 2, msetnx d 1, delex d ifeq 1
             incr a, incrby a 5, decr a, decrby a 2, incrbyfloat a 0.1, rename b e, renamenx c f, del e, unlink f
             expire a 86400 nx, pexpire a 96400000 gt, persist a, pexpireat a 4000000000000, expireat a 9000000000

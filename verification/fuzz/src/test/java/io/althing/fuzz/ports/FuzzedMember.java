@@ -46,7 +46,8 @@ final class FuzzedMember implements AutoCloseable {
     /// What roles put in front of the names of each kind.
     private static final String KINDS = " / service/ service/public@@DEFAULT_GROUP@@ node/ node/sdk- key/ session/"
             + " event/ query/ config/default/ config-draft/default/ config-review/default/ config-settings/default/"
-            + " kubernetes/ kubernetes/_cluster/namespaces/ topic/ topic-settings/ consumer-group/ transaction/ transaction-worker/";
+            + " kubernetes/ kubernetes/_cluster/namespaces/"
+            + " topic/ topic-settings/ consumer-group/ transaction/ transaction-worker/";
 
     /// The anonymous clients of these protocols have the same rights, and those of the others have none.
     private static final List<String> ADMITTED = List.of("etcd", "dns", "seata", "apollo");

@@ -12,8 +12,8 @@ public record LabelSelector(List<Requirement> requirements) {
     public static final LabelSelector ALL = new LabelSelector(List.of());
 
     private static final int TEXT_MAX = 16 << 10;
-    private static final Pattern TERM = Pattern.compile(
-            "\\s*+(?:!\\s*+([\\w./-]++)|([\\w./-]++)(?:\\s*+(==|=|!=|>|<)\\s*+([\\w.-]*+)|\\s++(in|notin)\\s*+\\(([\\w.,\\s-]*+)\\))?)\\s*+(,|$)");
+    private static final Pattern TERM = Pattern.compile("\\s*+(?:!\\s*+([\\w./-]++)|([\\w./-]++)"
+            + "(?:\\s*+(==|=|!=|>|<)\\s*+([\\w.-]*+)|\\s++(in|notin)\\s*+\\(([\\w.,\\s-]*+)\\))?)\\s*+(,|$)");
 
     /// @param operator `In`, `NotIn`, `Exists`, `DoesNotExist`, `Gt` or `Lt`. Any other one matches nothing
     public record Requirement(String key, String operator, List<String> values) {

@@ -23,33 +23,34 @@ public enum NameFormat {
     private static final String ENDS = "and must start and end with an alphanumeric character";
     private static final String NAME_RULE = "consist of alphanumeric characters, '-', '_' or '.', " + ENDS;
     private static final Form LABEL_FORM = new Form(
-            LABEL,
+            Pattern.compile(LABEL),
             63,
             "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', " + ENDS,
             "my-name",
             "123-abc");
     private static final Form SUBDOMAIN_FORM = new Form(
-            LABEL + "(\\." + LABEL + ")*",
+            Pattern.compile(LABEL + "(\\." + LABEL + ")*"),
             253,
             "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', " + ENDS,
             "example.com");
     private static final Form SERVICE_FORM = new Form(
-            "[a-z]([-a-z0-9]*[a-z0-9])?",
+            Pattern.compile("[a-z]([-a-z0-9]*[a-z0-9])?"),
             63,
             "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start "
                     + "with an alphabetic character, and end with an alphanumeric character",
             "my-name",
             "abc-123");
-    private static final Form NAME_FORM = new Form(NAME, 63, "must " + NAME_RULE, "MyName", "my.name", "123-abc");
+    private static final Form NAME_FORM =
+            new Form(Pattern.compile(NAME), 63, "must " + NAME_RULE, "MyName", "my.name", "123-abc");
     private static final Form VALUE_FORM = new Form(
-            "(" + NAME + ")?",
+            Pattern.compile("(" + NAME + ")?"),
             63,
             "a valid label must be an empty string or " + NAME_RULE,
             "MyValue",
             "my_value",
             "12345");
     private static final Form KEY_FORM = new Form(
-            "[-._a-zA-Z0-9]+",
+            Pattern.compile("[-._a-zA-Z0-9]+"),
             253,
             "a valid config key must consist of alphanumeric characters, '-', '_' or '.'",
             "key.name",
@@ -60,9 +61,9 @@ public enum NameFormat {
         /// A longer text is not matched: the matcher needs stack for each repetition of a group.
         private static final int MATCHED_MAX = 512;
 
-        Form(String pattern, int lengthMax, String rule, String... examples) {
+        Form(Pattern pattern, int lengthMax, String rule, String... examples) {
             this(
-                    Pattern.compile(pattern),
+                    pattern,
                     lengthMax,
                     rule + " (e.g. '" + String.join("',  or '", examples) + "', regex used for validation is '"
                             + pattern + "')");

@@ -91,23 +91,26 @@ class ProcessRolloutTest {
             awaitTenPodsOf(cluster, 1);
             assertThat(failures).isEmpty();
 
-            assertThat(nodesOfPods(cluster.ok("GET", "pods", ""))).contains("a", "b");
-            killSteps.incrementAndGet();
-            NodeCluster.killWithPods(second);
-            Polling.await(
-                    "closed ports",
-                    NodeCluster.LIMIT,
-                    () -> IntStream.range(9100, 9200)
-                            .allMatch(
-                                    port -> NodeCluster.fetch("127.0.0.2", port).contains("refused")));
-            killSteps.incrementAndGet();
-            cluster.await(
-                    "pods",
-                    pods -> nodesOfPods(pods).stream().filter("a"::equals).count() == PODS);
+            killNode(cluster, second);
             awaitTenPodsOf(cluster, 1);
             assertThat(failures).isEmpty();
             System.out.println(requests + " requests, of which the killed processes had accepted " + lost);
         }
+    }
+
+    /// Returns when all pods are on the other node.
+    private void killNode(NodeCluster cluster, Process second) throws IOException {
+        assertThat(nodesOfPods(cluster.ok("GET", "pods", ""))).contains("a", "b");
+        killSteps.incrementAndGet();
+        NodeCluster.killWithPods(second);
+        Polling.await(
+                "closed ports",
+                NodeCluster.LIMIT,
+                () -> IntStream.range(9100, 9200)
+                        .allMatch(port -> NodeCluster.fetch("127.0.0.2", port).contains("refused")));
+        killSteps.incrementAndGet();
+        cluster.await(
+                "pods", pods -> nodesOfPods(pods).stream().filter("a"::equals).count() == PODS);
     }
 
     private void request(String address) {

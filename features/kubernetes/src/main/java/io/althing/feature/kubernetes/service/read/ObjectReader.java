@@ -214,7 +214,8 @@ public record ObjectReader(MemberObjects objects, StoreLink link) {
         return ApiStatusException.expired(
                         "The provided continue parameter is too old to display a consistent list result."
                                 + " You can start a new list without the continue parameter,"
-                                + " or use the continue token in this response to retrieve the remainder of the results,"
+                                + " or use the continue token in this response to retrieve the remainder"
+                                + " of the results,"
                                 + " which may be inconsistent with the earlier pages.")
                 .continuedBy(ContinueToken.after(after, 0));
     }
