@@ -146,6 +146,18 @@ class KubernetesAccessTest {
     }
 
     @Test
+    void aRestoreShowsNoSecretToAUserWhoMayOnlyUpdateIt() {
+        admin.ok("create role writer --verb=update --resource=secrets");
+        admin.ok("create rolebinding writer --role=writer --user=" + team);
+        String revision =
+                admin.ok("create secret generic s --from-literal=a=b -o jsonpath={.metadata.resourceVersion}");
+        String restore = "/api/v1/namespaces/" + team + "/secrets/s/restore";
+        assertThat(send(token(), "POST", restore, "{\"revision\":" + revision + "}")
+                        .body())
+                .contains("cannot get resource");
+    }
+
+    @Test
     void theTokenOfAServiceAccountHasOnlyItsOwnRightsAndEndsWithIt() {
         admin.ok("create serviceaccount app");
         admin.ok("create rolebinding app --clusterrole=view --serviceaccount=" + team + ":app");

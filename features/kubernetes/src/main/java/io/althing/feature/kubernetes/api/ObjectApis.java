@@ -1,5 +1,6 @@
 package io.althing.feature.kubernetes.api;
 
+import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.UserInfo;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.controller.ControllerContext;
@@ -20,6 +21,9 @@ public interface ObjectApis {
     /// Returns the API for a controller. All work runs on its scheduler, and its writes are refused once another
     /// member leads. Costs nothing.
     ObjectApi forController(ControllerContext context);
+
+    /// Returns about how many bytes of heap an object takes as a tree; 0 if this member does not have it.
+    long memoryOf(ApiResource storedType, String namespace, String name);
 
     LocalObjects local();
 

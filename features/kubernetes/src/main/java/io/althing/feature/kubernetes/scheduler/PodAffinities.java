@@ -1,6 +1,7 @@
 package io.althing.feature.kubernetes.scheduler;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.platform.program.Steps;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,9 @@ final class PodAffinities {
         this.steps = steps;
         this.namespaces = namespaces;
         loads.forEachWithTerms((load, other) -> {
+            if (!other.concerns(Metadata.namespace(pod.pod()))) {
+                return;
+            }
             add(claimed, other.antiAffinity(), pod, load);
             add(weights, other.affinity(), pod, load);
             add(weights, other.preferred(), pod, load);

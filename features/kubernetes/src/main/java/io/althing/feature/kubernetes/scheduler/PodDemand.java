@@ -53,6 +53,14 @@ record PodDemand(
         return pod.path("spec");
     }
 
+    /// Returns whether one of its terms can select pods of a namespace. Other terms must not use up their steps.
+    boolean concerns(String namespace) {
+        return Stream.of(affinity, antiAffinity, preferred)
+                .flatMap(List::stream)
+                .anyMatch(term ->
+                        term.namespaceSelector() != null || term.namespaces().contains(namespace));
+    }
+
     static long amount(String resource, JsonNode quantity) {
         return resource.equals("cpu") ? Quantity.millis(quantity) : Quantity.units(quantity);
     }

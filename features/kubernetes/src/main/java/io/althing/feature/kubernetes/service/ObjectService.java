@@ -4,6 +4,7 @@ import io.althing.feature.kubernetes.api.LocalObjects;
 import io.althing.feature.kubernetes.api.ObjectApi;
 import io.althing.feature.kubernetes.api.ObjectApis;
 import io.althing.feature.kubernetes.api.ObjectFaults;
+import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.ObjectKey;
 import io.althing.feature.kubernetes.object.UserInfo;
 import io.althing.feature.kubernetes.service.read.ObjectReader;
@@ -17,6 +18,7 @@ import io.althing.feature.kubernetes.service.write.ObjectWriter;
 import io.althing.feature.kubernetes.service.write.WriteCounts;
 import io.althing.feature.kubernetes.state.ObjectTables;
 import io.althing.feature.kubernetes.state.StoredKey;
+import io.althing.feature.kubernetes.state.StoredObject;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.metrics.MetricsSource;
@@ -49,7 +51,7 @@ public final class ObjectService implements ObjectApis, ObjectFaults, MetricsSou
 
     final MemberObjects objects;
     final OpenWatches watches = new OpenWatches();
-    final WriteCounts writes = new WriteCounts();
+    final WriteCounts writes;
     private final Function<Caller, StoreLink> clientLinks;
 
     /// Guarded by this.
@@ -57,6 +59,11 @@ public final class ObjectService implements ObjectApis, ObjectFaults, MetricsSou
 
     /// @param clientLinks returns the link for a client's requests
     public ObjectService(MemberObjects objects, Function<Caller, StoreLink> clientLinks) {
+        this(objects, clientLinks, Runtime.getRuntime().maxMemory());
+    }
+
+    ObjectService(MemberObjects objects, Function<Caller, StoreLink> clientLinks, long heapBytes) {
+        this.writes = new WriteCounts(heapBytes);
         this.objects = objects;
         this.clientLinks = clientLinks;
     }
@@ -106,6 +113,14 @@ public final class ObjectService implements ObjectApis, ObjectFaults, MetricsSou
                 new ObjectReader(objects, link),
                 writes,
                 new UserInfo(ControllerContext.MEMBER, "system:apiserver", MASTERS));
+    }
+
+    @Override
+    public long memoryOf(ApiResource storedType, String namespace, String name) {
+        return objects.read(keys -> ObjectTables.OBJECTS.get(keys, ObjectCodec.keyOf(storedType, namespace, name))
+                        instanceof StoredObject stored
+                ? ObjectCodec.memoryOf(stored.content())
+                : 0L);
     }
 
     @Override

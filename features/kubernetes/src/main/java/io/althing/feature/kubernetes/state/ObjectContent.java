@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param apiVersion the version that the JSON has
 /// @param json the object without its `resourceVersion`. With `sealed`, only the metadata that controllers need
-/// @param isDeleting whether the object has a `deletionTimestamp`
+/// @param isDeleting whether the object has a `deletionTimestamp`, so that a full store takes the write. It is
+///     false if such an object grows, except for a Namespace
 /// @param claims names that no other object may have, such as `port/30001`
 public record ObjectContent(
         String apiVersion, Bytes json, @Nullable Sealed sealed, boolean isDeleting, List<String> claims) {

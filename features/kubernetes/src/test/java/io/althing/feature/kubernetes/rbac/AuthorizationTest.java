@@ -80,6 +80,15 @@ class AuthorizationTest implements LocalObjects {
         assertThat(authorization.allows(impersonated, request)).isTrue();
     }
 
+    @Test
+    void aKindIsNoNamespaceWhoseAccountsCouldBeImpersonated() {
+        grant(RangePermission.Access.READ_WRITE, "kubernetes/shop/pods/");
+        assertThat(authorization.allows(
+                        authorization.userOf(Caller.of("ann")),
+                        AccessRequest.of("impersonate", ApiResource.SERVICE_ACCOUNTS, "shop/pods", "a")))
+                .isFalse();
+    }
+
     private void grant(RangePermission.Access access, String prefix) {
         auth = auth.with(
                 new UserRole("team", List.of(new RangePermission(access, KeyRange.prefix(Bytes.utf8(prefix))))));

@@ -236,6 +236,20 @@ class SchedulingQueueTest {
                 .startsWith("choosing a node takes more than");
     }
 
+    @Test
+    void termsForAnotherNamespaceUseNoSteps() {
+        zones("x");
+        String terms = String.join(",", Collections.nCopies(1000, WEB_BY_ZONE));
+        ObjectNode other =
+                pod("db", "{nodeName: n0, affinity: {podAntiAffinity: {" + REQUIRED + ": [" + terms + "]}}}");
+        for (int i = 0; i < 600; i++) {
+            queue.podChanged(
+                    ApiResource.PODS.key("team", "db-" + i), null, other.set("metadata", yaml("{namespace: team}")));
+        }
+
+        assertThat(place("web-1", "{}")).doesNotContain("steps");
+    }
+
     /// Bindings arrive late, in any order, or are refused, while pods come and go.
     @Test
     void noNodeIsOvercommittedAndNoPodWaitsThatFits() {

@@ -5,13 +5,18 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.body.RequestBodies;
 import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.object.ObjectMemory;
 import io.althing.platform.read.ReadQueue;
 import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Parses the bodies of requests. Users take turns with large ones. Any thread.
 public final class BodyReader {
+    /// How many trees of its object a write has at a time.
+    public static final int COPIES = 3;
+
     private static final int SMALL_BYTES = 16 << 10;
     private static final String PROTOBUF = "application/vnd.kubernetes.protobuf";
 
@@ -65,9 +70,14 @@ public final class BodyReader {
 
     private JsonNode parse(KubernetesCall call, Function<byte[], JsonNode> parser) {
         byte[] body = call.body();
+        // With aliases, a short body stands for any tree. It is counted before it waits for anything.
+        Supplier<JsonNode> counted = () -> {
+            JsonNode tree = parser.apply(body);
+            call.hold(COPIES * ObjectMemory.of(tree));
+            return tree;
+        };
         return body.length <= SMALL_BYTES
-                ? parser.apply(body)
-                : queue.submit(call.user().caller(), body.length, () -> parser.apply(body))
-                        .join();
+                ? counted.get()
+                : queue.submit(call.user().caller(), body.length, counted::get).join();
     }
 }

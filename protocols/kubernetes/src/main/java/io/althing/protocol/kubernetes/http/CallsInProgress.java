@@ -19,8 +19,15 @@ public final class CallsInProgress {
             beyond = "status 429; the last eighth is for users who have few")
     private static final int REQUESTS_MAX = 1_024;
 
-    /// An estimate of the memory of a body with its trees, for each of its bytes.
-    private static final int BODY_EXPANSION = 10;
+    /// An estimate of the memory of a body without its trees, for each of its bytes.
+    private static final int BODY_EXPANSION = 4;
+
+    /// Not counted of each request, so that ordinary ones are served while others use all memory.
+    private static final int FREE_BYTES = 64 << 10;
+
+    private static final long USER_BYTES_MAX = Runtime.getRuntime().maxMemory() / 10;
+
+    private final Map<String, Long> bytesByUser = new ConcurrentHashMap<>();
 
     private final ResponseBudget budget;
     private final Set<HttpStream> streams = ConcurrentHashMap.newKeySet();
@@ -34,21 +41,50 @@ public final class CallsInProgress {
         this.budget = budget;
     }
 
-    /// Returns what ends the request.
-    Runnable admit(Caller caller, int bodyBytes) {
-        String user = Objects.requireNonNullElse(caller.user(), "");
-        ResponseBudget.Reservation memory = budget.open();
-        try {
-            memory.reserve((long) BODY_EXPANSION * bodyBytes);
-            add(user);
-        } catch (RuntimeException e) {
+    /// What one request in progress uses. One thread at a time.
+    final class Share {
+        private final String user;
+        private final ResponseBudget.Reservation memory = budget.open();
+        private long wanted;
+        private long held;
+
+        private Share(String user) {
+            this.user = user;
+        }
+
+        /// A request that is alone always fits, so that each stored object can be deleted.
+        void hold(long bytes) {
+            wanted += bytes;
+            long more = Math.clamp(wanted - FREE_BYTES, 0, USER_BYTES_MAX) - held;
+            if (more > 0) {
+                held += more;
+                if (bytesByUser.merge(user, more, Long::sum) > USER_BYTES_MAX && !user.isEmpty()) {
+                    throw StatusResponses.tooManyRequests(
+                            "this user's requests in progress use all of its memory: try again later");
+                }
+                memory.reserve(more);
+            }
+        }
+
+        void close() {
             memory.close();
+            if (held > 0) {
+                bytesByUser.computeIfPresent(user, (_, all) -> all == held ? null : all - held);
+            }
+            remove(user);
+        }
+    }
+
+    Share admit(Caller caller, int bodyBytes) {
+        var share = new Share(Objects.requireNonNullElse(caller.user(), ""));
+        add(share.user);
+        try {
+            share.hold((long) BODY_EXPANSION * bodyBytes);
+        } catch (RuntimeException e) {
+            share.close();
             throw e;
         }
-        return () -> {
-            memory.close();
-            remove(user);
-        };
+        return share;
     }
 
     private synchronized void add(String user) {

@@ -60,7 +60,7 @@ public final class KubernetesCall {
     private @Nullable Map<String, List<String>> parameters;
     private @Nullable Supplier<UserInfo> identity;
     private @Nullable UserInfo user;
-    private Runnable release = () -> {};
+    private CallsInProgress.@Nullable Share share;
     private @Nullable HttpStream stream;
 
     /// Copies what it needs of the request, within the handler of the exchange.
@@ -133,7 +133,21 @@ public final class KubernetesCall {
     void identify(Supplier<UserInfo> current) {
         identity = current;
         user = current.get();
-        release = calls.admit(user.caller(), body.length);
+        share = calls.admit(user.caller(), body.length);
+    }
+
+    /// Counts more memory for this request until it ends.
+    ///
+    /// @throws RuntimeException that becomes the status 429, if the requests in progress have all of it
+    public void hold(long bytes) {
+        Objects.requireNonNull(share, "the request is not in progress").hold(bytes);
+    }
+
+    private void release() {
+        if (share != null) {
+            share.close();
+            share = null;
+        }
     }
 
     /// Returns the sender as it was when the request began.
@@ -197,8 +211,7 @@ public final class KubernetesCall {
     ///
     /// @param mayUpgrade whether a client that asks for a WebSocket gets one
     public HttpStream follow(String contentType, boolean mayUpgrade) {
-        release.run();
-        release = () -> {};
+        release();
         HttpStream opened = open(contentType, mayUpgrade);
         calls.endAtStop(opened);
         return opened;
@@ -237,7 +250,7 @@ public final class KubernetesCall {
     }
 
     void end() {
-        release.run();
+        release();
         if (stream != null) {
             stream.end();
         }

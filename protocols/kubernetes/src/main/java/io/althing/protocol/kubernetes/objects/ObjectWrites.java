@@ -20,6 +20,9 @@ import java.util.Set;
 
 /// One request that creates, changes or deletes.
 final class ObjectWrites {
+    /// The memory for objects whose size a request does not tell.
+    static final int UNKNOWN_OBJECTS_BYTES = 8 << 20;
+
     private static final int MANAGER_LENGTH_MAX = 128;
     private static final String PATCH_TYPES =
             "application/json-patch+json, application/merge-patch+json, application/apply-patch+yaml";
@@ -99,6 +102,11 @@ final class ObjectWrites {
                     "PatchOptions", FieldError.forbidden("force", "may not be specified for non-apply patch"));
         }
         JsonNode patch = isApply ? bodies.yaml(call, duplicates::add) : bodies.json(call, duplicates::add);
+        if (type == ObjectApi.PatchType.JSON
+                && ObjectJson.stream(patch)
+                        .anyMatch(each -> each.path("op").asText().equals("copy"))) {
+            call.hold(UNKNOWN_OBJECTS_BYTES);
+        }
         respond(api.patch(resource.type(), path.namespace(), path.name(), type, patch, options("PatchOptions"))
                 .join());
     }

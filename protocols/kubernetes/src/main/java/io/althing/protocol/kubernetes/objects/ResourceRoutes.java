@@ -85,7 +85,14 @@ public final class ResourceRoutes {
     }
 
     public void serve(KubernetesCall call, ResourcePath path) {
-        users.require(call, accessOf(call, path));
+        AccessRequest access = accessOf(call, path);
+        users.require(call, access);
+        if (path.subresource().equals("restore")) {
+            // The response has an object that the request does not have.
+            users.require(
+                    call,
+                    new AccessRequest("get", access.group(), access.plural(), "", access.namespace(), access.name()));
+        }
         String verb = verbOf(call, path);
         for (ResourceHandler each : handlers) {
             if (path.isOf(each.type()) && path.subresource().equals(each.subresource())) {
@@ -114,6 +121,7 @@ public final class ResourceRoutes {
             }
             return;
         }
+        call.hold(memoryOf(resource, path, verb));
         var view = new ObjectView(
                 call,
                 resource,
@@ -133,6 +141,17 @@ public final class ResourceRoutes {
                         view.one(api.get(resource.type(), path.namespace(), path.name(), path.subresource())
                                 .join()));
         }
+    }
+
+    /// Returns the memory for the trees of the stored objects that a request reads.
+    private long memoryOf(Resource resource, ResourcePath path, String verb) {
+        if (verb.equals("deletecollection") || Set.of("history", "restore").contains(path.subresource())) {
+            return ObjectWrites.UNKNOWN_OBJECTS_BYTES;
+        }
+        return path.name().isEmpty()
+                ? 0
+                : (verb.equals("get") ? 2 : BodyReader.COPIES)
+                        * apis.memoryOf(resource.storedType(), path.namespace(), path.name());
     }
 
     /// The audit log records the writes that change rules, such as those of roles.

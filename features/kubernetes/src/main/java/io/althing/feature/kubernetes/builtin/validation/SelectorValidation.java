@@ -3,16 +3,31 @@ package io.althing.feature.kubernetes.builtin.validation;
 import io.althing.feature.kubernetes.builtin.field.ObjectField;
 import io.althing.feature.kubernetes.object.FieldError;
 import io.althing.feature.kubernetes.object.NameFormat;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.store.data.Limit;
 import java.util.HashSet;
 import java.util.Set;
 
 /// The rules for labels, selectors, and the constraints that the scheduler reads.
 final class SelectorValidation {
+    /// Controllers compare each selector of a namespace with each of its pods.
+    @Limit(of = "labels and values in the selector of a Kubernetes object")
+    private static final int TERMS_MAX = 500;
+
     private SelectorValidation() {}
 
     static void check(String definition, ObjectField part) {
         switch (definition) {
-            case "meta.LabelSelector" -> labels(part.get("matchLabels"));
+            case "meta.LabelSelector" -> {
+                labels(part.get("matchLabels"));
+                terms(
+                        part,
+                        part.get("matchLabels").node().size()
+                                + ObjectJson.stream(part.get("matchExpressions").node())
+                                        .mapToLong(each ->
+                                                Math.max(1, each.path("values").size()))
+                                        .sum());
+            }
             case "meta.LabelSelectorRequirement" -> requirement(part, false);
             case "NodeSelectorRequirement" -> requirement(part, true);
             case "NodeSelector" -> {
@@ -40,6 +55,12 @@ final class SelectorValidation {
             case "Toleration" -> toleration(part);
             case "NodeSpec" -> taints(part.get("taints"));
             default -> {}
+        }
+    }
+
+    static void terms(ObjectField selector, long count) {
+        if (count > TERMS_MAX) {
+            selector.add(FieldError.tooMany(selector.path(), count, TERMS_MAX));
         }
     }
 

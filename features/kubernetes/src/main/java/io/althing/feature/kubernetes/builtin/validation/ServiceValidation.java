@@ -3,6 +3,7 @@ package io.althing.feature.kubernetes.builtin.validation;
 import io.althing.feature.kubernetes.builtin.field.ObjectField;
 import io.althing.feature.kubernetes.object.FieldError;
 import io.althing.feature.kubernetes.object.NameFormat;
+import io.althing.store.data.Limit;
 import java.net.InetAddress;
 import java.util.HashSet;
 import java.util.Set;
@@ -10,6 +11,10 @@ import java.util.Set;
 /// The rules for Services and their endpoints. Unlike Kubernetes, they allow loopback addresses: pods are processes of
 /// their node, and a cluster on one machine has no others.
 final class ServiceValidation {
+    /// Controllers and nodes handle each port for each endpoint.
+    @Limit(of = "ports of a Kubernetes Service, and of its endpoints")
+    private static final int PORTS_MAX = 250;
+
     private ServiceValidation() {}
 
     static void check(String definition, ObjectField part) {
@@ -62,6 +67,8 @@ final class ServiceValidation {
             first.invalid(spec.get("clusterIPs").node(), "may not change once set");
         }
         SelectorValidation.labels(spec.get("selector"));
+        SelectorValidation.terms(
+                spec.get("selector"), spec.get("selector").node().size());
         spec.get("externalIPs").items().forEach(ServiceValidation::address);
         if (type.is("ClusterIP")
                 && !spec.get("externalIPs").isSet()
@@ -93,6 +100,7 @@ final class ServiceValidation {
     }
 
     private static void portNames(ObjectField ports) {
+        atMost(ports, PORTS_MAX);
         Set<String> names = new HashSet<>();
         for (ObjectField port : ports.items()) {
             if (ports.node().size() > 1) {
@@ -106,6 +114,7 @@ final class ServiceValidation {
     private static void slice(ObjectField slice) {
         slice.immutable("addressType");
         atMost(slice.get("endpoints"), 1000);
+        atMost(slice.get("ports"), PORTS_MAX);
         for (ObjectField endpoint : slice.get("endpoints").items()) {
             ObjectField addresses = endpoint.get("addresses");
             if (!addresses.isSet()) {

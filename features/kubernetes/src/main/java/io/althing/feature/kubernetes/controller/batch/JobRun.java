@@ -177,7 +177,7 @@ final class JobRun {
             return;
         }
         List<ObjectNode> awaited = JobPods.waitsForEnd(job) ? terminating : List.of();
-        int count = Math.min(missing - awaited.size(), PodCreator.PODS_MAX);
+        int count = Math.min(missing - awaited.size(), PodCreator.countMax(job));
         if (count > 0 && retryMillis() > nowMillis) {
             plan.againAt(retryMillis());
         } else if (count > 0 && JobTally.isIndexed(job)) {

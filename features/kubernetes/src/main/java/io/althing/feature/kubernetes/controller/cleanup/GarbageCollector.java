@@ -132,10 +132,14 @@ public final class GarbageCollector implements ObjectReconciler {
     /// of them, that would be a cycle.
     private Set<String> waitingOwners(ObjectNode object) {
         Set<String> uids = new HashSet<>();
+        Set<String> seen = new HashSet<>();
         Deque<ObjectNode> open = new ArrayDeque<>(List.of(object));
         while (open.poll() instanceof ObjectNode next) {
             for (JsonNode reference : Metadata.ownerReferences(next)) {
-                ObjectNode owner = isBlocking(reference) ? ownerOf(next, reference) : null;
+                boolean isNew = isBlocking(reference)
+                        && seen.add(Metadata.namespace(next) + "/"
+                                + reference.path("uid").asText());
+                ObjectNode owner = isNew ? ownerOf(next, reference) : null;
                 if (owner != null && waitsFor(owner, FOREGROUND) && uids.add(Metadata.uid(owner))) {
                     open.add(owner);
                 }

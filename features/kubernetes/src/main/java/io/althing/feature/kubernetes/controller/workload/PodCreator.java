@@ -10,6 +10,7 @@ import io.althing.feature.kubernetes.controller.Owners;
 import io.althing.feature.kubernetes.controller.ReconcilerContext;
 import io.althing.feature.kubernetes.controller.WriteFailures;
 import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectMemory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +23,9 @@ public final class PodCreator {
     /// How many pods one reconcile creates or deletes.
     public static final int PODS_MAX = 127;
 
+    /// How much memory the new pods of one reconcile take.
+    private static final int PODS_BYTES_MAX = 4 << 20;
+
     private static final int PREFIX_LENGTH_MAX = 58;
     private static final int SUFFIX_LENGTH = 5;
 
@@ -33,6 +37,11 @@ public final class PodCreator {
 
     public PodCreator(ReconcilerContext context) {
         this.context = context;
+    }
+
+    /// Returns how many pods one reconcile may create from the owner's template.
+    public static int countMax(JsonNode owner) {
+        return Math.clamp(PODS_BYTES_MAX / ObjectMemory.of(owner.path("spec").path("template")), 1, PODS_MAX);
     }
 
     /// Returns a pod from the owner's `spec.template`, without a name.

@@ -67,7 +67,7 @@ public final class ReplicaSetReconciler implements ObjectReconciler {
         List<ObjectNode> pods = activePods(set);
         int missing =
                 Metadata.isDeleting(set) ? 0 : set.path("spec").path("replicas").asInt() - pods.size();
-        int count = Math.min(Math.abs(missing), PodCreator.PODS_MAX);
+        int count = Math.min(Math.abs(missing), PodCreator.countMax(set));
         CompletableFuture<?> change = missing > 0
                 ? creator.create(
                         set,

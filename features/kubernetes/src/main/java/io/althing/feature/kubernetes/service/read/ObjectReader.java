@@ -78,8 +78,8 @@ public record ObjectReader(MemberObjects objects, StoreLink link) {
             Resource resource = objects.require(type);
             StoredKey key = ObjectCodec.keyOf(resource.storedType(), namespace, name);
             long newest = before > 0 ? before - 1 : Long.MAX_VALUE;
-            var changes = objects.readPast(
-                    past -> past.history(key, newest, Math.clamp(limit, 1, HISTORY_MAX), HISTORY_BYTES));
+            var changes = fitting(objects.readPast(
+                    past -> past.history(key, newest, Math.clamp(limit, 1, HISTORY_MAX), HISTORY_BYTES)));
             if (changes.isEmpty() && before <= 0) {
                 throw ApiStatusException.notFound(type, name);
             }
@@ -94,6 +94,15 @@ public record ObjectReader(MemberObjects objects, StoreLink link) {
                                     i -> describe(changes.get(i), served.get(i).tree()))
                             .toList());
         });
+    }
+
+    /// Returns the first changes whose trees together take as much memory as the largest object.
+    private static List<PastObjects.Change> fitting(List<PastObjects.Change> changes) {
+        int count = 0;
+        for (long bytes = 0; count < changes.size() && bytes < ObjectCodec.MEMORY_BYTES_MAX; count++) {
+            bytes += ObjectCodec.memoryOf(changes.get(count).version().content());
+        }
+        return changes.subList(0, count);
     }
 
     private static ObjectChange describe(PastObjects.Change change, ObjectNode object) {

@@ -6,6 +6,7 @@ import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.object.ObjectMemory;
 import io.althing.feature.kubernetes.resource.Resource;
 import io.althing.feature.kubernetes.state.ObjectContent;
 import io.althing.feature.kubernetes.state.ObjectVersion;
@@ -26,6 +27,12 @@ import java.util.function.Consumer;
 public final class ObjectCodec {
     @Limit(of = "Kubernetes object as JSON", unit = Limit.Unit.BYTES)
     static final int OBJECT_BYTES_MAX = 3 << 19;
+
+    @Limit(of = "memory of one Kubernetes object; a value counts 100 bytes", unit = Limit.Unit.BYTES)
+    public static final int MEMORY_BYTES_MAX = 16 << 20;
+
+    /// The values of an encrypted object cannot be counted without its key.
+    private static final int SEALED_EXPANSION = 4;
 
     private static final System.Logger LOG = System.getLogger(ObjectCodec.class.getName());
     private static final byte[] METADATA = "\"metadata\":{".getBytes(StandardCharsets.UTF_8);
@@ -61,6 +68,13 @@ public final class ObjectCodec {
                     "RequestEntityTooLarge",
                     "the object has " + json.length + " bytes as JSON, and the limit is " + OBJECT_BYTES_MAX);
         }
+        if (ObjectMemory.of(json) > MEMORY_BYTES_MAX) {
+            throw new ApiStatusException(
+                    413,
+                    "RequestEntityTooLarge",
+                    "the object has too many values: it takes more than " + MEMORY_BYTES_MAX
+                            + " bytes of memory. Divide it into smaller ones");
+        }
         ObjectContent.Sealed sealed = null;
         if (isSecret(key) && cipher.isOn()) {
             sealed = cipher.seal(key, json);
@@ -77,6 +91,13 @@ public final class ObjectCodec {
         }
         return new ObjectContent(
                 object.path("apiVersion").asText(), Bytes.wrap(json), sealed, Metadata.isDeleting(object), claims);
+    }
+
+    /// Returns about how many bytes of heap a stored object takes as a tree.
+    public static long memoryOf(ObjectContent content) {
+        return ObjectMemory.of(content.json().array())
+                + (long) SEALED_EXPANSION
+                        * (content.sizeBytes() - content.json().length());
     }
 
     private static ObjectNode begin(ObjectNode object, ObjectNode metadata) {
@@ -133,7 +154,9 @@ public final class ObjectCodec {
         return isAsStored || objects.isEmpty()
                 ? CompletableFuture.completedFuture(objects)
                 : resource.convert(objects.stream().map(EncodedObject::tree).toList(), resource.type())
-                        .thenApply(converted ->
-                                converted.stream().map(EncodedObject::new).toList());
+                        .thenApply(converted -> converted.stream()
+                                .map(ObjectJson::bytes)
+                                .map(EncodedObject::new)
+                                .toList());
     }
 }

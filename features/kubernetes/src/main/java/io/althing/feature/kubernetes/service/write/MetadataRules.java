@@ -25,6 +25,10 @@ final class MetadataRules {
     @Limit(of = "annotations of a Kubernetes object", unit = Limit.Unit.BYTES)
     private static final int ANNOTATIONS_BYTES_MAX = 256 << 10;
 
+    /// The garbage collector reads an owner, with its own lists, for each reference.
+    @Limit(of = "owners of a Kubernetes object, and its finalizers")
+    private static final int REFERENCES_MAX = 250;
+
     /// Only the server sets these.
     static final List<String> SYSTEM_FIELDS = List.of(
             "uid",
@@ -41,6 +45,7 @@ final class MetadataRules {
     private static final String NAME_LETTERS = "bcdfghjklmnpqrstvwxz2456789";
 
     private static final int RANDOM_LETTERS = 5;
+    private static final int REFERENCE_LENGTH_MAX = 512;
     private static final int GENERATED_NAME_MAX = 63;
 
     private MetadataRules() {}
@@ -144,6 +149,12 @@ final class MetadataRules {
         if (bytes > ANNOTATIONS_BYTES_MAX) {
             errors.add(FieldError.tooLong("metadata.annotations", ANNOTATIONS_BYTES_MAX));
         }
+        for (String list : List.of("ownerReferences", "finalizers")) {
+            if (metadata.path(list).size() > REFERENCES_MAX) {
+                errors.add(FieldError.tooMany(
+                        "metadata." + list, metadata.path(list).size(), REFERENCES_MAX));
+            }
+        }
         validateOwners(Metadata.ownerReferences(object), errors);
         validateFinalizers(old, Metadata.finalizers(object), errors);
         return errors;
@@ -155,6 +166,8 @@ final class MetadataRules {
             for (String field : List.of("apiVersion", "kind", "name", "uid")) {
                 if (owner.path(field).asText("").isEmpty()) {
                     errors.add(FieldError.invalid("metadata.ownerReferences." + field, "", "must not be empty"));
+                } else if (owner.path(field).asText().length() > REFERENCE_LENGTH_MAX) {
+                    errors.add(FieldError.tooLong("metadata.ownerReferences." + field, REFERENCE_LENGTH_MAX));
                 }
             }
             if (owner.path("controller").asBoolean()) {

@@ -55,7 +55,8 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
                         type,
                         namespace,
                         name,
-                        target -> compute.apply(new WriteSteps(reader.objects(), reader.link(), user, once, target)))
+                        target -> compute.apply(
+                                new WriteSteps(reader.objects(), reader.link(), counts.quota, user, once, target)))
                 .run();
     }
 

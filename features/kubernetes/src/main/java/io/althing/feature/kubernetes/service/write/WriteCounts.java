@@ -11,6 +11,12 @@ public final class WriteCounts {
     final LongAdder applied = new LongAdder();
     final LongAdder repeated = new LongAdder();
     private final Queue<Predicate<ObjectKey>> conflicts = new ConcurrentLinkedQueue<>();
+    final ParsedObjectQuota quota;
+
+    /// @param heapBytes of this member
+    public WriteCounts(long heapBytes) {
+        this.quota = new ParsedObjectQuota(heapBytes);
+    }
 
     /// Returns how many writes have changed an object.
     public long applied() {

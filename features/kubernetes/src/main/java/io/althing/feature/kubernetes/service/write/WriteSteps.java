@@ -32,7 +32,13 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// The steps from the object that a client wants to the operation that stores it, for one attempt.
-record WriteSteps(MemberObjects objects, StoreLink link, UserInfo user, WriteOptions options, WriteTarget target) {
+record WriteSteps(
+        MemberObjects objects,
+        StoreLink link,
+        ParsedObjectQuota quota,
+        UserInfo user,
+        WriteOptions options,
+        WriteTarget target) {
     @Limit(of = "life of a Kubernetes Event after its last change", beyond = "it is deleted")
     private static final Duration EVENT_LIFE = Duration.ofHours(1);
 
@@ -294,7 +300,8 @@ record WriteSteps(MemberObjects objects, StoreLink link, UserInfo user, WriteOpt
                     .map(Resource.Claim::name)
                     .distinct()
                     .toList();
-            ObjectContent content = objects.codec().encode(target.key(), stored.getFirst(), claims, options.warnings());
+            ObjectContent content =
+                    admitSize(objects.codec().encode(target.key(), stored.getFirst(), claims, options.warnings()));
             long lifeMillis = storedType.equals(ApiResource.EVENTS) ? EVENT_LIFE.toMillis() : 0;
             var put = new ObjectOperation.Put(
                     target.key(),
@@ -305,6 +312,20 @@ record WriteSteps(MemberObjects objects, StoreLink link, UserInfo user, WriteOpt
                     old == null && link.term() != 0 ? ownerOf(object) : null);
             return new PlannedWrite(options.isDryRun() ? null : put, object, old == null, false);
         });
+    }
+
+    /// The mark of a deletion is always admitted. An object that grows after it needs space like any other.
+    private ObjectContent admitSize(ObjectContent content) {
+        ObjectNode old = target.old();
+        if (old != null && content.isDeleting() && !Metadata.isDeleting(old)) {
+            return content;
+        }
+        quota.admit(objects, target, content);
+        boolean grows = target.version() instanceof ObjectVersion version
+                && content.sizeBytes() > version.content().sizeBytes();
+        return content.isDeleting() && grows && !target.type().equals(ApiResource.NAMESPACES)
+                ? new ObjectContent(content.apiVersion(), content.json(), content.sealed(), false, content.claims())
+                : content;
     }
 
     private @Nullable StoredKey ownerOf(ObjectNode object) {

@@ -1,0 +1,150 @@
+package io.althing.feature.kubernetes.service;
+
+import static io.althing.feature.kubernetes.object.ApiResource.PODS;
+import static io.althing.feature.kubernetes.service.SoloApi.MAPS;
+import static io.althing.feature.kubernetes.service.SoloApi.OPTIONS;
+import static io.althing.feature.kubernetes.service.SoloApi.failureOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.api.ObjectApi;
+import io.althing.feature.kubernetes.controller.workload.PodCreator;
+import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.object.ObjectMemory;
+import io.althing.feature.kubernetes.service.storage.ObjectCodec;
+import io.althing.feature.kubernetes.state.ObjectTables;
+import io.althing.platform.read.ReadQueue;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class MemoryLimitsTest {
+    private final SoloApi solo = new SoloApi(null);
+
+    @AfterEach
+    void close() {
+        solo.close();
+    }
+
+    /// Returns items in which `#` is their number.
+    private static String many(int count, String item) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> item.replace("#", "" + i))
+                .collect(Collectors.joining(","));
+    }
+
+    private static ObjectNode pod(String namespace, String name, int arguments) {
+        ObjectNode pod = SoloApi.object(
+                PODS,
+                name,
+                "{'spec':{'containers':[{'name':'c','image':'i','args':[" + many(arguments, "''") + "]}]}}");
+        Metadata.of(pod).put("namespace", namespace);
+        return pod;
+    }
+
+    private String refusal(ApiResource type, String fields) {
+        return failureOf(solo.api.create(type, SoloApi.object(type, "a", fields), OPTIONS))
+                .getMessage();
+    }
+
+    @Test
+    void aNamespaceTakesASixthOfTheHeapAndAllTogetherAThird() {
+        ReadQueue queue = solo.context.newRequestQueue("small-heap", 1, 10);
+        ObjectApi api = new ObjectService(
+                        solo.service.objects, caller -> new ClientLink(solo.context, queue, caller), 6 << 20)
+                .forUser(SoloApi.ADMIN);
+        for (String namespace : new String[] {"default", "kube-public"}) {
+            IntStream.range(0, 3)
+                    .forEach(i -> api.create(PODS, pod(namespace, "p" + i, 3_000), OPTIONS)
+                            .join());
+            assertThat(failureOf(api.create(PODS, pod(namespace, "p3", 3_000), OPTIONS)))
+                    .hasMessageContaining("exceeded quota")
+                    .hasMessageContaining("this namespace");
+        }
+        assertThat(failureOf(api.create(PODS, pod("kube-system", "p", 3_000), OPTIONS)))
+                .hasMessageContaining("all namespaces");
+
+        CompletableFuture<?> status = api.patch(
+                PODS,
+                "default",
+                "p0",
+                ObjectApi.PatchType.MERGE,
+                SoloApi.json("{'status':{'message':'" + "x".repeat(150_000) + "'}}"),
+                OPTIONS.of("status"));
+        assertThat(status.join()).isNotNull();
+        assertThat(api.delete(PODS, "default", "p0", ObjectJson.object(), OPTIONS)
+                        .join()
+                        .isGone())
+                .isTrue();
+    }
+
+    @Test
+    void aSmallObjectWithManyValuesIsRefused() {
+        assertThat(failureOf(solo.api.create(PODS, pod("default", "p", 45_000), OPTIONS)))
+                .hasMessageContaining("too many values");
+        assertThat(refusal(
+                        new ApiResource("", "v1", "serviceaccounts", "ServiceAccount", true),
+                        "{'secrets':[" + many(90_000, "{}") + "]}"))
+                .contains("too many values");
+    }
+
+    @Test
+    void theListsThatControllersMultiplyAreShort() {
+        assertThat(refusal(
+                        MAPS,
+                        "{'metadata':{'ownerReferences':["
+                                + many(251, "{'apiVersion':'v1','kind':'K','name':'n','uid':'#'}") + "]}}"))
+                .contains("metadata.ownerReferences: Too many");
+        assertThat(refusal(
+                        ApiResource.SERVICES,
+                        "{'spec':{'selector':{" + many(501, "'k#':''") + "},'ports':["
+                                + many(251, "{'name':'p#','port':1#}") + "]}}"))
+                .contains("spec.selector: Too many", "spec.ports: Too many");
+        assertThat(refusal(
+                        ApiResource.REPLICA_SETS,
+                        "{'spec':{'selector':{'matchExpressions':[{'key':'k','operator':'NotIn','values':["
+                                + many(501, "'v#'") + "]}]}}}"))
+                .contains("spec.selector: Too many");
+    }
+
+    @Test
+    void anObjectThatGrowsWhileItIsDeletedNeedsSpace() {
+        solo.create(MAPS, "m", "{'metadata':{'finalizers':['a.io/a','a.io/b']}}");
+        solo.delete(MAPS, "m", "{}");
+        assertThat(isTakenByAFullStore()).isTrue();
+        solo.patch(MAPS, "m", "{'data':{'a':'more'}}");
+        assertThat(isTakenByAFullStore()).isFalse();
+        solo.patch(MAPS, "m", "{'metadata':{'finalizers':['a.io/a']}}");
+        assertThat(isTakenByAFullStore()).isTrue();
+    }
+
+    private boolean isTakenByAFullStore() {
+        return solo.service.objects.read(
+                keys -> Objects.requireNonNull(ObjectTables.OBJECTS.get(keys, ObjectCodec.keyOf(MAPS, "default", "m")))
+                        .content()
+                        .isDeleting());
+    }
+
+    @Test
+    void fewPodsOfALargeTemplateAreMadeAtOnce() {
+        ObjectNode owner = ObjectJson.object();
+        owner.putObject("spec").set("template", pod("default", "p", 10));
+        assertThat(PodCreator.countMax(owner)).isEqualTo(PodCreator.PODS_MAX);
+        owner.putObject("spec").set("template", pod("default", "p", 30_000));
+        assertThat(PodCreator.countMax(owner)).isEqualTo(1);
+    }
+
+    @Test
+    void textsCountByTheirLengthAndManagedFieldsOnlyWhereTheyAreKept() {
+        ObjectNode object = SoloApi.json("{'metadata':{'managedFields':[{},{}],'name':''},'spec':[1,2]}");
+        Metadata.of(object).put("name", "\",{[\\");
+        byte[] json = ObjectJson.bytes(object);
+        assertThat(ObjectMemory.of(json) - json.length).isEqualTo(1_500);
+        assertThat(ObjectMemory.withoutManagedFields(json) - json.length).isEqualTo(1_000);
+    }
+}
