@@ -7,6 +7,7 @@ import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.ObjectMemory;
 import io.althing.platform.read.ReadQueue;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -50,7 +51,7 @@ public final class BodyReader {
         JsonNode body = switch (mediaType(call)) {
             case ResponseFormat.JSON -> json(call, problems);
             case "application/yaml" -> yaml(call, problems);
-            case PROTOBUF -> parse(call, RequestBodies::protobuf);
+            case PROTOBUF -> parse(call, false, RequestBodies::protobuf);
             default -> throw unsupported("application/json, application/yaml, " + PROTOBUF);
         };
         if (body instanceof ObjectNode object
@@ -61,14 +62,15 @@ public final class BodyReader {
     }
 
     public JsonNode json(KubernetesCall call, Consumer<String> problems) {
-        return parse(call, bytes -> RequestBodies.json(bytes, problems));
+        return parse(call, false, bytes -> RequestBodies.json(bytes, problems));
     }
 
     public JsonNode yaml(KubernetesCall call, Consumer<String> problems) {
-        return parse(call, bytes -> RequestBodies.yaml(bytes, problems));
+        boolean hasAnchor = new String(call.body(), StandardCharsets.ISO_8859_1).indexOf('&') >= 0;
+        return parse(call, hasAnchor, bytes -> RequestBodies.yaml(bytes, problems));
     }
 
-    private JsonNode parse(KubernetesCall call, Function<byte[], JsonNode> parser) {
+    private JsonNode parse(KubernetesCall call, boolean mayHaveAliases, Function<byte[], JsonNode> parser) {
         byte[] body = call.body();
         // With aliases, a short body stands for any tree. It is counted before it waits for anything.
         Supplier<JsonNode> counted = () -> {
@@ -76,7 +78,7 @@ public final class BodyReader {
             call.hold(COPIES * ObjectMemory.of(tree));
             return tree;
         };
-        return body.length <= SMALL_BYTES
+        return body.length <= SMALL_BYTES && !mayHaveAliases
                 ? counted.get()
                 : queue.submit(call.user().caller(), body.length, counted::get).join();
     }
