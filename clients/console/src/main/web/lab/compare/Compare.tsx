@@ -1,14 +1,15 @@
-import { useEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 import { RUN_MILLIS, type StageMove } from '../../api/models';
 import { parameters } from '../../app/route';
 import { language, t } from '../../text';
 import { Playback } from '../Playback';
 import {
-  apply, catalog, change, failure, isChanged, isLoading, isPlaying, linksWith, nameOf, now, open, run, scenario, setup,
-  shown, speed, step, toggle, unknown, word,
+  apply, catalog, change, failure, isChanged, isLoading, isPlaying, linksWith, nameOf, now, run, scenario, setup, shown,
+  speed, step, stopAt, toggle, turnTo, unknown, word,
 } from './comparison';
 import { lookAt } from './Diagram';
 import { ModelChoice } from './ModelChoice';
+import { phrasesOf } from './narration';
 import { Side } from './Side';
 
 const SEEDS = 1_000_000;
@@ -75,6 +76,17 @@ function Tools(props: { tool: Tool; picked: number; choose: (tool: Tool) => void
   );
 }
 
+/** A text in which each time is a button that stops the run there. */
+function Timed(props: { text: string }) {
+  return (
+    <>
+      {phrasesOf(props.text).map(({ text, at }, i) =>
+        at === undefined ? text : <button key={i} type="button" class="link" onClick={() => stopAt(at)}>{text}</button>,
+      )}
+    </>
+  );
+}
+
 function Scenarios() {
   const all = catalog.value?.scenarios ?? [];
   const chosen = scenario.value;
@@ -85,7 +97,7 @@ function Scenarios() {
         <select
           aria-label={t('lab.scenarios')}
           value={chosen?.name ?? ''}
-          onChange={(event) => all.filter((each) => each.name === event.currentTarget.value).forEach(open)}
+          onChange={(event) => all.filter((each) => each.name === event.currentTarget.value).forEach(turnTo)}
         >
           {!chosen && <option value="">{t('lab.ownScenario')}</option>}
           {[...new Set(all.map((each) => each.group))].map((group) => (
@@ -101,13 +113,13 @@ function Scenarios() {
           {t('lab.chance')}
         </button>
         {chosen && isChanged.value && (
-          <button type="button" onClick={() => open(chosen)}>{t('compare.restore')}</button>
+          <button type="button" onClick={() => turnTo(chosen)}>{t('compare.restore')}</button>
         )}
       </div>
       {texts && (
         <>
           <p>{texts.text}</p>
-          <p><b>{t('compare.watch')}</b> {texts.watch}</p>
+          <p><b>{t('compare.watch')}</b> <Timed text={texts.watch} /></p>
           <details key={chosen.name}>
             <summary><b>{texts.question}</b></summary>
             <p>{texts.answer}</p>
@@ -138,7 +150,8 @@ export function Compare() {
   const [tool, setTool] = useState<Tool>('crash');
   const [picked, setPicked] = useState(0);
   const [showsMessages, setShowsMessages] = useState(true);
-  useEffect(() => run(parameters.peek()), []);
+  // At once, so that a late response for the previous address cannot replace this one.
+  useLayoutEffect(() => run(parameters.peek()), []);
 
   function pick(node: number): void {
     const isComplete = !isForLinks(tool) || (picked !== 0 && picked !== node);
@@ -151,7 +164,7 @@ export function Compare() {
       {failure.value && <p class="failure" role="alert">{failure.value}</p>}
       {unknown.value && <p class="failure" role="alert">{t('compare.unknown', { name: unknown.value })}</p>}
       <Scenarios />
-      <section class="panel stage-controls">
+      <section class="stage-controls">
         <Time />
         <Tools
           tool={tool}
@@ -165,10 +178,13 @@ export function Compare() {
       <div class="columns stages" aria-busy={isLoading.value}>
         {catalog.value && [0, 1].map((side) => {
           const recording = shown.value?.recordings[side];
+          const model = shown.value?.setup.models[side] ?? '';
           return (
             <section key={side} class="panel" data-side={side}>
               <ModelChoice side={side} />
-              {recording && <Side recording={recording} picked={picked} pick={pick} showsMessages={showsMessages} />}
+              {recording && (
+                <Side model={model} recording={recording} picked={picked} pick={pick} showsMessages={showsMessages} />
+              )}
             </section>
           );
         })}

@@ -1,12 +1,15 @@
 import type { Recording } from '../../api/models';
 import { count, t, type Text } from '../../text';
 import { seconds } from '../Playback';
-import { lastAt, nameOf, now, word } from './comparison';
+import { lastAt, nameOf, now, shown, word } from './comparison';
 import { Diagram, lookAt, roleOf } from './Diagram';
+import { disturbancesOf } from './narration';
 
 const GRID_COLUMNS = 50;
 const LOG_SHOWN = 10;
 const EVENTS_SHOWN = 60;
+/** The notes that are about the whole run, whichever node has caused them. */
+const OF_OBSERVER = /^(violation\.|gossip\.(?!refutes))/;
 const BELIEFS: Record<string, Text> = {
   a: 'compare.alive', s: 'compare.suspected', f: 'compare.failed', l: 'compare.left',
 };
@@ -58,11 +61,18 @@ function Nodes(props: { recording: Recording }) {
 }
 
 function Events(props: { recording: Recording; showsMessages: boolean }) {
+  const name = props.recording.grids.length > 0 ? String : nameOf;
   const notes = props.recording.notes.map((note) => ({
     at: note.at,
-    node: note.node === 0 ? '' : props.recording.grids.length > 0 ? String(note.node) : nameOf(note.node),
+    node: note.node === 0 || OF_OBSERVER.test(note.text) ? '' : name(note.node),
     text: word(note.text, note.values),
     style: note.text.startsWith('violation.') ? 'mistake' : '',
+  }));
+  const faults = disturbancesOf(shown.value?.setup.moves ?? [], props.recording.layout.nodes, nameOf).map((each) => ({
+    at: each.at,
+    node: each.targets.join(', '),
+    text: t(`compare.did.${each.action}`),
+    style: 'warn',
   }));
   const messages = (props.showsMessages ? props.recording.messages : [])
     .filter((each) => each.kind !== 'background' && each.sent <= now.value)
@@ -73,7 +83,7 @@ function Events(props: { recording: Recording; showsMessages: boolean }) {
       text: each.label,
       style: 'mono quiet',
     }));
-  const seen = [...notes, ...messages].filter((each) => each.at <= now.value).sort((a, b) => a.at - b.at);
+  const seen = [...faults, ...notes, ...messages].filter((each) => each.at <= now.value).sort((a, b) => a.at - b.at);
   return (
     <div class="happenings lab-notes">
       <ol tabIndex={0} aria-label={t('events.title')}>
@@ -87,6 +97,7 @@ function Events(props: { recording: Recording; showsMessages: boolean }) {
 
 /** One model at the displayed time. */
 export function Side(props: {
+  model: string;
   recording: Recording;
   picked: number;
   pick: (node: number) => void;
@@ -112,6 +123,7 @@ export function Side(props: {
       </p>
       <Nodes recording={recording} />
       <Events recording={recording} showsMessages={props.showsMessages} />
+      <p class="quiet">{word(`legend.${props.model.split(',')[0]}`)}</p>
     </>
   );
 }

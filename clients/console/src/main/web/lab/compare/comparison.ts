@@ -80,7 +80,7 @@ function received(response: Comparison): void {
 /** What the address has named, if there is no such scenario or the member has refused it. */
 export const unknown = signal('');
 
-export function open(chosen: Scenario): void {
+function open(chosen: Scenario): void {
   batch(() => {
     scenario.value = chosen;
     setup.value = { models: chosen.models, seed: chosen.seed, moves: catalog.value?.moves[chosen.name] ?? [] };
@@ -89,6 +89,13 @@ export function open(chosen: Scenario): void {
   });
   replace('lab', { scenario: chosen.name });
   request();
+}
+
+/** Opens a scenario so that the browser's back button returns to the run before it. */
+export function turnTo(chosen: Scenario): void {
+  history.pushState(null, '', location.href);
+  unknown.value = '';
+  open(chosen);
 }
 
 /** Changes the run. The texts of its scenario stay, as a reminder of where it came from. */
@@ -142,6 +149,11 @@ export function step(direction: 1 | -1): void {
   now.value = direction > 0 ? Math.min(later[0] ?? RUN_MILLIS, RUN_MILLIS) : (earlier.pop() ?? 0);
 }
 
+export function stopAt(millis: number): void {
+  isPlaying.value = false;
+  now.value = millis;
+}
+
 export function toggle(): void {
   if (now.value >= RUN_MILLIS) now.value = 0;
   isPlaying.value = !isPlaying.value;
@@ -152,7 +164,7 @@ function refused(why: string): void {
   failure.value = why;
   if (!catalog.value && setup.value.models.length > 0) {
     // The address has a setup that the member does not take: the page begins with a scenario instead.
-    unknown.value = setup.value.models.join(' ');
+    unknown.value = Object.values(encodeSetup(setup.value)).join(' ');
     setup.value = { models: [], seed: 1, moves: [] };
     request();
   }
@@ -162,12 +174,14 @@ function refused(why: string): void {
 export function run(address: URLSearchParams): () => void {
   wanted = address.get('scenario') ?? '';
   requested = null;
+  const decoded = decodeSetup(address);
   batch(() => {
     catalog.value = shown.value = scenario.value = null;
-    setup.value = decodeSetup(address) ?? { models: [], seed: 1, moves: [] };
+    setup.value = decoded ?? { models: [], seed: 1, moves: [] };
     now.value = 0;
     isPlaying.value = false;
-    unknown.value = failure.value = '';
+    unknown.value = decoded ? '' : ['models', 'run'].flatMap((each) => address.get(each) ?? []).join(' ');
+    failure.value = '';
   });
   const own = new LabSocket<Comparison>({
     opened: request,

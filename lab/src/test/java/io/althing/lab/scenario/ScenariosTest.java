@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -273,6 +274,18 @@ class ScenariosTest {
         }
     }
 
+    /// The page makes a button of each time.
+    @Test
+    void eachScenarioNamesTheSameTimesInBothLanguages() {
+        Pattern time = Pattern.compile("([\\d.]+) (s\\b|秒)");
+        Function<String, List<String>> timesOf =
+                text -> time.matcher(text).results().map(each -> each.group(1)).toList();
+        assertThat(CATALOG.scenarios())
+                .allSatisfy(scenario -> assertThat(timesOf.apply(scenario.en().watch()))
+                        .isNotEmpty()
+                        .isEqualTo(timesOf.apply(scenario.zh().watch())));
+    }
+
     @Test
     void eachModelHasItsTextsAndAScenario() {
         assertThat(CATALOG.texts().values()).allSatisfy(text -> assertThat(text).containsOnlyKeys("en", "zh"));
@@ -280,6 +293,7 @@ class ScenariosTest {
             assertThat(CATALOG.texts())
                     .containsKeys(
                             "model." + model,
+                            "legend." + model,
                             "tool." + ModelKind.create(model).layout().write());
             assertThat(options).allMatch(option -> CATALOG.texts().containsKey("option." + option.name()));
             assertThat(CATALOG.scenarios())

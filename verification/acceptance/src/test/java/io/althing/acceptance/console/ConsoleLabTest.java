@@ -59,8 +59,9 @@ class ConsoleLabTest {
             page.setViewportSize(375, 700);
             Locator verdicts = page.locator(".verdict");
             assertThat(verdicts).hasCount(2);
-            button(page, "Pause").click();
-            page.getByLabel("Moment").fill("3000");
+            button(page, "1.7 s").click();
+            assertThat(page.locator("[data-test=moment]")).hasText("1.70 s");
+            assertThat(page.locator(".lab-notes").first()).containsText("1–3 cut");
             assertThat(verdicts.first()).containsText("No invariant is broken");
             assertThat(verdicts.last()).containsText("A read returns ∅");
             assertThat(page.locator("[data-test=counts]").first()).containsText("Messages 6 · rounds 2");
@@ -81,6 +82,12 @@ class ConsoleLabTest {
             assertThat(page.getByLabel("mistake: do not fence an old epoch")).isChecked();
             page.navigate(cluster.endpoint(0) + "/ui/#/lab?scenario=redlock-pause");
             assertThat(page.getByLabel("First model")).hasValue("redlock");
+            page.locator(".scenario select").selectOption("zab-epoch");
+            assertThat(page.getByLabel("First model")).hasValue("zab");
+            page.goBack();
+            assertThat(page.getByLabel("First model")).hasValue("redlock");
+            page.navigate(cluster.endpoint(0) + "/ui/#/lab?scenario=zab-epoch&models=zab&run=1_100.5");
+            assertThat(page.locator(".failure")).containsText("1_100.5");
         }
     }
 
