@@ -127,9 +127,9 @@ export function Coordination() {
   }
   return (
     <>
+      <RedisLocks />
       <Resources chosen={chosen} choose={choose} />
       {chosen && <Detail key={`${chosen.kind} ${chosen.name}`} kind={chosen.kind} name={chosen.name} />}
-      <RedisLocks />
       <Sessions choose={choose} />
       <Counters />
     </>

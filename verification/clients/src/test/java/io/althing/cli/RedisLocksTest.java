@@ -44,6 +44,12 @@ class RedisLocksTest {
                             .run("lock", "list", "stuck", "-o", "json")
                             .out())
                     .contains("\"kind\":\"redis\"", "\"holders\":[\"web-2\"]");
+
+            CliRunner ctl = CliRunner.of(cluster);
+            assertThat(ctl.run("lock", "show", "report").out()).containsPattern("2 +web-1 +" + token);
+            assertThat(ctl.run("lock", "show", "rep").out()).contains("rep is not held");
+            assertThat(ctl.run("lock", "release", "report", "--force", "--yes").err())
+                    .contains("redis-cli -n 2 DEL");
         }
     }
 }

@@ -73,6 +73,16 @@ final class LockListCommand extends ClusterCommand {
         }
     }
 
+    /// Returns the locks of Redis' clients that the list shows in place of a resource without holders and waiters.
+    static List<RedisLock> redisLocksFor(Althing althing, HeldResource resource) {
+        if (resource.kind() != ResourceKind.LOCK || resource.holdersTotal() + resource.waitingTotal() > 0) {
+            return List.of();
+        }
+        try (Stream<RedisLock> all = althing.coordinationAdmin().redisLocks(resource.name())) {
+            return all.filter(each -> each.name().equals(resource.name())).toList();
+        }
+    }
+
     private static String[] cells(RedisLock lock) {
         return new String[] {
             EscapedText.cell(lock.name()),

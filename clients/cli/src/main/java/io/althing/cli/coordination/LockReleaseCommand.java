@@ -9,6 +9,7 @@ import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.admin.HeldResource;
+import io.althing.client.admin.RedisLock;
 import io.althing.client.error.NotHeldException;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -49,6 +50,12 @@ final class LockReleaseCommand extends ClusterCommand {
         }
         HeldResource found =
                 althing.coordinationAdmin().resource(of.kind(), name).await();
+        List<RedisLock> ofRedis = LockListCommand.redisLocksFor(althing, found);
+        if (!ofRedis.isEmpty()) {
+            throw CommandFailure.failed("a client of Redis holds " + EscapedText.cell(name)
+                    + ", so nothing was released; delete the key with `redis-cli -n "
+                    + ofRedis.getFirst().database() + " DEL NAME`");
+        }
         HeldResource.Holder holder = holder(found, session.isEmpty() ? 0 : LeaseId.read(session));
         String from = "session " + LeaseId.show(holder.session())
                 + (holder.label().isEmpty() ? "" : " (" + EscapedText.cell(holder.label()) + ")");

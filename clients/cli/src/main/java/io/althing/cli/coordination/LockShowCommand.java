@@ -8,6 +8,10 @@ import io.althing.cli.terminal.Terminal;
 import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.admin.HeldResource;
+import io.althing.client.admin.RedisLock;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 
 /// Shows the holders and waiters of a lock.
 final class LockShowCommand extends ClusterCommand {
@@ -30,12 +34,34 @@ final class LockShowCommand extends ClusterCommand {
     protected void execute(Althing althing) {
         HeldResource found =
                 althing.coordinationAdmin().resource(of.kind(), name).await();
-        if (commonOptions.isStructured()) {
+        List<RedisLock> ofRedis = LockListCommand.redisLocksFor(althing, found);
+        if (!ofRedis.isEmpty()) {
+            show(ofRedis);
+        } else if (commonOptions.isStructured()) {
             commonOptions.print(ResourceFormat.json(found));
         } else if (found.holdersTotal() == 0 && found.waitingTotal() == 0) {
             commonOptions.print(name + " is not held");
         } else {
             show(found);
+        }
+    }
+
+    private void show(List<RedisLock> locks) {
+        if (commonOptions.isStructured()) {
+            locks.forEach(each -> commonOptions.print(ResourceFormat.json(each)));
+            return;
+        }
+        try (TextTable textTable = commonOptions.table("REDIS DATABASE", "HOLDER", "TOKEN", "FOR", "EXPIRES")) {
+            for (RedisLock lock : locks) {
+                for (String holder : lock.holders()) {
+                    textTable.row(
+                            String.valueOf(lock.database()),
+                            EscapedText.cell(holder),
+                            String.valueOf(lock.token()),
+                            ResourceFormat.age(Optional.of(lock.since())),
+                            lock.expiresAt().map(Instant::toString).orElse("never"));
+                }
+            }
         }
     }
 

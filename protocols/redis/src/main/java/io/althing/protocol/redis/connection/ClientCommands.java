@@ -65,7 +65,9 @@ record ClientCommands(RedisSession session) {
         }
         if (!outcome.equals(new Outcome.Answered<>(PasswordCheck.CORRECT))) {
             throw new CommandException("WRONGPASS invalid username-password pair or user is disabled."
-                    + (session.auth().isEnabled() ? "" : " Authentication is off: send no password, or add the user."));
+                    + (session.auth().isEnabled()
+                            ? " If the client sends no user, give user:password as its password."
+                            : " Authentication is off: send no password, or add the user."));
         }
     }
 
@@ -141,7 +143,7 @@ record ClientCommands(RedisSession session) {
                 words.requireForSubcommand(2);
                 return describe(words.option(1));
             }
-            default -> throw words.unknownSubcommand();
+            default -> throw words.unknownSubcommand("ID, INFO, LIST, GETNAME, SETNAME and SETINFO");
         }
         return OK;
     }

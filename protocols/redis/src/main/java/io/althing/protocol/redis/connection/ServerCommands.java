@@ -116,7 +116,7 @@ record ServerCommands(RedisSession session) {
                     "ERR CONFIG SET failed - members are configured with flags: see `althing serve --help`");
         }
         if (!words.option(1).equals("get")) {
-            throw words.unknownSubcommand();
+            throw words.unknownSubcommand("GET");
         }
         if (words.size() < 3 || words.size() > 2 + CONFIG_PATTERNS_MAX) {
             throw CommandException.arity("config|get");
@@ -142,7 +142,7 @@ record ServerCommands(RedisSession session) {
                                 ? names.stream()
                                 : IntStream.range(2, words.size()).mapToObj(words::option))
                         .map(ServerCommands::describe));
-            default -> throw words.unknownSubcommand();
+            default -> throw words.unknownSubcommand("COUNT, LIST, DOCS and INFO");
         };
     }
 

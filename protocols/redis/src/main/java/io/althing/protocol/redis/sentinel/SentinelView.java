@@ -132,7 +132,7 @@ public final class SentinelView {
                 masterName(words);
                 yield array(others().map(each -> describe(each.member(), each, "sentinel")));
             }
-            default -> throw words.unknownSubcommand();
+            default -> throw words.unknownSubcommand("GET-MASTER-ADDR-BY-NAME, MASTER(S), REPLICAS and SENTINELS");
         };
     }
 

@@ -79,7 +79,7 @@ final class EvalCommands {
                 return OK;
             }
             case "kill" -> throw new CommandException("NOTBUSY No scripts in execution right now.");
-            default -> throw words.unknownSubcommand();
+            default -> throw words.unknownSubcommand("LOAD, EXISTS and FLUSH");
         }
     }
 

@@ -9,6 +9,8 @@ import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
+import java.util.List;
+import java.util.function.Function;
 
 /// Runs the commands of one operation or one read for one caller. For one thread.
 public final class RedisExecution {
@@ -33,7 +35,7 @@ public final class RedisExecution {
             }
             step(COMMAND_STEPS + (long) words.size() * rights.ranges().size() + bytes / BYTES_PER_STEP);
             RedisCommand command = RedisCommands.of(words);
-            requireKeys(rights, command, words);
+            requireKeys(rights, command, words, _ -> "NAME");
             return command.handler().run(this, words);
         } catch (CommandException e) {
             return e.reply();
@@ -41,17 +43,23 @@ public final class RedisExecution {
     }
 
     /// Requires READ on the keys of a command, and WRITE too if it changes them: nearly each reply
-    /// tells something of a value.
+    /// tells something of a value. The error names the key, so the command must be the client's own.
     public static void requireKeys(RedisRights rights, RedisCommand command, RedisWords words) {
+        requireKeys(rights, command, words, key -> new RedisWords(List.of(key)).quoted(0));
+    }
+
+    private static void requireKeys(
+            RedisRights rights, RedisCommand command, RedisWords words, Function<Bytes, String> name) {
         for (Bytes key : command.keysOf(words)) {
             if (!rights.allows(RedisRights.KEYS, key, false)
                     || command.effect().isWrite() && !rights.allows(RedisRights.KEYS, key, true)) {
-                throw denied("a key", command.effect().isWrite() ? "READWRITE" : "READ", RedisRights.KEYS + "NAME");
+                throw denied(
+                        "a key", command.effect().isWrite() ? "READWRITE" : "READ", RedisRights.KEYS + name.apply(key));
             }
         }
     }
 
-    /// Returns the error for a missing permission. It does not name the key, which a script may
+    /// Returns the error for a missing permission. It must not name a key that a script may
     /// have read.
     public static CommandException denied(String what, String access, String key) {
         return new CommandException(

@@ -6,11 +6,17 @@ import io.althing.store.data.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /// A command as a client has sent it: its name at position 0, and then its arguments.
 public record RedisWords(List<Bytes> words) {
     /// No name or option is longer, and errors quote no more.
     private static final int QUOTED_MAX = 128;
+
+    /// What the users of a cache or a queue send first. Their error says why the command is unknown.
+    private static final Set<String> OF_OTHER_USES = Set.of(
+            "sadd srem smembers sismember scard xadd xread xreadgroup xgroup pfadd setbit getbit geoadd save bgsave"
+                    .split(" ", -1));
 
     public int size() {
         return words.size();
@@ -101,10 +107,17 @@ public record RedisWords(List<Bytes> words) {
             int length = Math.min(word.length(), QUOTED_MAX - arguments.length());
             arguments.append('\'').append(word, 0, length).append("' ");
         }
-        return new CommandException("ERR unknown command '" + quoted(0) + "', with args beginning with: " + arguments);
+        return new CommandException("ERR unknown command '" + quoted(0) + "', with args beginning with: " + arguments
+                + (OF_OTHER_USES.contains(name())
+                        ? "- Althing serves Redis' locks and counters, and is no cache: keep other data in Redis"
+                        : ""));
     }
 
-    public CommandException unknownSubcommand() {
+    /// @param known the subcommands, for a client that follows the advice of Redis' error
+    public CommandException unknownSubcommand(String known) {
+        if (option(1).equals("help")) {
+            return new CommandException("ERR unknown subcommand '" + quoted(1) + "'. Althing serves " + known + ".");
+        }
         return new CommandException(
                 "ERR unknown subcommand '" + quoted(1) + "'. Try " + name().toUpperCase(Locale.ROOT) + " HELP.");
     }
