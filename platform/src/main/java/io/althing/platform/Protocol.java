@@ -67,7 +67,7 @@ public interface Protocol extends MetricsSource, AutoCloseable {
     default void writeMetrics(PrometheusText out) {}
 
     /// Prepares for a stop while connections are still open: refers clients to another member.
-    /// Calls in [ProtocolContext#waitingCalls] have ended before. Does not block.
+    /// Calls in [ProtocolContext#waitingCalls] have ended before. May wait up to a second.
     default void drain() {}
 
     /// Releases what the protocol holds. Its connections are closed, the member still runs.

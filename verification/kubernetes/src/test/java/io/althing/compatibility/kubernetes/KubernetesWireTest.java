@@ -143,6 +143,16 @@ class KubernetesWireTest {
     }
 
     @Test
+    void aWatchEndsAtTheStopOfItsMemberWithABookmark() {
+        try (var own = new KubernetesCluster(1, "--kubernetes-controllers=none");
+                Stream<String> lines = own.lines(0, "/api/v1/pods?watch=1&allowWatchBookmarks=true")) {
+            own.members().stop(0);
+
+            assertThat(lines).last().asString().contains("BOOKMARK");
+        }
+    }
+
+    @Test
     void aWebSocketGetsOneMessageForEachEvent() throws InterruptedException {
         create("a", "value");
         var messages = new LinkedBlockingQueue<String>();

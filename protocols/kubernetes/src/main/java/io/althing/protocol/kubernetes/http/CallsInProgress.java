@@ -9,8 +9,9 @@ import io.althing.store.data.Limit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /// Limits the requests that a member serves at a time, and knows its watches. Any thread.
 public final class CallsInProgress {
@@ -29,8 +30,13 @@ public final class CallsInProgress {
 
     private final Map<String, Long> bytesByUser = new ConcurrentHashMap<>();
 
+    private static final long DRAIN_MILLIS = 1_000;
+
     private final ResponseBudget budget;
-    private final Set<HttpStream> streams = ConcurrentHashMap.newKeySet();
+
+    /// Each with what asks its handler to end it.
+    private final Map<HttpStream, Runnable> streams = new ConcurrentHashMap<>();
+
     private volatile boolean isDraining;
 
     // Guarded by this.
@@ -100,18 +106,24 @@ public final class CallsInProgress {
         byUser.computeIfPresent(user, (_, own) -> own == 1 ? null : own - 1);
     }
 
-    void endAtStop(HttpStream stream) {
-        streams.add(stream);
+    void endAtStop(HttpStream stream, Runnable finish) {
+        streams.put(stream, finish);
         stream.closed().thenRun(() -> streams.remove(stream));
         if (isDraining) {
             stream.end();
         }
     }
 
-    /// Ends all watches in the regular way, so that their clients go on at another member.
+    /// Ends all watches in the regular way, so that their clients go on at another member. Waits
+    /// a short time for their last bookmarks.
     public void drain() {
         isDraining = true;
-        streams.forEach(HttpStream::end);
+        streams.values().forEach(Runnable::run);
+        CompletableFuture.allOf(
+                        streams.keySet().stream().map(HttpStream::closed).toArray(CompletableFuture[]::new))
+                .completeOnTimeout(null, DRAIN_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
+        streams.keySet().forEach(HttpStream::end);
     }
 
     public synchronized void writeMetrics(PrometheusText out) {

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -210,10 +211,11 @@ public final class KubernetesCall {
     /// progress.
     ///
     /// @param mayUpgrade whether a client that asks for a WebSocket gets one
-    public HttpStream follow(String contentType, boolean mayUpgrade) {
+    /// @param atStop ends the response when the member stops, or lets the handler return soon
+    public HttpStream follow(String contentType, boolean mayUpgrade, Consumer<HttpStream> atStop) {
         release();
         HttpStream opened = open(contentType, mayUpgrade);
-        calls.endAtStop(opened);
+        calls.endAtStop(opened, () -> atStop.accept(opened));
         return opened;
     }
 

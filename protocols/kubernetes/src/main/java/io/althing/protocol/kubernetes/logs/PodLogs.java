@@ -88,7 +88,8 @@ public final class PodLogs {
 
     /// Ends when the user loses the permission.
     private void copy(NodeLogConnection connection, KubernetesCall call, AccessRequest access) throws IOException {
-        HttpStream stream = call.flag("follow") ? call.follow("text/plain", false) : call.stream("text/plain");
+        HttpStream stream =
+                call.flag("follow") ? call.follow("text/plain", false, HttpStream::end) : call.stream("text/plain");
         while (!stream.closed().isDone()) {
             byte[] text = connection.awaitFrame(CHECK_INTERVAL) ? connection.next() : null;
             authorization.require(call.currentUser(), access);

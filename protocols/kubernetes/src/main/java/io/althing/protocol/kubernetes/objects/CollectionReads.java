@@ -34,7 +34,7 @@ public final class CollectionReads {
     private static final long WATCH_SECONDS_MAX = 3_600;
 
     private static final long BOOKMARK_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final long LAST_BOOKMARK_MILLIS = 200;
+    private static final long LAST_BOOKMARK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int ELECTIONS_WITHOUT_LEADER_MAX = 3;
     private static final byte[] COMMA = {','};
@@ -129,13 +129,18 @@ public final class CollectionReads {
         private final HttpStream stream;
         private final Semaphore wakeUps = new Semaphore(0);
         private long leaderSeenNanos = System.nanoTime();
+        private boolean endsWithBookmark;
+        private volatile boolean isStopping;
 
         OpenWatch(KubernetesCall call, AccessRequest access, ObjectView view, ObjectWatch watch) {
             this.call = call;
             this.access = access;
             this.view = view;
             this.watch = watch;
-            this.stream = call.follow(ResponseFormat.JSON, true);
+            this.stream = call.follow(ResponseFormat.JSON, true, _ -> {
+                isStopping = true;
+                wakeUps.release();
+            });
             stream.closed().thenRun(wakeUps::release);
         }
 
@@ -158,7 +163,7 @@ public final class CollectionReads {
             boolean hasBookmarks = call.flag("allowWatchBookmarks");
             long bookmarkNanos = System.nanoTime() + BOOKMARK_NANOS;
             CompletableFuture<List<ObjectWatch.Event>> next = ask();
-            while (!stream.closed().isDone() && System.nanoTime() - endNanos < 0 && hasLeader()) {
+            while (!isStopping && !stream.closed().isDone() && System.nanoTime() - endNanos < 0 && hasLeader()) {
                 wakeUps.tryAcquire(Math.min(CHECK_NANOS, endNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
                 next = sendIfDone(next);
                 if (hasBookmarks && System.nanoTime() - bookmarkNanos >= 0) {
@@ -166,10 +171,20 @@ public final class CollectionReads {
                     watch.requestBookmark();
                 }
             }
-            if (hasBookmarks && !stream.closed().isDone()) {
-                watch.requestBookmark();
-                wakeUps.tryAcquire(LAST_BOOKMARK_MILLIS, TimeUnit.MILLISECONDS);
-                sendIfDone(next);
+            if (hasBookmarks) {
+                sendLastBookmark(next);
+            }
+        }
+
+        /// The client's next watch begins there. Changes that are not sent yet come before it.
+        private void sendLastBookmark(CompletableFuture<List<ObjectWatch.Event>> pending) throws InterruptedException {
+            long endNanos = System.nanoTime() + LAST_BOOKMARK_NANOS;
+            CompletableFuture<List<ObjectWatch.Event>> next = pending;
+            endsWithBookmark = false;
+            watch.requestBookmark();
+            while (!endsWithBookmark && !stream.closed().isDone() && System.nanoTime() - endNanos < 0) {
+                wakeUps.tryAcquire(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+                next = sendIfDone(next);
             }
         }
 
@@ -186,7 +201,9 @@ public final class CollectionReads {
             if (!isDone) {
                 return next;
             }
-            stream.send(next.join().stream()
+            List<ObjectWatch.Event> events = next.join();
+            endsWithBookmark = !events.isEmpty() && events.getLast().type() == ObjectWatch.EventType.BOOKMARK;
+            stream.send(events.stream()
                             .map(event -> line(event.type().name(), view.ofEvent(event)))
                             .toList())
                     .join();
