@@ -181,6 +181,28 @@ class ObjectWritesTest {
     }
 
     @Test
+    void concurrentEvictionsKeepTheBudget() {
+        List<String> names = List.of("a", "b", "c", "d", "e", "f");
+        for (String name : names) {
+            solo.create(PODS, name, POD);
+            solo.patching(PODS, name, "status", "{'status':{'conditions':[{'type':'Ready','status':'True'}]}}")
+                    .join();
+        }
+        solo.create(
+                new ApiResource("policy", "v1", "poddisruptionbudgets", "PodDisruptionBudget", true),
+                "b",
+                "{'spec':{'minAvailable':4,'selector':{}}}");
+
+        List<CompletableFuture<Boolean>> evictions = names.stream()
+                .map(name -> json("{'metadata':{'name':'" + name + "','namespace':'default'}}"))
+                .map(each -> api.create(PODS, each, OPTIONS.of("eviction")).handle((_, failure) -> failure == null))
+                .toList();
+
+        assertThat(evictions).filteredOn(CompletableFuture::join).hasSize(2);
+        assertThat(api.listAll(PODS, "default", ListOptions.ALL).join()).hasSize(4);
+    }
+
+    @Test
     void nothingIsCreatedInAnAbsentOrTerminatingNamespace() {
         ObjectNode map = MAPS.newObject("n", "m");
         assertThat(failureOf(api.create(MAPS, map, OPTIONS))).hasMessage("namespaces \"n\" not found");

@@ -9,42 +9,70 @@ import io.althing.feature.kubernetes.object.FieldError;
 import io.althing.feature.kubernetes.object.LabelSelector;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.object.Timestamps;
+import java.time.Duration;
 import java.util.List;
 
-/// Holds an eviction against the PodDisruptionBudgets of its pod. Their status is not used: the pods are counted, and
-/// two evictions at the same moment may both be allowed.
+/// Holds an eviction against the PodDisruptionBudgets of its pod, by counting the ready pods.
+///
+/// A drain evicts all pods at once. So each eviction first enters its pod in the budget's
+/// `status.disruptedPods`, in a write that is conditional like any other, and later ones do not
+/// count that pod.
 final class DisruptionBudgets {
-    private static final ApiResource TYPE =
+    static final ApiResource TYPE =
             new ApiResource("policy", "v1", "poddisruptionbudgets", "PodDisruptionBudget", true);
+
+    /// After this time, the eviction of a pod that is still ready has failed.
+    private static final Duration ENTRY_LIFE = Duration.ofMinutes(2);
 
     private DisruptionBudgets() {}
 
+    /// Returns the budgets that lose a ready pod with this one.
+    static List<ObjectNode> of(LocalObjects objects, ObjectNode pod) {
+        return !isReady(pod)
+                ? List.of()
+                : objects.list(TYPE, Metadata.namespace(pod)).stream()
+                        .filter(budget -> budget.path("spec").hasNonNull("selector")
+                                && LabelSelector.of(budget.at("/spec/selector")).selects(pod))
+                        .toList();
+    }
+
+    /// Returns a copy of the budget in which the pod is entered.
+    ///
     /// @throws ApiStatusException with the code 429 if too few pods would be ready without this one
-    static void check(LocalObjects objects, ObjectNode pod) {
-        String namespace = Metadata.namespace(pod);
-        for (ObjectNode budget : isReady(pod) ? objects.list(TYPE, namespace) : List.<ObjectNode>of()) {
-            JsonNode spec = budget.path("spec");
-            LabelSelector selector = LabelSelector.of(spec.path("selector"));
-            if (!spec.hasNonNull("selector") || !selector.selects(pod)) {
+    static ObjectNode charge(LocalObjects objects, ObjectNode budget, ObjectNode pod, long nowMillis) {
+        JsonNode spec = budget.path("spec");
+        List<ObjectNode> pods = objects.list(ApiResource.PODS, Metadata.namespace(pod)).stream()
+                .filter(LabelSelector.of(spec.path("selector"))::selects)
+                .toList();
+        ObjectNode charged = budget.deepCopy();
+        ObjectNode entries = charged.withObjectProperty("status").putObject("disruptedPods");
+        entries.put(Metadata.name(pod), Timestamps.seconds(nowMillis));
+        long ready = 1;
+        for (ObjectNode other : pods) {
+            String name = Metadata.name(other);
+            if (!isReady(other) || name.equals(Metadata.name(pod))) {
                 continue;
             }
-            List<ObjectNode> pods = objects.list(ApiResource.PODS, namespace).stream()
-                    .filter(selector::selects)
-                    .toList();
-            long ready = pods.stream().filter(DisruptionBudgets::isReady).count();
-            long needed = spec.hasNonNull("maxUnavailable")
-                    ? pods.size() - amount(spec.path("maxUnavailable"), pods.size())
-                    : amount(spec.path("minAvailable"), pods.size());
-            if (ready <= needed) {
-                String why = "The disruption budget " + Metadata.name(budget) + " needs " + needed
-                        + " healthy pods and has " + ready + " currently";
-                throw new ApiStatusException(
-                                429,
-                                "TooManyRequests",
-                                "Cannot evict pod as it would violate the pod's disruption budget.")
-                        .causedBy(List.of(new FieldError("DisruptionBudget", "", why)));
+            JsonNode entry = budget.at("/status/disruptedPods").path(name);
+            long since = Math.max(Metadata.creationMillis(other), nowMillis - ENTRY_LIFE.toMillis());
+            if (entry.isTextual() && Timestamps.millis(entry) >= since) {
+                entries.set(name, entry);
+            } else {
+                ready++;
             }
         }
+        long needed = spec.hasNonNull("maxUnavailable")
+                ? pods.size() - amount(spec.path("maxUnavailable"), pods.size())
+                : amount(spec.path("minAvailable"), pods.size());
+        if (ready <= needed) {
+            String why = "The disruption budget " + Metadata.name(budget) + " needs " + needed
+                    + " healthy pods and has " + ready + " currently";
+            throw new ApiStatusException(
+                            429, "TooManyRequests", "Cannot evict pod as it would violate the pod's disruption budget.")
+                    .causedBy(List.of(new FieldError("DisruptionBudget", "", why)));
+        }
+        return charged;
     }
 
     private static boolean isReady(ObjectNode pod) {

@@ -268,7 +268,7 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
                 .thenApply(PlannedWrite::object);
     }
 
-    /// Deletes a pod, unless admission refuses its `Eviction`.
+    /// Deletes a pod, unless admission or a disruption budget refuses its `Eviction`.
     public CompletableFuture<Deleted> evict(ObjectNode sent, WriteOptions options) {
         JsonNode deleteOptions = sent.path("deleteOptions");
         boolean isDryRun = options.isDryRun() || !deleteOptions.path("dryRun").isEmpty();
@@ -281,11 +281,30 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
                 options.warnings());
         return run(ApiResource.PODS, Metadata.namespace(sent), Metadata.name(sent), own, steps -> {
                     DeletionRules.check(steps.target(), deleteOptions);
-                    DisruptionBudgets.check(reader.objects(), steps.target().existing());
                     return admitOnly(steps, steps.write(Operation.CREATE, null), sent)
+                            .thenCompose(_ -> chargeBudgets(steps.target(), own))
                             .thenCompose(_ -> steps.store(DeletionRules.mark(steps.target(), deleteOptions)));
                 })
                 .thenApply(plan -> new Deleted(plan.object(), plan.isGone()));
+    }
+
+    private CompletableFuture<?> chargeBudgets(WriteTarget evicted, WriteOptions options) {
+        ObjectNode pod = evicted.existing();
+        List<ObjectNode> budgets = DisruptionBudgets.of(reader.objects(), pod);
+        // A refusal by one budget should leave no entry in another.
+        budgets.stream()
+                .skip(1)
+                .forEach(each -> DisruptionBudgets.charge(reader.objects(), each, pod, evicted.nowMillis()));
+        Function<WriteSteps, CompletableFuture<PlannedWrite>> charge =
+                steps -> steps.target().old() instanceof ObjectNode budget
+                        ? steps.store(DisruptionBudgets.charge(reader.objects(), budget, pod, evicted.nowMillis()))
+                        : CompletableFuture.completedFuture(new PlannedWrite(null, ObjectJson.object(), false, true));
+        CompletableFuture<?> charged = CompletableFuture.completedFuture(pod);
+        for (ObjectNode budget : budgets) {
+            charged = charged.thenCompose(
+                    _ -> run(DisruptionBudgets.TYPE, Metadata.namespace(pod), Metadata.name(budget), options, charge));
+        }
+        return charged;
     }
 
     /// An object that exists keeps its finalizers and owners, which belong to controllers.
