@@ -17,9 +17,11 @@ import io.althing.platform.state.Timer;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.command.ModuleResponse;
+import io.althing.store.data.Limit;
 import io.althing.store.module.KeyspaceOptions;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 public final class RedisModule extends TypedStateMachine<RedisOperation> {
     public static final int NUMBER = 10;
     public static final RedisModule MACHINE = new RedisModule();
+
+    @Limit(of = "reply to a command or a transaction, with 48 bytes for each element", unit = Limit.Unit.BYTES)
+    private static final int REPLY_BYTES_MAX = 16 << 20;
 
     private static final int REMOVED_TOGETHER_MAX = 1_000;
 
@@ -71,8 +76,16 @@ public final class RedisModule extends TypedStateMachine<RedisOperation> {
             }
         }
         var execution = new RedisExecution(database, operation.rights());
-        List<RedisReply> replies =
-                operation.commands().stream().map(execution::run).toList();
+        var replies = new ArrayList<RedisReply>();
+        long replyBytes = 0;
+        for (var command : operation.commands()) {
+            replies.add(execution.run(command));
+            long bytes = replies.getLast().sizeBytes();
+            replyBytes += bytes;
+            RedisDatabase.requireAtMost(replyBytes, REPLY_BYTES_MAX, "bytes in a reply");
+            // Each member keeps the replies to all operations of a log entry until it has applied the last one.
+            database.keys().budget().write(bytes);
+        }
         return new RedisResult(true, replies, database.keys().revision());
     }
 

@@ -34,15 +34,20 @@ final class EvalCommands {
     private static final int CALLS_MAX = 10_000;
 
     private static final int COMPILE_STEPS_PER_BYTE = 5;
-    private static final int LOOKUP_BYTES_PER_STEP = 16;
+    private static final int STORED_STEPS_PER_BYTE = 2;
 
-    /// Larger scripts are compiled for each run, and charged for that.
+    /// Larger scripts are compiled for each run.
     private static final int KEPT_SOURCE_BYTES_MAX = 4 << 10;
 
-    /// By source, the least recently used first. It has space for all stored scripts, so a small
-    /// one is charged for its compilation only when it is loaded. No result depends on it. Guarded
-    /// by itself.
+    /// A compiled script can take 50 times the memory of its source.
+    private static final int ALL_KEPT_SOURCE_BYTES_MAX = 256 << 10;
+
+    /// By source, the least recently used first. No result depends on it, and a client can empty
+    /// it, so each run is charged for a compilation. Guarded by itself.
     private static final LinkedHashMap<Bytes, LuaScript> COMPILED = new LinkedHashMap<>(SCRIPTS_MAX, 1, true);
+
+    /// Of all sources in [#COMPILED], which guards it.
+    private static int keptSourceBytes;
 
     private EvalCommands() {}
 
@@ -112,18 +117,19 @@ final class EvalCommands {
 
     private static LuaScript compile(RedisExecution run, Bytes source, boolean isStored) {
         boolean isKept = source.length() <= KEPT_SOURCE_BYTES_MAX;
-        run.step(
-                isKept && isStored
-                        ? source.length() / LOOKUP_BYTES_PER_STEP
-                        : (long) source.length() * COMPILE_STEPS_PER_BYTE);
+        run.step((long) source.length() * (isKept && isStored ? STORED_STEPS_PER_BYTE : COMPILE_STEPS_PER_BYTE));
         if (!isKept) {
             return LuaScript.compile(source);
         }
-
         synchronized (COMPILED) {
-            LuaScript script = COMPILED.computeIfAbsent(source, LuaScript::compile);
-            if (COMPILED.size() > SCRIPTS_MAX) {
-                COMPILED.pollFirstEntry();
+            LuaScript script = COMPILED.get(source);
+            if (script == null) {
+                script = LuaScript.compile(source);
+                COMPILED.put(source, script);
+                keptSourceBytes += source.length();
+            }
+            while (COMPILED.size() > SCRIPTS_MAX || keptSourceBytes > ALL_KEPT_SOURCE_BYTES_MAX) {
+                keptSourceBytes -= COMPILED.pollFirstEntry().getKey().length();
             }
             return script;
         }

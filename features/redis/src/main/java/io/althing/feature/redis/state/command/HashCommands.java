@@ -121,6 +121,7 @@ final class HashCommands {
         RedisDatabase.requireAtMost(name.length(), RedisDatabase.NAME_BYTES_MAX, "bytes in the name of a field");
         RedisDatabase.requireAtMost(text.length(), RedisDatabase.STRING_BYTES_MAX, "bytes in a field");
         FIELDS.put(run.workspace(), new Part(key, name), new Content(text));
+        run.database.requireSpaceFor(new Part(key, name), HASH);
     }
 
     private static RedisReply increment(RedisExecution run, RedisWords words) {

@@ -25,6 +25,7 @@ import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.platform.state.Slice;
 import io.althing.store.data.Limit;
 import io.althing.store.module.Workspace;
+import java.util.ArrayList;
 import java.util.List;
 
 /// The commands for keys of any type, for whole databases, and others that scripts and transactions
@@ -32,6 +33,8 @@ import java.util.List;
 final class KeyspaceCommands {
     @Limit(of = "keys that one SCAN examines", beyond = "its cursor continues")
     private static final int SCAN_COUNT_MAX = 10_000;
+
+    private static final int ROUGH_CURSOR_BITS = 0xFFF;
 
     private KeyspaceCommands() {}
 
@@ -145,7 +148,11 @@ final class KeyspaceCommands {
             ITEMS.put(keys, new RedisTables.Position(to, row.key().position()), row.value());
         }
         run.database.remove(from, value);
-        run.database.put(to, value);
+        if (value.type() == RedisValue.Type.STRING) {
+            run.database.put(to, value);
+        } else {
+            run.database.changed(to, value);
+        }
         return isOnlyNew ? flag(true) : OK;
     }
 
@@ -169,7 +176,7 @@ final class KeyspaceCommands {
     }
 
     private static RedisReply keys(RedisExecution run, RedisWords words) {
-        var all = KEYS.where(run.database.index()).keys(run.keys(), Integer.MAX_VALUE);
+        var all = list(run, KEYS.where(run.database.index()), Long.MAX_VALUE);
         return namesOf(run, all, new ScanOptions(words.get(1), 0, ""));
     }
 
@@ -178,14 +185,26 @@ final class KeyspaceCommands {
         var options = ScanOptions.of(words, 2, true);
         int index = run.database.index();
         var rest = KEYS.where(index).from(index, cursor);
-        List<RedisKey> found = rest.keys(run.keys(), (int) Math.min(options.count(), SCAN_COUNT_MAX));
+        // A cursor is the hash of a name. So a user who may not read all names gets few cursors, and rough ones.
+        boolean seesAll = run.rights.allowsAllKeys(false);
+        List<RedisKey> found = list(run, rest, seesAll ? Math.min(options.count(), SCAN_COUNT_MAX) : SCAN_COUNT_MAX);
         int next = 0;
         if (!found.isEmpty()) {
-            int last = found.getLast().bucket();
-            found = rest.through(index, last).keys(run.keys(), Integer.MAX_VALUE);
+            int last = found.getLast().bucket() | (seesAll ? 0 : ROUGH_CURSOR_BITS);
+            found = list(run, rest.through(index, last), Long.MAX_VALUE);
             next = rest.after(index, last).isEmpty(run.keys()) ? 0 : last + 1;
         }
         return array(bulk(RedisNumbers.bytesOf(next)), namesOf(run, found, options));
+    }
+
+    /// Charges each name before the next one is copied. A table charges only the search for it.
+    private static List<RedisKey> list(RedisExecution run, Slice<RedisKey, RedisValue> keys, long limit) {
+        var found = new ArrayList<RedisKey>();
+        keys.scan(run.keys()).limit(limit).forEach(row -> {
+            found.add(row.key());
+            run.keys().budget().read(found.getLast().name().length());
+        });
+        return found;
     }
 
     private static RedisReply namesOf(RedisExecution run, List<RedisKey> keys, ScanOptions options) {

@@ -26,6 +26,7 @@ public final class RedisGlob {
             } else if (at < glob.length && (next = afterElement(glob, at, text[i])) > 0) {
                 i++;
             } else if (afterStar < 0) {
+                steps.accept(1 + (work + Math.abs(next) - at) / COMPARISONS_PER_STEP);
                 return false;
             } else {
                 work += Math.abs(next) - at;

@@ -26,15 +26,18 @@ public final class RedisNumbers {
 
     /// Returns null unless the text is an integer exactly as Redis prints it.
     public static @Nullable Long integerOf(Bytes text) {
-        if (text.length() > INTEGER_LENGTH_MAX) {
+        if (text.isEmpty() || text.length() > INTEGER_LENGTH_MAX) {
             return null;
         }
-        try {
-            long value = Long.parseLong(text.toString());
-            return bytesOf(value).equals(text) ? value : null;
-        } catch (NumberFormatException _) {
-            return null;
+        // Not Long.parseLong: the stack trace of its exception takes as long as a thousand steps in a script.
+        byte[] digits = text.array();
+        long sign = digits[0] == '-' ? -1 : 1;
+        long value = 0;
+        for (int i = sign < 0 ? 1 : 0; i < digits.length; i++) {
+            value = value * 10 + sign * (digits[i] - '0');
         }
+        // Other characters, and an overflow, give a number with another text.
+        return bytesOf(value).equals(text) ? value : null;
     }
 
     static Bytes bytesOf(long value) {

@@ -97,6 +97,7 @@ final class SortedSetCommands {
         check(options, words.size() - first);
         var scores = new ArrayList<Double>();
         for (int i = first; i < words.size(); i += 2) {
+            run.step(2 + words.get(i).length() / 2);
             scores.add(words.real(i));
         }
         RedisKey key = run.key(words);
@@ -111,6 +112,7 @@ final class SortedSetCommands {
             if (next != null && !next.equals(old)) {
                 RedisDatabase.requireAtMost(part.name().length(), RedisDatabase.NAME_BYTES_MAX, "bytes in a member");
                 SCORES.put(run.workspace(), part, next);
+                run.database.requireSpaceFor(part, ZSET);
                 added += old == null ? 1 : 0;
                 changed++;
             }

@@ -29,6 +29,12 @@ public final class RedisDatabase {
     @Limit(of = "elements of a hash, list or sorted set")
     public static final int ELEMENTS_MAX = 50_000;
 
+    /// The row of an element has its own name and that of its key, and a deletion copies both.
+    @Limit(
+            of = "elements of a Redis key, times the length of its name and that of a new field or member",
+            unit = Limit.Unit.BYTES)
+    private static final int ELEMENT_NAME_BYTES_MAX = 8 << 20;
+
     /// The cluster's time at a follower can differ from the leader's, though by less than this.
     private static final long TIME_MARGIN_MILLIS = 1_000;
 
@@ -118,11 +124,24 @@ public final class RedisDatabase {
     public void changed(RedisKey key, RedisValue value) {
         int size = RedisTables.elementsOf(key, value.type()).count(keys);
         requireAtMost(size, ELEMENTS_MAX, "elements in a key");
+        requireNames(size, key.name().length());
         if (size == 0) {
             remove(key, value);
         } else {
             put(key, value);
         }
+    }
+
+    /// Refuses the operation if a key has too many elements for one with so long a name.
+    public void requireSpaceFor(RedisTables.Part part, RedisValue.Type type) {
+        long nameBytes = (long) part.key().name().length() + part.name().length();
+        if (nameBytes * ELEMENTS_MAX > ELEMENT_NAME_BYTES_MAX) {
+            requireNames(RedisTables.elementsOf(part.key(), type).count(keys), nameBytes);
+        }
+    }
+
+    private static void requireNames(int elements, long nameBytes) {
+        requireAtMost(elements * nameBytes, ELEMENT_NAME_BYTES_MAX, "bytes in the names of a key's elements");
     }
 
     public void remove(RedisKey key, RedisValue value) {

@@ -73,10 +73,12 @@ final class FunctionScope {
     }
 
     private Expression capture(String name, Integer source) {
-        if (!captures.contains(source)) {
+        int index = captures.indexOf(source);
+        if (index < 0) {
+            index = captures.size();
             captures.add(source);
         }
-        return new Expression.Upvalue(name, captures.indexOf(source));
+        return new Expression.Upvalue(name, index);
     }
 
     Prototype finish(int parameters, List<Statement> body) {

@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
 /// Reads a script by recursive descent (manual, section 8). Errors have the words of the reference implementation.
 final class LuaParser {
     private static final int LEVELS_MAX = 100;
+
+    /// Each name is searched in all functions around it, so few of them may be nested.
+    private static final int LEVELS_OF_FUNCTION = 4;
+
     private static final List<String> BLOCK_ENDS = List.of("else", "elseif", "end", "until", LuaLexer.END);
     private static final List<Operator> OPERATORS = List.of(Operator.values());
 
@@ -237,6 +241,7 @@ final class LuaParser {
     private Expression function(boolean isMethod, int line) {
         FunctionScope outer = scope;
         scope = new FunctionScope(outer);
+        levels += LEVELS_OF_FUNCTION;
         scope.declare(isMethod ? List.of("self") : List.of());
         expect("(");
         for (boolean hasMore = !is(")"); hasMore; hasMore = !scope.hasVarargs && accept(",")) {
@@ -249,6 +254,7 @@ final class LuaParser {
         expect(")");
         Prototype prototype = closed(scope.finish(scope.size(), statements()), "end", "function", line);
         scope = outer;
+        levels -= LEVELS_OF_FUNCTION;
         return new Expression.Closure(prototype);
     }
 

@@ -55,7 +55,8 @@ final class RedisLibrary {
             command.add(LuaValues.bytes(in.run.counted(
                     argument instanceof Double number ? DoubleText.of(number + 0.0) : (String) argument)));
         }
-        in.run.step(20);
+        // An exception within a command records the whole stack.
+        in.run.step(20 + 2L * in.run.depth);
         in.run.settle();
         return in.run.host.call(command);
     }

@@ -8,6 +8,32 @@ public sealed interface RedisReply {
     RedisReply OK = new Status("OK");
     RedisReply NULL = new Null();
 
+    /// Returns about how much memory this takes, in bytes.
+    default long sizeBytes() {
+        int objectBytes = 48;
+        return objectBytes
+                + switch (this) {
+                    case Status(var text) -> text.length();
+                    case Failure(var text) -> text.length();
+                    case Bulk(var value) -> value.length();
+                    case Verbatim(var value) -> value.length();
+                    case Array(var elements) -> sizeOf(elements);
+                    case MapOf(var elements) -> sizeOf(elements);
+                    case Pairs(var elements) -> sizeOf(elements);
+                    case SetOf(var elements) -> sizeOf(elements);
+                    case Int _, Null _, NullArray _, Real _, Bool _ -> 0;
+                };
+    }
+
+    /// Returns the sum of [#sizeBytes].
+    static long sizeOf(List<RedisReply> replies) {
+        long bytes = 0;
+        for (RedisReply reply : replies) {
+            bytes += reply.sizeBytes();
+        }
+        return bytes;
+    }
+
     /// @param text without line breaks; a character stands for one byte
     record Status(String text) implements RedisReply {}
 

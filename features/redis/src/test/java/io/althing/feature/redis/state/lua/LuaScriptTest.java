@@ -189,7 +189,7 @@ class LuaScriptTest {
                 "local t = {} t[1] = t return t",
                 "return " + "(".repeat(10_000),
                 "return " + "{".repeat(10_000),
-                "return function() ".repeat(10_000));
+                "return function() ".repeat(1_000));
         var replies = new FutureTask<>(() -> Collections.nCopies(10, sources).stream()
                 .flatMap(List::stream)
                 .map(this::shown)

@@ -1,0 +1,110 @@
+package io.althing.feature.redis.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.feature.redis.state.command.RedisGlob;
+import io.althing.feature.redis.state.command.RedisNumbers;
+import io.althing.feature.redis.state.command.RedisWords;
+import io.althing.feature.redis.state.data.RedisRights;
+import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.store.Store;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.command.Command;
+import io.althing.store.command.CommandResult;
+import io.althing.store.data.Bytes;
+import io.althing.store.engine.MemoryDirectory;
+import io.althing.store.module.StateMachineModules;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// Requests that would take much time or memory on all members, or tell too much.
+class RedisLimitsTest {
+    private final Store store = Store.open(new MemoryDirectory().open(), StateMachineModules.of(RedisModule.MACHINE));
+    private long index;
+    private RedisRights rights = RedisRights.ALL;
+
+    RedisLimitsTest() {
+        store.apply(1, ++index, 1_000, List.of(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST)));
+    }
+
+    /// Returns the response to a transaction that repeats one command, or why it has none.
+    private Object repeat(int count, String... words) {
+        var command = new RedisWords(Stream.of(words).map(Bytes::utf8).toList());
+        var operation = new RedisOperation.Execute(0, Collections.nCopies(count, command), List.of(), rights);
+        CommandResult result = store.apply(1, ++index, 1_000, List.of(RedisModule.MACHINE.command(operation)))
+                .getFirst();
+        store.publish();
+        return result instanceof CommandResult.ModuleResult(var _, var response) ? response : result;
+    }
+
+    private RedisReply run(String... words) {
+        return ((RedisResult) repeat(1, words)).replies().getFirst();
+    }
+
+    private void assertRefused(Object response, String reason) {
+        assertThat(response instanceof RedisResult).as("it is executed").isFalse();
+        assertThat(response.toString()).contains(reason);
+    }
+
+    @Test
+    void aPatternThatFailsAtOnceIsChargedForItsLength() {
+        var steps = new AtomicLong();
+        assertThat(RedisGlob.matches(Bytes.utf8("[" + "x".repeat(320_000)), Bytes.utf8("a"), steps::addAndGet))
+                .isFalse();
+        assertThat(steps.get()).isGreaterThanOrEqualTo(10_000);
+    }
+
+    @Test
+    void theRepliesOfATransactionAreLimitedTogether() {
+        run("eval", "for i = 1, 500 do redis.call('zadd', 'z', i, ('m'):rep(4000) .. i) end", "0");
+        assertThat(repeat(7, "zrange", "z", "0", "-1") instanceof RedisResult).isTrue();
+        assertRefused(repeat(9, "zrange", "z", "0", "-1"), "bytes in a reply");
+        assertRefused(repeat(3, "eval", "error(('x'):rep(6e6), 0)", "0"), "bytes in a reply");
+    }
+
+    @Test
+    void aKeyCannotHaveManyElementsWithLongNames() {
+        String name = "('n'):rep(4000)";
+        for (String command : List.of(
+                "'rpush', " + name + ", i", "'hset', 'h', " + name + " .. i, 1", "'zadd', 'z', 1, " + name + " .. i")) {
+            String script = "for i = 1, 2200 do redis.call(" + command + ") end";
+            assertRefused(repeat(1, "eval", script, "0"), "bytes in the names of a key's elements");
+        }
+        run("eval", "for i = 1, 2200 do redis.call('rpush', 'l', i) end", "0");
+        assertRefused(repeat(1, "rename", "l", "n".repeat(4_000)), "bytes in the names of a key's elements");
+    }
+
+    @Test
+    void theCursorOfANarrowUserIsNotTheHashOfAnotherName() {
+        run("mset", "bank-1", "v", "bank-2", "v", "bank-3", "v");
+        rights = new RedisRights(List.of(
+                new RedisRights.Granted(Bytes.utf8("redis/keys/shop"), Bytes.utf8("redis/keys/shoq"), true, true)));
+        assertThat(run("scan", "0", "count", "1"))
+                .isEqualTo(new RedisReply.Array(
+                        List.of(new RedisReply.Bulk(Bytes.utf8("0")), new RedisReply.Array(List.of()))));
+
+        run("eval", "for i = 1, 6000 do redis.call('mset', 'shop' .. i, 1, 'shop-' .. i, 1) end", "0");
+        var found = new ArrayList<RedisReply>();
+        String cursor = "0";
+        do {
+            var page = ((RedisReply.Array) run("scan", cursor)).elements();
+            cursor = ((RedisReply.Bulk) page.getFirst()).value().toString();
+            assertThat(Integer.parseInt(cursor) % 4_096).isZero();
+            found.addAll(((RedisReply.Array) page.getLast()).elements());
+        } while (!cursor.equals("0"));
+        assertThat(found).hasSize(12_000).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void anIntegerIsExactlyWhatRedisPrints() {
+        for (long each : new long[] {0, 7, -7, Long.MAX_VALUE, Long.MIN_VALUE}) {
+            assertThat(RedisNumbers.integerOf(Bytes.utf8(Long.toString(each)))).isEqualTo(each);
+        }
+        assertThat(List.of("", "-", "-0", "+1", "01", "1 ", "a", "1:", "9223372036854775808", "18446744073709551617"))
+                .allMatch(text -> RedisNumbers.integerOf(Bytes.utf8(text)) == null);
+    }
+}
