@@ -14,6 +14,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Finds out on whose behalf the clients of one protocol act. The users are those of the cluster. A
@@ -108,6 +109,16 @@ public final class ClientAuthentication {
     /// @param address IP address of the client, without a port
     /// @param reply called once, on another thread or within the call
     public void checkPassword(String user, String address, String password, Consumer<Outcome<PasswordCheck>> reply) {
+        checkPassword(user, address, password, _ -> false, reply);
+    }
+
+    /// @param isKnown says whether the password is known to fit a hash
+    void checkPassword(
+            String user,
+            String address,
+            String password,
+            Predicate<String> isKnown,
+            Consumer<Outcome<PasswordCheck>> reply) {
         member.awaitLinearizable(outcome -> {
             switch (outcome) {
                 case Outcome.Unavailable<?>(var reason, var isDefinite) ->
@@ -117,7 +128,12 @@ public final class ClientAuthentication {
                     String hash = known == null ? "" : known.passwordHash();
                     try {
                         passwordHasher.verify(
-                                user, address, password, hash, check -> reply.accept(new Outcome.Answered<>(check)));
+                                user,
+                                address,
+                                password,
+                                hash,
+                                isKnown,
+                                check -> reply.accept(new Outcome.Answered<>(check)));
                     } catch (RejectedExecutionException _) {
                         reply.accept(new Outcome.Unavailable<>(Outcome.Reason.OVERLOADED, true));
                     }

@@ -9,6 +9,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// Hashes passwords. This takes long on purpose, and therefore has one separate thread and a short
 /// queue: a flood of logins delays only logins.
@@ -61,12 +62,24 @@ public final class PasswordHasher implements AutoCloseable {
     /// @param then called on another thread, or within the call
     /// @throws RejectedExecutionException if the queue is full
     public void verify(String user, String address, String password, String hash, Consumer<PasswordCheck> then) {
+        verify(user, address, password, hash, _ -> false, then);
+    }
+
+    /// @param isKnown says whether the password is known to fit a hash. That saves the work, but not the delay
+    ///     after wrong passwords
+    void verify(
+            String user,
+            String address,
+            String password,
+            String hash,
+            Predicate<String> isKnown,
+            Consumer<PasswordCheck> then) {
         if (isTooLong(password) || (hash.isEmpty() && user.length() > NAME_LENGTH_MAX)) {
             then.accept(PasswordCheck.WRONG);
             return;
         }
         String name = user.substring(0, Math.min(user.length(), NAME_LENGTH_MAX));
-        execute(address, () -> then.accept(verdict(name, address, password, hash)));
+        execute(address, () -> then.accept(verdict(name, address, password, hash, isKnown)));
     }
 
     private void execute(String address, Runnable task) {
@@ -74,13 +87,15 @@ public final class PasswordHasher implements AutoCloseable {
         hashExecutor.execute(() -> queue.remove().run());
     }
 
-    private PasswordCheck verdict(String user, String address, String password, String hash) {
+    private PasswordCheck verdict(
+            String user, String address, String password, String hash, Predicate<String> isKnown) {
         if (!delays.isAllowed(user, address)) {
             return PasswordCheck.THROTTLED;
         }
         String compared = hash.isEmpty() ? placeholderHash : hash;
-        boolean isRight =
-                BCrypt.verifyer().verify(password.toCharArray(), compared.toCharArray()).verified && !hash.isEmpty();
+        boolean isRight = (isKnown.test(hash)
+                        || BCrypt.verifyer().verify(password.toCharArray(), compared.toCharArray()).verified)
+                && !hash.isEmpty();
         if (isRight) {
             delays.recordSuccess(user, address);
         } else {

@@ -12,12 +12,20 @@ import java.security.SecureRandom;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// Passwords that clients send with every request, or on many connections. Comparing one takes long
 /// on purpose, so a correct one is remembered until the user gets another. Any thread.
+///
+/// The first login from each address waits for its turn like any other. If a remembered password were
+/// accepted at once, an address that is delayed for wrong ones could go on guessing at full speed.
 public final class PasswordLogins {
     private static final int SALT_BYTES = 32;
+    private static final int LOGINS_MAX = 50_000;
+
+    private record Attempt(Bytes digest, String address) {}
 
     /// @param passwordHash of the user at that time
     private record Login(String passwordHash, CompletableFuture<Outcome<PasswordCheck>> result) {}
@@ -26,8 +34,11 @@ public final class PasswordLogins {
     private final ClientAuthentication authentication;
     private final byte[] salt = new byte[SALT_BYTES];
 
-    /// By digest of user and password. Wrong passwords are not kept.
-    private final Map<Bytes, Login> logins = new ConcurrentHashMap<>();
+    /// Wrong passwords are not kept.
+    private final Map<Attempt, Login> logins = new ConcurrentHashMap<>();
+
+    /// The hash that a digest of user and password fits.
+    private final Map<Bytes, String> hashes = new ConcurrentHashMap<>();
 
     public PasswordLogins(Member member, ClientAuthentication authentication) {
         this.member = member;
@@ -39,19 +50,31 @@ public final class PasswordLogins {
     ///
     /// @param address IP address of the client
     public void check(String user, String password, String address, Consumer<Outcome<PasswordCheck>> then) {
+        if (logins.size() > LOGINS_MAX) {
+            logins.clear();
+            hashes.clear();
+        }
         Bytes digest = digest(user, password);
+        var attempt = new Attempt(digest, address);
         User known = member.store().auth().user(user);
         var login = new Login(known == null ? "" : known.passwordHash(), new CompletableFuture<>());
-        Login earlier = logins.putIfAbsent(digest, login);
+        Login earlier = logins.putIfAbsent(attempt, login);
         if (earlier != null && earlier.passwordHash().equals(login.passwordHash())) {
             earlier.result().thenAccept(then);
             return;
         }
-        logins.put(digest, login);
+        logins.put(attempt, login);
         login.result().thenAccept(then);
-        authentication.checkPassword(user, address, password, outcome -> {
-            if (!outcome.equals(new Outcome.Answered<>(PasswordCheck.CORRECT))) {
-                logins.remove(digest, login);
+        var compared = new AtomicReference<>("");
+        Predicate<String> isKnown = hash -> {
+            compared.set(hash);
+            return hash.equals(hashes.get(digest));
+        };
+        authentication.checkPassword(user, address, password, isKnown, outcome -> {
+            if (outcome.equals(new Outcome.Answered<>(PasswordCheck.CORRECT))) {
+                hashes.put(digest, compared.get());
+            } else {
+                logins.remove(attempt, login);
             }
             login.result().complete(outcome);
         });
