@@ -3,8 +3,10 @@ package io.althing.platform.endpoint;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.platform.settings.ProtocolSetting;
 import io.netty.channel.ChannelHandler;
+import io.netty.util.AttributeKey;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 /// Ports for TCP. The server accepts connections once the member has caught up with the cluster,
 /// limits their number together with those of the client port, does TLS, and closes a connection
@@ -21,6 +23,11 @@ public record TcpEndpoint(
         ProtocolSetting<List<ListenUrl>> listen,
         Function<ClientConnection, List<ChannelHandler>> handlers,
         boolean detectsTls) {
+    /// On a connection: counts bytes of memory that its handlers hold besides those in a decoder, or gives
+    /// them back if the number is negative. The server closes connections that hold too much. For the
+    /// event loop only.
+    public static final AttributeKey<LongConsumer> HELD_MEMORY = AttributeKey.valueOf("held-memory");
+
     /// An endpoint with TLS on `tls://` ports only.
     public TcpEndpoint(
             ProtocolSetting<List<ListenUrl>> listen, Function<ClientConnection, List<ChannelHandler>> handlers) {

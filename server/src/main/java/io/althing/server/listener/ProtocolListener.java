@@ -3,6 +3,7 @@ package io.althing.server.listener;
 import io.althing.node.transport.NettyChannels;
 import io.althing.platform.Protocol;
 import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.endpoint.TcpEndpoint;
 import io.althing.platform.endpoint.UdpEndpoint;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.platform.settings.ProtocolSetting;
@@ -138,6 +139,7 @@ final class ProtocolListener {
     /// message is a request; without a decoder, each read is.
     private static List<ChannelHandler> counted(
             Channel channel, ClientMeter meter, ProtocolCounts counts, List<ChannelHandler> handlers) {
+        channel.attr(TcpEndpoint.HELD_MEMORY).set(FlowControl.of(channel)::hold);
         var counted = new ArrayList<>(handlers);
         int decoded = 0;
         for (int i = handlers.size() - 2; i >= 0; i--) {

@@ -15,6 +15,9 @@ import io.althing.testkit.process.Polling;
 import io.althing.testkit.redis.RespClient;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -42,6 +45,9 @@ class RedisOperationsTest {
         try (var cluster = RedisCluster.start(1, "--bcrypt-cost=4");
                 var root = new RespClient(cluster.protocolPort(0, "redis"));
                 var shop = new RespClient(cluster.protocolPort(0, "redis"))) {
+            // A connection that begins with silence is closed.
+            root.run("RESET");
+            shop.run("RESET");
             try (var althing = cluster.connect()) {
                 althing.access().addUser("root", "secret").await();
                 althing.access().addUser("shop", "secret").await();
@@ -74,6 +80,41 @@ class RedisOperationsTest {
             assertThat(shop.read()).isEqualTo(">[$pmessage, $*, $shop-b, $2]");
             change(cluster, new AuthChange.RevokePermission("shop", channels));
             assertThatThrownBy(shop::read).isInstanceOf(EOFException.class);
+
+            guessARememberedPassword(cluster);
+            outliveTheUser(cluster);
+        }
+    }
+
+    /// A delayed address learns nothing from a password that another one has given.
+    private static void guessARememberedPassword(TestCluster cluster) throws IOException {
+        var socket = new Socket();
+        try {
+            socket.bind(new InetSocketAddress("127.0.0.2", 0));
+        } catch (BindException _) {
+            // This system has only one address on loopback.
+            socket.close();
+            return;
+        }
+        socket.connect(new InetSocketAddress("127.0.0.1", cluster.protocolPort(0, "redis")));
+        try (var guesser = new RespClient(socket)) {
+            // On a busy machine the delay can end between the two.
+            Polling.await(
+                    "the right password is delayed",
+                    LIMIT,
+                    () -> RedisProtocolTest.reply(guesser, "AUTH root wrong").contains("too many")
+                            && RedisProtocolTest.reply(guesser, "AUTH root secret")
+                                    .contains("too many"));
+        }
+    }
+
+    private static void outliveTheUser(TestCluster cluster) throws IOException {
+        try (var idle = new RespClient(cluster.protocolPort(0, "redis"))) {
+            assertThat(idle.run("AUTH shop secret")).isEqualTo("+OK");
+            change(cluster, new AuthChange.DeleteUser("shop"));
+            change(cluster, new AuthChange.AddUser("shop", ""));
+            change(cluster, new AuthChange.GrantRole("shop", "shop"));
+            assertThat(idle.run("GET shop-id")).startsWith("-NOAUTH");
         }
     }
 

@@ -7,7 +7,9 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.read.ChangeFeed;
 import io.althing.store.StoreView;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.Limit;
 import io.althing.store.watch.KeyEvent;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,8 +25,20 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
     /// sum.
     private static final long PATTERN_STEPS_MAX = 2_000;
 
-    /// What one subscription names.
-    public record Interest(boolean isPattern, Bytes name) {}
+    /// All subscribers at this member wait meanwhile.
+    @Limit(
+            of = "steps to compare the patterns of one user with the messages that arrive together",
+            beyond = "its subscribers with patterns are disconnected")
+    private static final long USER_STEPS_MAX = 5_000_000;
+
+    /// What one subscription names. Its order keeps a hash table fast when a client chooses names
+    /// with one hash.
+    public record Interest(boolean isPattern, Bytes name) implements Comparable<Interest> {
+        @Override
+        public int compareTo(Interest other) {
+            return isPattern == other.isPattern ? name.compareTo(other.name) : isPattern ? 1 : -1;
+        }
+    }
 
     /// Its methods are called on any thread, and must not block.
     public interface Receiver {
@@ -34,6 +48,9 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
 
         /// A message may be lost, which the client must notice.
         void disconnect();
+
+        /// Returns the name of the user; empty if there is none.
+        String user();
     }
 
     private static final class TooCostly extends RuntimeException {
@@ -78,28 +95,50 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
 
     @Override
     public void changed(List<KeyEvent> events) {
+        var stepsByUser = new HashMap<String, AtomicLong>();
         for (KeyEvent event : events) {
             if (!event.isDelete()) {
                 deliver(
                         RedisTables.MESSAGES.rowOf(event.pair()).value(),
-                        event.pair().modRevision());
+                        event.pair().modRevision(),
+                        stepsByUser);
             }
         }
     }
 
     /// Passes a message to the subscribers at this member.
     public void deliver(RedisTables.Published message, long revision) {
+        deliver(message, revision, new HashMap<>());
+    }
+
+    private void deliver(RedisTables.Published message, long revision, Map<String, AtomicLong> stepsByUser) {
         var exact = new Interest(false, message.channel());
         channels.getOrDefault(message.channel(), Set.of()).forEach(each -> each.receive(exact, message, revision));
         patterns.forEach((pattern, receivers) -> {
+            AtomicLong steps = payerOf(receivers, stepsByUser);
             try {
-                if (RedisGlob.matches(pattern, message.channel(), limitedSteps())) {
+                if (steps != null
+                        && RedisGlob.matches(
+                                pattern, message.channel(), limitedSteps().andThen(steps::addAndGet))) {
                     receivers.forEach(each -> each.receive(new Interest(true, pattern), message, revision));
                 }
             } catch (TooCostly _) {
                 receivers.forEach(Receiver::disconnect);
             }
         });
+    }
+
+    /// Returns the count of the first user of a pattern who has steps left, and disconnects those
+    /// before it.
+    private static @Nullable AtomicLong payerOf(Set<Receiver> receivers, Map<String, AtomicLong> stepsByUser) {
+        for (Receiver each : receivers) {
+            AtomicLong steps = stepsByUser.computeIfAbsent(each.user(), _ -> new AtomicLong());
+            if (steps.incrementAndGet() <= USER_STEPS_MAX) {
+                return steps;
+            }
+            each.disconnect();
+        }
+        return null;
     }
 
     private static LongConsumer limitedSteps() {

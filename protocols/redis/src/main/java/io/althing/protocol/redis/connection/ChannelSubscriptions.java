@@ -26,6 +26,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -41,6 +43,15 @@ final class ChannelSubscriptions implements ChannelHub.Receiver {
     @Limit(of = "patterns of a connection")
     private static final int PATTERNS_MAX = 100;
 
+    @Limit(
+            of = "messages that wait to be sent to the subscribers at one member",
+            beyond = "subscribers for which more than 100 wait are disconnected")
+    private static final int ALL_QUEUED_MAX = 200_000;
+
+    private static final int QUEUED_ANYWAY_MAX = 100;
+
+    private final AtomicInteger queued = new AtomicInteger();
+    private volatile boolean isDropped;
     private final RedisSession session;
     private final RedisConnection connection;
     private final ChannelHub hub;
@@ -62,6 +73,10 @@ final class ChannelSubscriptions implements ChannelHub.Receiver {
 
     int count() {
         return revisions.size();
+    }
+
+    long sizeBytes() {
+        return nameBytes;
     }
 
     private boolean mayRead(Bytes channel) {
@@ -194,7 +209,16 @@ final class ChannelSubscriptions implements ChannelHub.Receiver {
 
     @Override
     public void receive(Interest interest, RedisTables.Published message, long revision) {
+        AtomicInteger allQueued = session.environment.queuedMessages;
+        if (isDropped || (queued.get() >= QUEUED_ANYWAY_MAX && allQueued.get() >= ALL_QUEUED_MAX)) {
+            disconnect();
+            return;
+        }
+        queued.incrementAndGet();
+        allQueued.incrementAndGet();
         connection.execute(() -> {
+            queued.decrementAndGet();
+            allQueued.decrementAndGet();
             boolean isWanted = revision > revisions.getOrDefault(interest, Long.MAX_VALUE);
             if (isWanted && (revision == Long.MAX_VALUE || mayRead(message.channel()))) {
                 connection.push(
@@ -213,6 +237,14 @@ final class ChannelSubscriptions implements ChannelHub.Receiver {
 
     @Override
     public void disconnect() {
-        connection.dropSubscriber();
+        if (!isDropped) {
+            isDropped = true;
+            connection.dropSubscriber();
+        }
+    }
+
+    @Override
+    public String user() {
+        return Objects.requireNonNullElse(session.caller().user(), "");
     }
 }

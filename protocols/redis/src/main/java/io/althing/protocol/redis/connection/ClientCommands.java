@@ -46,12 +46,17 @@ record ClientCommands(RedisSession session) {
                 ? givenPassword.indexOf(':')
                 : -1;
         String user = colon < 0 ? givenUser : givenPassword.substring(0, colon);
+        RedisSession.Login login = session.loginOf(user);
         var checked = new CompletableFuture<Outcome<PasswordCheck>>();
         session.environment.logins.check(
                 user, givenPassword.substring(colon + 1), session.client.address(), checked::complete);
         return new PlannedReply.Deferred(checked.thenApply(outcome -> () -> {
             requireCorrect(outcome);
-            session.user = user;
+            if (!login.equals(session.loginOf(user))) {
+                // The password has just changed, and the comparison may have had the old one.
+                return logIn(givenUser, givenPassword, then);
+            }
+            session.login = login;
             return new PlannedReply.Known(then.get());
         }));
     }

@@ -60,24 +60,9 @@ record OperationGroups(RedisEnvironment environment) {
                 break;
             }
             replies.add(group.get(i).reply().apply(result));
-            bytes += sizeOf(result.replies());
+            bytes += RedisReply.sizeOf(result.replies());
         }
         return replies;
-    }
-
-    private static long sizeOf(List<RedisReply> replies) {
-        long bytes = 0;
-        for (RedisReply reply : replies) {
-            bytes += Long.BYTES
-                    + switch (reply) {
-                        case RedisReply.Bulk(var value) -> value.length();
-                        case RedisReply.Array(var elements) -> sizeOf(elements);
-                        case RedisReply.MapOf(var elements) -> sizeOf(elements);
-                        case RedisReply.Pairs(var elements) -> sizeOf(elements);
-                        default -> 0;
-                    };
-        }
-        return bytes;
     }
 
     private CompletableFuture<List<RedisReply>> write(Object connection, Caller caller, List<Awaited> group) {

@@ -3,6 +3,7 @@ package io.althing.protocol.redis.connection;
 import io.althing.feature.redis.state.command.RedisWords;
 import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.endpoint.TcpEndpoint;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.usage.ClientMeter;
 import io.althing.protocol.redis.connection.PlannedReply.Awaited;
@@ -52,6 +53,11 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
     private final ArrayDeque<RedisWords> waiting = new ArrayDeque<>();
     private final ArrayDeque<PlannedReply> group = new ArrayDeque<>();
     private long waitingBytes;
+    private long groupBytes;
+
+    /// What the server knows of this connection's memory.
+    private long heldBytes;
+
     private @Nullable RedisReply protocolError;
 
     /// Whether this waits for the cluster, or for the user's rate.
@@ -68,7 +74,9 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
         this.session = new RedisSession(environment, client, this);
         channel.closeFuture().addListener(_ -> {
             environment.connections.remove(this);
-            session.subscriptions.close();
+            session.close();
+            // A login or a write can keep this object long after the server has stopped counting it.
+            waiting.clear();
         });
     }
 
@@ -85,7 +93,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        if (message instanceof RedisWords words) {
+        if (message instanceof RedisWords words && channel.isActive()) {
             waiting.add(words);
             waitingBytes += RedisSession.sizeOf(words);
         } else if (message instanceof RespDecoder.Malformed(var reply)) {
@@ -106,7 +114,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void advance() {
-        while (!isBusy && channel.isWritable() && (!group.isEmpty() || plan())) {
+        while (!isBusy && (hasReply() || channel.isWritable() && (!group.isEmpty() || plan()))) {
             switch (group.element()) {
                 case PlannedReply.Known(var reply) -> {
                     group.remove();
@@ -138,6 +146,15 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
             channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
         }
         channel.config().setAutoRead(waitingBytes < WAITING_BYTES_MAX && channel.isWritable() && !isClosing);
+        long bytes = waitingBytes + (group.isEmpty() ? 0 : groupBytes) + session.heldBytes();
+        channel.attr(TcpEndpoint.HELD_MEMORY).get().accept(bytes - heldBytes);
+        heldBytes = bytes;
+    }
+
+    /// A reply is written even if the client does not read, because only then the server counts its memory.
+    private boolean hasReply() {
+        return channel.isActive()
+                && (group.peek() instanceof PlannedReply.Known || group.peek() instanceof PlannedReply.Pushed);
     }
 
     /// Plans the next group, and returns whether there is one.
@@ -158,6 +175,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
             if (!group.isEmpty() && (isAlone || bytes > GROUP_BYTES_MAX)) {
                 break;
             }
+            groupBytes = bytes;
             waitingBytes -= RedisSession.sizeOf(waiting.remove());
             environment.commands.increment();
             group.add(RedisSession.orError(() -> session.plan(words)));
@@ -237,11 +255,6 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         environment.messages.increment();
-        // The confirmation of a subscription may still wait for a client that reads slowly.
-        if (group.peek() instanceof PlannedReply.Pushed(var confirmations)) {
-            group.remove();
-            confirmations.forEach(encoder()::push);
-        }
         encoder().push(message);
         if (Objects.requireNonNull(output).readableBytes() > GROUP_BYTES_MAX) {
             flush();
@@ -275,8 +288,8 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /// Closes the connection if its user was deleted, or may not read one of its channels any more.
-    /// Any thread.
+    /// Closes the connection if its user was deleted, has another password, or may not read one of
+    /// its channels any more. Any thread.
     void checkRights() {
         execute(() -> {
             if (!session.isStillAllowed()) {

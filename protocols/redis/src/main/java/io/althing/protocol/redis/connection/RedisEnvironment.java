@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
@@ -36,6 +37,7 @@ public final class RedisEnvironment implements AutoCloseable {
     final SentinelView sentinel;
     final Set<RedisConnection> connections = ConcurrentHashMap.newKeySet();
     final AtomicLong lastConnectionId = new AtomicLong();
+    final AtomicInteger queuedMessages = new AtomicInteger();
     final long startNanos = System.nanoTime();
 
     final LongAdder commands = new LongAdder();

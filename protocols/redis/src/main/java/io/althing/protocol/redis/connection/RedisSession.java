@@ -20,6 +20,7 @@ import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.redis.connection.PlannedReply.Known;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.User;
 import io.althing.store.data.Bytes;
 import io.grpc.StatusRuntimeException;
 import java.util.Set;
@@ -50,8 +51,10 @@ final class RedisSession {
     volatile String library = "";
     volatile String libraryVersion = "";
 
-    /// The user whose password the client has given.
-    volatile @Nullable String user;
+    /// A password that the client has given. Like a token, it is valid until the user gets another.
+    record Login(String user, long passwordRevision) {}
+
+    volatile @Nullable Login login;
 
     private final RedisConnection connection;
     private final RedisTransaction transaction = new RedisTransaction(this);
@@ -71,10 +74,26 @@ final class RedisSession {
 
     /// Any thread.
     Caller caller() {
-        String known = user;
-        return known != null && auth().isEnabled()
-                ? Caller.of(known)
-                : environment.authentication.caller(null, client.certificateUser());
+        Login known = login;
+        if (known == null || !auth().isEnabled()) {
+            return environment.authentication.caller(null, client.certificateUser());
+        }
+        return known.equals(loginOf(known.user)) ? Caller.of(known.user) : Caller.ANONYMOUS;
+    }
+
+    /// Returns the login that is valid for a user now. Any thread.
+    Login loginOf(String user) {
+        return new Login(user, auth().user(user) instanceof User found ? found.passwordRevision() : -1);
+    }
+
+    void close() {
+        subscriptions.close();
+        transaction.reset();
+    }
+
+    /// Returns about how much memory the transaction and the subscriptions take.
+    long heldBytes() {
+        return transaction.sizeBytes() + subscriptions.sizeBytes();
     }
 
     AuthState auth() {
@@ -194,11 +213,11 @@ final class RedisSession {
 
     private PlannedReply plan(MemberCommand command, RedisWords words) {
         var server = new ServerCommands(this);
-        var login = new ClientCommands(this);
+        var own = new ClientCommands(this);
         return switch (command) {
-            case AUTH -> login.authenticate(words);
-            case HELLO -> login.hello(words);
-            case CLIENT -> new Known(login.client(words));
+            case AUTH -> own.authenticate(words);
+            case HELLO -> own.hello(words);
+            case CLIENT -> new Known(own.client(words));
             case QUIT -> ok(connection::closeAfterReplies);
             case RESET -> reset();
             case MULTI -> ok(transaction::begin);
@@ -247,7 +266,7 @@ final class RedisSession {
         wasAdmitted = false;
         database = 0;
         name = "";
-        user = null;
+        login = null;
         return new Known(new RedisReply.Status("RESET"));
     }
 }

@@ -56,12 +56,13 @@ final class RedisTransaction {
     }
 
     private void count(RedisWords words) {
-        sizeBytes += RedisSession.sizeOf(words);
-        if (sizeBytes > RespDecoder.REQUEST_BYTES_MAX) {
+        long bytes = sizeBytes + RedisSession.sizeOf(words);
+        if (bytes > RespDecoder.REQUEST_BYTES_MAX) {
             spoil();
             throw new CommandException("ERR a transaction and its watched keys can have "
                     + RespDecoder.REQUEST_BYTES_MAX + " bytes: split it");
         }
+        sizeBytes = bytes;
     }
 
     RedisReply add(RedisWords words) {

@@ -46,6 +46,7 @@ record ServerCommands(RedisSession session) {
             "timeout", "0"));
 
     private static final int CONFIG_PATTERNS_MAX = 64;
+    private static final int COMMAND_NAMES_MAX = 1_000;
 
     static RedisReply verbatim(String text) {
         return new RedisReply.Verbatim(Bytes.utf8(text));
@@ -129,6 +130,9 @@ record ServerCommands(RedisSession session) {
     }
 
     static RedisReply command(RedisWords words) {
+        if (words.size() > 2 + COMMAND_NAMES_MAX) {
+            throw CommandException.arity("command|" + words.option(1));
+        }
         List<String> names = Stream.concat(
                         RedisCommands.all().stream().map(RedisCommand::name),
                         Stream.of(MemberCommand.values()).map(MemberCommand::label))
