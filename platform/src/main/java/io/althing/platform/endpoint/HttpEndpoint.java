@@ -15,18 +15,20 @@ import java.util.function.Consumer;
 /// @param routes what the handler serves: those of its [HttpRouter]
 /// @param needsTls whether clients of `tcp://` ports can use TLS even if the operator has given no
 ///     certificate: the member then signs its own
+/// @param tooLargeJson the body of the response with the status 413; empty for none
 public record HttpEndpoint(
         ProtocolSetting<List<ListenUrl>> listen,
         int bodyBytesMax,
         Consumer<HttpExchange> handler,
         List<? extends RoutePattern> routes,
-        boolean needsTls) {
+        boolean needsTls,
+        String tooLargeJson) {
     public HttpEndpoint(
             ProtocolSetting<List<ListenUrl>> listen,
             int bodyBytesMax,
             Consumer<HttpExchange> handler,
             List<? extends RoutePattern> routes) {
-        this(listen, bodyBytesMax, handler, routes, false);
+        this(listen, bodyBytesMax, handler, routes, false, "");
     }
     /// An endpoint whose handler has no router.
     public HttpEndpoint(ProtocolSetting<List<ListenUrl>> listen, int bodyBytesMax, Consumer<HttpExchange> handler) {

@@ -50,7 +50,7 @@ final class HttpEndpointHandler extends SimpleChannelInboundHandler<FullHttpRequ
         return HttpPipeline.handlers(
                 channel,
                 new HttpServerCodec(URL_BYTES_MAX, HEADER_BYTES_MAX, CHUNK_BYTES_MAX),
-                endpoint.bodyBytesMax(),
+                new RequestAggregator(endpoint.bodyBytesMax(), endpoint.tooLargeJson()),
                 httpRules,
                 new HttpEndpointHandler(endpoint.handler(), client, counts));
     }

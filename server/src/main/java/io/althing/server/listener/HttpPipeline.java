@@ -16,14 +16,18 @@ final class HttpPipeline {
     ///
     /// @param handler gets one whole request at a time, and must respond to it or close the connection
     static List<ChannelHandler> handlers(
-            Channel channel, HttpServerCodec codec, int bodyBytesMax, HttpRules httpRules, ChannelHandler handler) {
+            Channel channel,
+            HttpServerCodec codec,
+            RequestAggregator aggregator,
+            HttpRules httpRules,
+            ChannelHandler handler) {
         var deadline = new RequestDeadline();
         var sequence = new RequestSequence(FlowControl.of(channel), deadline);
         return List.of(
                 deadline,
                 codec,
                 new IdleTimeout(sequence::isBusy),
-                new RequestAggregator(bodyBytesMax),
+                aggregator,
                 sequence,
                 new HttpAccessFilter(httpRules),
                 handler);

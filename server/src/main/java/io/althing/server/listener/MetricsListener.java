@@ -48,7 +48,12 @@ final class MetricsListener implements AutoCloseable {
                             accepted.pipeline().addLast(tls.handshakeHandler());
                         }
                         var handler = new HttpHandler(services, "", () -> false);
-                        HttpPipeline.handlers(accepted, new HttpServerCodec(), BODY_BYTES_MAX, httpRules, handler)
+                        HttpPipeline.handlers(
+                                        accepted,
+                                        new HttpServerCodec(),
+                                        new RequestAggregator(BODY_BYTES_MAX, ""),
+                                        httpRules,
+                                        handler)
                                 .forEach(accepted.pipeline()::addLast);
                     }
                 })

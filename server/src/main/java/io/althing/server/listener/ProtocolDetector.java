@@ -143,7 +143,11 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
                 replaceWith(
                         context,
                         HttpPipeline.handlers(
-                                context.channel(), new HttpServerCodec(), BODY_BYTES_MAX, httpRules, handler));
+                                context.channel(),
+                                new HttpServerCodec(),
+                                new RequestAggregator(BODY_BYTES_MAX, ""),
+                                httpRules,
+                                handler));
             }
         }
 

@@ -4,11 +4,14 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
 /// Collects whole requests. One that is too long ends its connection: Netty's own response would
@@ -17,15 +20,24 @@ import java.util.concurrent.TimeUnit;
 final class RequestAggregator extends HttpObjectAggregator {
     private static final int CLOSE_AFTER_SECONDS = 5;
 
-    RequestAggregator(int bodyBytesMax) {
+    private final String refusalJson;
+
+    /// @param refusalJson the body of the response to a longer request; empty for none
+    RequestAggregator(int bodyBytesMax, String refusalJson) {
         super(bodyBytesMax);
+        this.refusalJson = refusalJson;
     }
 
     @Override
     protected void handleOversizedMessage(ChannelHandlerContext context, HttpMessage oversized) {
         FullHttpResponse refusal = new DefaultFullHttpResponse(
-                HttpVersion.HTTP_1_1, HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, Unpooled.EMPTY_BUFFER);
-        HttpUtil.setContentLength(refusal, 0);
+                HttpVersion.HTTP_1_1,
+                HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
+                Unpooled.wrappedBuffer(refusalJson.getBytes(StandardCharsets.UTF_8)));
+        if (!refusalJson.isEmpty()) {
+            refusal.headers().set(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_JSON);
+        }
+        HttpUtil.setContentLength(refusal, refusal.content().readableBytes());
         HttpUtil.setKeepAlive(refusal, false);
         context.writeAndFlush(refusal);
         context.executor().schedule(() -> context.close(), CLOSE_AFTER_SECONDS, TimeUnit.SECONDS);

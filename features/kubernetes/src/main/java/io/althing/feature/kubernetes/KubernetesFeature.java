@@ -12,6 +12,7 @@ import io.althing.feature.kubernetes.state.ObjectOperation;
 import io.althing.feature.kubernetes.state.ObjectState;
 import io.althing.feature.kubernetes.state.ObjectTables;
 import io.althing.feature.kubernetes.webhook.HttpsTransport;
+import io.althing.feature.kubernetes.webhook.IgnoredFailures;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.controller.HistoryLimit;
@@ -79,22 +80,25 @@ public final class KubernetesFeature implements Feature {
 
     @Override
     public RunningFeature start(ProtocolContext context, ProtocolSettings settings) {
+        var ignored = new IgnoredFailures();
         var service = ObjectService.of(
                 context,
                 local -> StandardRules.of(
                         context.member(),
                         local,
-                        new HttpsTransport(context.outboundThreads(), settings.get(HttpsTransport.NETWORKS))));
+                        new HttpsTransport(context.outboundThreads(), settings.get(HttpsTransport.NETWORKS)),
+                        ignored));
         context.provide(ObjectApis.class, service);
         context.provide(HistorySize.class, new HistorySize((long) settings.get(HISTORY_MEGABYTES) << 20));
         var reconcilers = new ReconcilerMetrics();
         context.provide(ReconcilerMetrics.class, reconcilers);
         context.provide(ControllerSettings.class, ControllerSettings.of(settings));
         context.provide(RootCertificate.class, RootCertificate.of(context));
-        return new Running(new KubernetesService(context), service, reconcilers);
+        return new Running(new KubernetesService(context), service, reconcilers, ignored);
     }
 
-    private record Running(KubernetesService nativeApi, ObjectService service, ReconcilerMetrics reconcilers)
+    private record Running(
+            KubernetesService nativeApi, ObjectService service, ReconcilerMetrics reconcilers, IgnoredFailures ignored)
             implements RunningFeature {
         @Override
         public List<BindableService> nativeServices() {
@@ -105,6 +109,7 @@ public final class KubernetesFeature implements Feature {
         public void writeMetrics(PrometheusText out) {
             service.writeMetrics(out);
             reconcilers.writeMetrics(out);
+            ignored.writeMetrics(out);
         }
     }
 }

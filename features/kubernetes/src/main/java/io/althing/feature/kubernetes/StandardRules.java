@@ -8,6 +8,7 @@ import io.althing.feature.kubernetes.rbac.Authorization;
 import io.althing.feature.kubernetes.rbac.DefaultRoles;
 import io.althing.feature.kubernetes.rbac.RbacAdmission;
 import io.althing.feature.kubernetes.service.storage.ObjectRules;
+import io.althing.feature.kubernetes.webhook.IgnoredFailures;
 import io.althing.feature.kubernetes.webhook.WebhookAdmission;
 import io.althing.feature.kubernetes.webhook.WebhookClient;
 import io.althing.feature.kubernetes.webhook.WebhookTransport;
@@ -19,7 +20,8 @@ import java.util.List;
 public final class StandardRules {
     private StandardRules() {}
 
-    public static ObjectRules of(Member member, LocalObjects local, WebhookTransport transport) {
+    public static ObjectRules of(
+            Member member, LocalObjects local, WebhookTransport transport, IgnoredFailures ignored) {
         var webhooks = new WebhookClient(transport, local);
         var custom = new CustomResources(webhooks, local);
         var builtIn = new ArrayList<>(BuiltinResources.all());
@@ -31,7 +33,7 @@ public final class StandardRules {
                 List.of(
                         new PodPriorities(local),
                         new RbacAdmission(authorization),
-                        new WebhookAdmission(webhooks, local)),
+                        new WebhookAdmission(webhooks, local, ignored)),
                 DefaultRoles::all);
     }
 }

@@ -38,6 +38,10 @@ final class KubernetesProtocol implements Protocol {
     @Limit(of = "body of a request to Kubernetes' API", unit = Limit.Unit.BYTES, beyond = "status 413")
     private static final int BODY_BYTES_MAX = 3 << 20;
 
+    private static final String TOO_LARGE = """
+            {"kind":"Status","apiVersion":"v1","metadata":{},"status":"Failure","reason":"RequestEntityTooLarge",\
+            "code":413,"message":"limit is %s bytes: divide the object, or keep its data elsewhere"}""".formatted(BODY_BYTES_MAX);
+
     private static final int PARSING_THREADS = 2;
     private static final int PARSING_WAITING_MAX = 1_024;
 
@@ -61,7 +65,7 @@ final class KubernetesProtocol implements Protocol {
         handlers.addAll(LockObjects.handlers(context, reads));
 
         handlers.add(new PodLogs(context, authorization).handler());
-        var discovery = new DiscoveryRoutes(member, apis, handlers, parsing);
+        var discovery = new DiscoveryRoutes(member, apis, handlers, LockObjects.KINDS, parsing);
         var resources = new ResourceRoutes(context, users, bodies, reads, handlers);
         List<KubernetesRoute> routes = new ArrayList<>(discovery.routes());
         for (String pattern : List.of("/api/{*}", "/apis/{*}")) {
@@ -89,7 +93,12 @@ final class KubernetesProtocol implements Protocol {
     @Override
     public List<HttpEndpoint> httpEndpoints() {
         return List.of(new HttpEndpoint(
-                KubernetesProtocolModule.LISTEN_URLS, BODY_BYTES_MAX, router::accept, router.routes(), true));
+                KubernetesProtocolModule.LISTEN_URLS,
+                BODY_BYTES_MAX,
+                router::accept,
+                router.routes(),
+                true,
+                TOO_LARGE));
     }
 
     @Override

@@ -158,6 +158,21 @@ class KubectlTest {
     }
 
     @Test
+    void locksAndElectionsAreExplained() {
+        assertThat(kubectl.ok("explain locks.status.holders")).contains("The fencing token.");
+    }
+
+    @Test
+    void aRequestThatIsTooLargeIsRefusedWithTheLimit() {
+        String manifest = "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {a: %s}}";
+
+        assertThat(kubectl.input("---\n" + manifest.formatted("x".repeat(3 << 20)))
+                        .run("create -f -")
+                        .failed())
+                .contains("RequestEntityTooLarge", "limit is 3145728 bytes");
+    }
+
+    @Test
     void locksAndElectionsAreShownAndWatched() {
         try (Althing althing = cluster.members().connect();
                 var watch = kubectl.start("get locks --watch --output-watch-events")) {

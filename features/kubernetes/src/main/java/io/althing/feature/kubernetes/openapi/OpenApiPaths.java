@@ -54,6 +54,11 @@ final class OpenApiPaths {
         String list = OpenApiSchemas.name(resource, resource.listKind());
         String collection =
                 "/" + prefix(type) + (type.isNamespaced() ? "/namespaces/{namespace}/" : "/") + type.plural();
+        if (resource.isReadOnly()) {
+            operation(collection, "get", "list", LIST_OPTIONS, list);
+            operation(collection + "/{name}", "get", "get", List.of(), object);
+            return;
+        }
         String status = PublishedDefinitions.META + "Status";
         body(operation(collection, "post", "post", WRITE_OPTIONS, object), object, List.of(JSON));
         if (OpenApiSchemas.isPublished(resource) && !PublishedDefinitions.has(list)) {

@@ -95,6 +95,11 @@ public interface Resource {
         return false;
     }
 
+    /// Returns whether its only verbs are `get`, `list` and `watch`.
+    default boolean isReadOnly() {
+        return false;
+    }
+
     default Optional<ScalePaths> scale() {
         return Optional.empty();
     }

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 ///
 /// @param requested the version of the write
 /// @param wanted the version that the webhook gets
-record AdmissionCall(JsonNode hook, ObjectWrite write, Resource requested, Resource wanted) {
+record AdmissionCall(JsonNode hook, ObjectWrite write, Resource requested, Resource wanted, IgnoredFailures ignored) {
     private static final int TIMEOUT_SECONDS = 10;
 
     /// Returns the object with the webhook's patch, or unchanged.
@@ -74,6 +74,7 @@ record AdmissionCall(JsonNode hook, ObjectWrite write, Resource requested, Resou
         if (!ignoresFailures()) {
             throw ApiStatusException.internal(message);
         }
+        ignored.add(hook.path("name").asText(), cause);
         return ObjectJson.object().put("allowed", true);
     }
 
@@ -117,6 +118,9 @@ record AdmissionCall(JsonNode hook, ObjectWrite write, Resource requested, Resou
         }
         if (!failure.isEmpty() && !ignoresFailures()) {
             throw ApiStatusException.forbidden(write.type(), write.key().name(), failure);
+        } else if (!failure.isEmpty()) {
+            // The text of the error can have values of the object.
+            ignored.add(hook.path("name").asText(), "one of its matchConditions has resulted in an error");
         }
         return failure.isEmpty();
     }

@@ -20,10 +20,12 @@ import java.util.concurrent.CompletionStage;
 public final class WebhookAdmission implements Admission {
     private final WebhookClient client;
     private final LocalObjects objects;
+    private final IgnoredFailures ignored;
 
-    public WebhookAdmission(WebhookClient client, LocalObjects objects) {
+    public WebhookAdmission(WebhookClient client, LocalObjects objects, IgnoredFailures ignored) {
         this.client = client;
         this.objects = objects;
+        this.ignored = ignored;
     }
 
     @Override
@@ -76,7 +78,7 @@ public final class WebhookAdmission implements Admission {
         return configurations.stream()
                 .flatMap(each -> ObjectJson.stream(each.path("webhooks")))
                 .flatMap(hook -> WebhookRules.versionFor(hook, write, requested, served)
-                        .map(wanted -> new AdmissionCall(hook, write, requested, wanted))
+                        .map(wanted -> new AdmissionCall(hook, write, requested, wanted, ignored))
                         .stream())
                 .toList();
     }

@@ -13,6 +13,7 @@ import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.UserInfo;
 import io.althing.feature.kubernetes.service.storage.ClusterFailures;
 import io.althing.feature.kubernetes.state.ObjectState;
+import io.althing.feature.kubernetes.webhook.IgnoredFailures;
 import io.althing.feature.kubernetes.webhook.WebhookTransport;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.SoloMember;
@@ -36,8 +37,8 @@ final class SoloApi implements AutoCloseable {
 
     final SoloMember member = new SoloMember(StateMachineModules.of(ObjectState.MACHINE));
     final ProtocolContext context = new ProtocolContext(member, TestOptions.DEFAULT);
-    final ObjectService service =
-            ObjectService.of(context, local -> StandardRules.of(member, local, WebhookTransport.NONE));
+    final ObjectService service = ObjectService.of(
+            context, local -> StandardRules.of(member, local, WebhookTransport.NONE, new IgnoredFailures()));
     final ObjectApi api = service.forUser(ADMIN);
 
     SoloApi(@Nullable MasterKeys keys) {

@@ -103,9 +103,47 @@ record LockKind(ApiResource type, ResourceType resourceType) implements Resource
     }
 
     @Override
+    public boolean isReadOnly() {
+        return true;
+    }
+
+    @Override
     public TypeSchema schema() {
-        return TypeSchema.ofCustomResource(
-                ObjectJson.object().put("type", "object").put("x-kubernetes-preserve-unknown-fields", true));
+        ObjectNode schema = ObjectJson.object()
+                .put("type", "object")
+                .put(
+                        "description",
+                        "One of the " + type.plural() + " of Althing's SDK and of ctl. It can only be read.");
+        field(field(schema, "spec", "object", "What it is."), "name", "string", "The name that programs use.");
+        ObjectNode status = field(schema, "status", "object", "Who holds it, and who waits for it.");
+        field(status, "holderCount", "integer", "The number of holders.");
+        field(status, "waitingCount", "integer", "The number of waiting owners.");
+        owners(status, "waiting");
+        ObjectNode holder = owners(status, "holders");
+        field(holder, "token", "integer", "The fencing token.");
+        if (resourceType == ResourceType.ELECTION) {
+            field(holder, "value", "string", "What the leader has proclaimed.");
+        } else {
+            field(holder, "mode", "string", "Exclusive or Shared.");
+        }
+        return TypeSchema.ofCustomResource(schema);
+    }
+
+    private static ObjectNode owners(ObjectNode status, String name) {
+        ObjectNode owner = field(status, name, "array", "The first " + OWNERS_MAX + " of them.")
+                .putObject("items")
+                .put("type", "object");
+        field(owner, "session", "string", "The id of the session, in hexadecimal.");
+        field(owner, "label", "string", "The label of the session.");
+        field(owner, "owner", "string", "The owner within the session, such as a thread.");
+        return owner;
+    }
+
+    private static ObjectNode field(ObjectNode parent, String name, String type, String description) {
+        return parent.withObjectProperty("properties")
+                .putObject(name)
+                .put("type", type)
+                .put("description", description);
     }
 
     @Override

@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
 /// The locks or elections that one request may see: those whose names the cluster's roles let its
 /// user read. No binding and no token of a service account opens them.
 public final class LockObjects implements ObjectSource {
+    public static final List<Resource> KINDS = List.copyOf(LockKind.ALL);
+
     private static final int PART_OBJECTS = 200;
     private static final Pattern NAME = Pattern.compile("metadata\\.name==?([^,]*)");
 

@@ -17,6 +17,7 @@ import io.althing.protocol.kubernetes.http.ResponseFormat;
 import io.althing.protocol.kubernetes.http.StatusResponses;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the version, the health checks, discovery and OpenAPI.
@@ -30,14 +31,18 @@ public final class DiscoveryRoutes {
     private final Member member;
     private final ObjectApis apis;
     private final List<ResourceHandler> handlers;
+    private final List<Resource> unstored;
     private final ReadQueue queue;
     private volatile @Nullable Schemas schemas;
 
+    /// @param unstored kinds of the handlers that OpenAPI describes
     /// @param queue builds the OpenAPI documents
-    public DiscoveryRoutes(Member member, ObjectApis apis, List<ResourceHandler> handlers, ReadQueue queue) {
+    public DiscoveryRoutes(
+            Member member, ObjectApis apis, List<ResourceHandler> handlers, List<Resource> unstored, ReadQueue queue) {
         this.member = member;
         this.apis = apis;
         this.handlers = handlers;
+        this.unstored = unstored;
         this.queue = queue;
     }
 
@@ -104,7 +109,10 @@ public final class DiscoveryRoutes {
         List<Resource> resources = apis.forUser(call.user()).latestResources().join();
         Schemas known = schemas;
         if (known == null || !known.resources().equals(resources)) {
-            known = new Schemas(resources, new OpenApiDocuments(resources));
+            known = new Schemas(
+                    resources,
+                    new OpenApiDocuments(
+                            Stream.concat(unstored.stream(), resources.stream()).toList()));
             schemas = known;
         }
         OpenApiDocuments documents = known.documents();

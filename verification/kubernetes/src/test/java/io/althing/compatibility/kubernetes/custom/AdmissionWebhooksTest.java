@@ -192,6 +192,11 @@ class AdmissionWebhooksTest {
         assertThat(failure()).contains("dial tcp 127.0.0.1:1: connect: connection refused");
         configure("Validating", "a", "{url: 'https://127.0.0.1:1/'}", "failurePolicy: Ignore");
         assertThat(configMap(namespace, "a").create()).isNotNull();
+        try (var metrics =
+                cluster.members().endpoint(0).resolve("/metrics").toURL().openStream()) {
+            assertThat(new String(metrics.readAllBytes(), UTF_8))
+                    .containsPattern("\nalthing_kubernetes_ignored_webhook_failures_total [1-9]");
+        }
     }
 
     @Test

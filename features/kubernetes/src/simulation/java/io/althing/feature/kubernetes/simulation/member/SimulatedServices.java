@@ -13,6 +13,7 @@ import io.althing.feature.kubernetes.service.storage.SecretCipher;
 import io.althing.feature.kubernetes.service.storage.StoreLink;
 import io.althing.feature.kubernetes.state.ObjectOperation;
 import io.althing.feature.kubernetes.state.ObjectState;
+import io.althing.feature.kubernetes.webhook.IgnoredFailures;
 import io.althing.feature.kubernetes.webhook.WebhookTransport;
 import io.althing.node.Outcome;
 import io.althing.platform.controller.ControllerContext;
@@ -70,7 +71,9 @@ public final class SimulatedServices implements SimMember.Provider {
         RandomGenerator random = scheduler.randomness().of("kubernetes-" + member.incarnation(), member.id.value());
         var codec = new ObjectCodec(new SecretCipher(null, random));
         var objects = new MemberObjects(
-                member.member(), () -> codec, local -> StandardRules.of(member.member(), local, WebhookTransport.NONE));
+                member.member(),
+                () -> codec,
+                local -> StandardRules.of(member.member(), local, WebhookTransport.NONE, new IgnoredFailures()));
         var link = new SimulatedLink(scheduler, member, member.incarnation(), random);
         return new Started(member.incarnation(), new ObjectService(objects, _ -> link));
     }
