@@ -82,7 +82,9 @@ public final class KubeconfigCommand implements Callable<Integer>, HasArguments 
                     failures.add(
                             reason.contains(" answers 404")
                                     ? endpoint + " does not serve Kubernetes' API: start it with --protocols kubernetes"
-                                    : endpoint + ": " + reason.replaceFirst(".* answers \\d+: ", ""));
+                                    : endpoint + ": "
+                                            + reason.replaceFirst(".* answers \\d+: ", "")
+                                                    .replaceFirst("log in, or admit .*", "log in with --user NAME"));
                 }
             }
         }

@@ -82,6 +82,8 @@ public final class LauncherCommands {
             }
             announce(supervisor.folder());
             if (hasNode) {
+                out.println("  " + launcher.name()
+                        + " ctl kubeconfig > kubeconfig && kubectl --kubeconfig kubeconfig get nodes");
                 out.println("The node '" + LocalNode.NAME + "' runs pods: while authentication is off,"
                         + " each program on this machine can run commands as you.");
             }

@@ -40,7 +40,8 @@ final class KubernetesProtocol implements Protocol {
 
     private static final String TOO_LARGE = """
             {"kind":"Status","apiVersion":"v1","metadata":{},"status":"Failure","reason":"RequestEntityTooLarge",\
-            "code":413,"message":"limit is %s bytes: divide the object, or keep its data elsewhere"}""".formatted(BODY_BYTES_MAX);
+            "code":413,"message":"limit is %s bytes: divide the object, or keep its data elsewhere"}
+            """.formatted(BODY_BYTES_MAX);
 
     private static final int PARSING_THREADS = 2;
     private static final int PARSING_WAITING_MAX = 1_024;

@@ -84,7 +84,7 @@ class KubernetesAccessTest {
         assertThat(cluster.send(0, "GET", "/api", "").statusCode()).isEqualTo(401);
         assertThat(send(token().replaceFirst("\\.e", ".f"), "GET", "/api", "").statusCode())
                 .isEqualTo(401);
-        assertThat(cluster.ctl("kubeconfig").failed()).contains("log in");
+        assertThat(cluster.ctl("kubeconfig").failed()).contains("log in with --user NAME");
 
         assertThat(user.run("get pods").failed())
                 .contains("pods is forbidden: User \"" + team

@@ -10,6 +10,7 @@ import io.althing.agent.node.runtime.RunningContainer;
 import io.althing.feature.kubernetes.logs.LogRequest;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -169,6 +170,9 @@ final class ContainerWorker {
             String message = String.valueOf(e.getMessage());
             warning("Failed", "Error: " + message);
             if (e.reason().equals(ContainerException.START_ERROR)) {
+                // The log is the first place where users look for the cause of a CrashLoopBackOff.
+                byte[] line = ("the node cannot start the program: " + message + "\n").getBytes(StandardCharsets.UTF_8);
+                log.write(number, new ByteArrayInputStream(line));
                 state.terminated(number, START_ERROR_CODE, e.reason(), message, false);
                 return true;
             }
@@ -206,8 +210,9 @@ final class ContainerWorker {
             throw new IOException("previous terminated " + subject + " not found");
         }
         if (!state.hasRun()) {
-            throw new IOException(
-                    subject + " is waiting to start: " + waiting.path("reason").asText());
+            String why = waiting.path("message").asText("");
+            throw new IOException(subject + " is waiting to start: "
+                    + waiting.path("reason").asText() + (why.isEmpty() ? "" : ": " + why));
         }
         return new ContainerLogReader(log, run, request);
     }

@@ -138,7 +138,9 @@ class PodWorkerTest {
                         "does not pull the image \"nginx\"",
                         "\"no-such-program\": executable file not found in $PATH",
                         "FailedMount: ");
-        assertThat(log(pod, "a", false)).endsWith("is waiting to start: CreateContainerError");
+        assertThat(log(pod, "a", false)).contains("is waiting to start: CreateContainerError: no command specified");
+        assertThat(log(unmounted, "a", false)).endsWith("secret \"tls\" not found");
+        await(pod, () -> log(pod, "b", false).contains("\"no-such-program\": executable file not found"));
         pods.objects.put("late", yaml("data: {}"));
         await(pod, "/containerStatuses/2/ready", "true");
         assertThat(status(pod).path("phase").asText()).isEqualTo("Pending");

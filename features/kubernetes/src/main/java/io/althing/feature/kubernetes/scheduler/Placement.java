@@ -23,7 +23,8 @@ record Placement(String node, String reason) {
     static Placement choose(PodDemand pod, NodeLoads loads, Function<String, JsonNode> namespaces, Steps steps) {
         List<NodeLoad> nodes = loads.nodes();
         if (nodes.isEmpty()) {
-            return new Placement("", "no nodes available to schedule pods");
+            return new Placement(
+                    "", "no nodes available to schedule pods: start one with `althing up --node` or `agent --node`");
         }
         var fit = new NodeFit(pod, steps);
         var spread = new TopologySpread(pod, nodes, fit, steps);

@@ -30,7 +30,9 @@ class SchedulingQueueTest {
 
     @Test
     void eachNodeGivesTheReasonOfItsFirstFilter() {
-        assertThat(place("early", "{}")).isEqualTo("no nodes available to schedule pods");
+        assertThat(place("early", "{}"))
+                .startsWith("no nodes available to schedule pods")
+                .contains("up --node");
         node("a", "{}", "{unschedulable: true}");
         node("b", "{}", "{taints: [{key: gpu, value: big, effect: NoSchedule}]}");
         node("c", "{}", "{}");

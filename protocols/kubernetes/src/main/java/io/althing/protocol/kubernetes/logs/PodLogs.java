@@ -54,7 +54,8 @@ public final class PodLogs {
         LogRequest request = requestOf(call, pod);
         String node = pod.at("/spec/nodeName").asText();
         if (node.isEmpty()) {
-            throw ApiStatusException.badRequest("pod " + path.name() + " does not have a host assigned");
+            throw ApiStatusException.badRequest(
+                    "pod " + path.name() + " does not have a host assigned; `kubectl describe pod` shows why");
         }
         InetSocketAddress agent = addressOf(api.get(NODES, "", node, "").join());
         byte[] key = api.get(SECRETS, LogCipher.NAMESPACE, node, "")

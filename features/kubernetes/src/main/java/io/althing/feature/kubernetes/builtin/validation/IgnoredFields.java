@@ -143,7 +143,8 @@ public final class IgnoredFields {
 
     private static void warnOfValues(String definition, ObjectField part, List<String> warnings) {
         if (definition.equals("Container") && !part.get("command").isSet() && isNew(part.get("image"))) {
-            warnings.add(part.get("image").path() + ": Althing's nodes run commands and no images; set `command`");
+            warnings.add(part.get("image").path() + ": Althing's nodes run commands and no images; set `command`"
+                    + (part.get("args").isSet() ? ", which `kubectl run` does with --command" : ""));
         } else if (definition.equals("ServiceSpec") && part.get("type").is("LoadBalancer") && isNew(part.get("type"))) {
             warnings.add(part.get("type").path() + ": Althing makes no load balancer; use the Service's node ports");
         } else if (definition.equals("Secret")
