@@ -16,10 +16,12 @@ import org.jspecify.annotations.Nullable;
 
 /// A transfer between two databases that must commit in both or in none, with three kinds of coordinator. The sources
 /// are Bernstein, Hadzilacos and Goodman, "Concurrency Control and Recovery in Database Systems" (1987), sections 7.4
-/// and 7.5, and Gray and Lamport, "Consensus on Transaction Commit" (2006), section 4.
+/// and 7.5, and Gray and Lamport, "Consensus on Transaction Commit" (2006), section 4.2. The replicated coordinator is
+/// the simple design with which that section begins, not Paxos Commit, which replicates each vote.
 ///
 /// In three-phase commit, a database decides alone after a timeout, as in `./althing sim commit`. The book's
-/// termination protocol elects a new coordinator instead; it fails in a partition in the same way.
+/// termination protocol elects a new coordinator instead, which also survives a crash between two `PreCommit`s. Its
+/// first version fails in a partition in the same way; its second needs a majority, and blocks without one.
 final class CommitModel implements StageModel {
     enum Kind {
         TWO_PHASE,
