@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CommandDifferentialTest {
     private static final int ROUNDS = 40 * Integer.getInteger("althing.effort", 1);
     private static final int PIPELINED = 100;
+    private static final int SCRIPTS = 10;
 
     @TempDir
     Path folder;
@@ -41,6 +42,10 @@ class CommandDifferentialTest {
                 var random = new RandomCommands(version * 1_000_000L + round);
                 for (int i = 0; i < PIPELINED; i++) {
                     commands.addAll(random.next());
+                }
+                var scripts = new RandomScripts(version * 1_000_000L + round);
+                for (int i = 0; i < SCRIPTS; i++) {
+                    commands.add(scripts.next());
                 }
                 compare(commands, real, ours, differences);
             }

@@ -43,11 +43,13 @@ final class StringFormat {
         String text = switch (letter) {
             case "d", "i" -> signed(integer(Long.toString((long) in.number(argument)), precision), flags);
             case "u" -> integer(Long.toUnsignedString(unsigned(in.number(argument))), precision);
-            case "o" ->
-                (flags.contains("#") ? "0" : "")
-                        + integer(Long.toOctalString(unsigned(in.number(argument))), precision);
+            case "o" -> {
+                String digits = integer(Long.toOctalString(unsigned(in.number(argument))), precision);
+                yield flags.contains("#") && !digits.startsWith("0") ? "0" + digits : digits;
+            }
             case "x", "X" ->
-                (flags.contains("#") ? "0x" : "") + integer(Long.toHexString(unsigned(in.number(argument))), precision);
+                (flags.contains("#") && unsigned(in.number(argument)) != 0 ? "0x" : "")
+                        + integer(Long.toHexString(unsigned(in.number(argument))), precision);
             case "e", "E", "f", "g", "G" ->
                 signed(
                         real(
@@ -82,7 +84,9 @@ final class StringFormat {
     }
 
     private static String integer(String digits, int precision) {
-        return padded(digits, precision + (digits.startsWith("-") ? 1 : 0), false, true);
+        return precision == 0 && digits.equals("0")
+                ? ""
+                : padded(digits, precision + (digits.startsWith("-") ? 1 : 0), false, true);
     }
 
     private static String signed(String number, String flags) {
@@ -114,7 +118,7 @@ final class StringFormat {
     }
 
     /// @param style `e`, `f` or `g`
-    /// @param keepsZeros whether `g` keeps trailing zeros
+    /// @param keepsZeros whether `g` keeps trailing zeros, and each style its decimal point
     static String real(ScriptRun run, double number, char style, int precision, boolean keepsZeros) {
         if (Double.isNaN(number)) {
             // The sign of NaN differs between processors.
@@ -127,7 +131,9 @@ final class StringFormat {
         run.step(20 + precision + (number == 0 ? 0 : Math.abs(Math.getExponent(number))));
         var exact = new BigDecimal(Math.abs(number));
         if (style == 'f') {
-            return sign + exact.setScale(precision, RoundingMode.HALF_EVEN).toPlainString();
+            return sign
+                    + exact.setScale(precision, RoundingMode.HALF_EVEN).toPlainString()
+                    + (keepsZeros && precision == 0 ? "." : "");
         }
         int digits = style == 'e' ? precision + 1 : Math.max(precision, 1);
         BigDecimal rounded = exact.round(new MathContext(digits, RoundingMode.HALF_EVEN));
@@ -138,7 +144,7 @@ final class StringFormat {
                 : rounded.movePointLeft(exponent).setScale(digits - 1, RoundingMode.HALF_EVEN);
         String text = (style == 'g' && !keepsZeros ? shown.stripTrailingZeros() : shown).toPlainString();
         return sign
-                + text
+                + (keepsZeros && !text.contains(".") ? text + "." : text)
                 + (isPlain ? "" : (exponent < 0 ? "e-" : "e+") + integer(Integer.toString(Math.abs(exponent)), 2));
     }
 }
