@@ -19,6 +19,7 @@ final class RandomCommands {
             set S V ex|px BAD
             setex|psetex S BAD V
             setnx|getset|append|delifeq S V
+            getrange S N N
             getex S [persist]
             getex S pxat|exat AT
             incrby|decrby S I
@@ -63,6 +64,9 @@ final class RandomCommands {
             publish V V
             nothing [V] [V]""".split("\n"));
 
+    /// Only for transactions, in which it does not wait.
+    private static final String BLOCKING = "blpop|brpop L [L] D";
+
     private static final Map<String, String> VALUES = Map.ofEntries(
             Map.entry("K", "s1 s2 h1 h2 l1 l2 z1 z2"),
             Map.entry("S", "s1 s2"),
@@ -99,6 +103,7 @@ final class RandomCommands {
                 List.of(Stream.concat(Stream.of("eval", oneOf(SCRIPTS), "0"), command().stream())
                         .toList());
             case 4 -> List.of(List.of("select", oneOf(List.of("0", "0", "0", "1", "16", "x"))));
+            case 5 -> List.of(List.of("multi"), command(BLOCKING), List.of("exec"));
             default -> List.of(command());
         };
     }
@@ -118,8 +123,12 @@ final class RandomCommands {
     }
 
     private List<String> command() {
+        return command(oneOf(FORMS));
+    }
+
+    private List<String> command(String form) {
         var words = new ArrayList<String>();
-        for (String part : oneOf(FORMS).split(" ", -1)) {
+        for (String part : form.split(" ", -1)) {
             if (!part.startsWith("[") || random.nextBoolean()) {
                 String chosen = oneOf(List.of(part.replaceAll("[\\[\\]]", "").split("\\|", -1)));
                 boolean isOtherKey = List.of("S", "H", "L", "Z").contains(chosen) && random.nextInt(25) == 0;

@@ -92,6 +92,30 @@ class RedisProtocolTest {
     }
 
     @Test
+    void aBlockingPopWaitsForAPushAtAnotherMember() throws IOException {
+        one.send("PING\r\nBLPOP first second 0\r\nLLEN second\r\n");
+        assertThat(one.read()).isEqualTo("+PONG");
+        assertThat(other.run("BRPOP first second 0.2")).isEqualTo("*-1");
+        other.run("RPUSH second a b");
+        assertThat(List.of(one.read(), one.read())).containsExactly("*[$second, $a]", ":1");
+        assertThat(other.run("BRPOP first second 0")).isEqualTo("*[$second, $b]");
+    }
+
+    @Test
+    void aWaiterThatHasLeftTakesNoElement() throws IOException {
+        try (var waiter = RedisCluster.connect(0)) {
+            waiter.send("CLIENT SETNAME waiter\r\nBLPOP list 0\r\n");
+            waiter.read();
+            assertThat(one.run("BLPOP list 0.1")).isEqualTo("*-1");
+        }
+        Polling.await(
+                "the member notices it", LIMIT, () -> !reply(one, "CLIENT LIST").contains("name=waiter"));
+        other.run("RPUSH list a");
+        assertThat(one.run("BLPOP nothing 0.1")).isEqualTo("*-1");
+        assertThat(one.run("LLEN list")).isEqualTo(":1");
+    }
+
+    @Test
     void aWatchNoticesAKeyThatHasComeAndGone() throws IOException {
         one.run("WATCH k");
         other.run("SET k 1");

@@ -22,6 +22,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -75,6 +76,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
         channel.closeFuture().addListener(_ -> {
             environment.connections.remove(this);
             session.close();
+            session.stopWaiting();
             // A login or a write can keep this object long after the server has stopped counting it.
             waiting.clear();
         });
@@ -162,7 +164,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
         long pauseNanos = waiting.isEmpty() ? 0 : meter.pauseNanos();
         if (pauseNanos > 0) {
             var turn = new CompletableFuture<Boolean>();
-            channel.eventLoop().schedule(() -> turn.complete(true), pauseNanos, TimeUnit.NANOSECONDS);
+            schedule(() -> turn.complete(true), pauseNanos);
             await(turn, _ -> {});
             return false;
         }
@@ -179,7 +181,9 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
             waitingBytes -= RedisSession.sizeOf(waiting.remove());
             environment.commands.increment();
             group.add(RedisSession.orError(() -> session.plan(words)));
-            isClosing |= environment.isDraining;
+            if (environment.isDraining) {
+                closeAfterReplies();
+            }
             if (isAlone) {
                 break;
             }
@@ -227,6 +231,10 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
         } catch (RejectedExecutionException _) {
             // The server has stopped, and has closed this connection.
         }
+    }
+
+    Future<?> schedule(Runnable task, long delayNanos) {
+        return channel.eventLoop().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
     }
 
     private RespEncoder encoder() {
@@ -278,6 +286,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
     /// Executes no further command, and closes the connection after the replies to those under way.
     void closeAfterReplies() {
         isClosing = true;
+        session.stopWaiting();
     }
 
     /// Any thread.

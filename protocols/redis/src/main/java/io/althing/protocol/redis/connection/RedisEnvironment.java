@@ -34,6 +34,7 @@ public final class RedisEnvironment implements AutoCloseable {
     final ClientAuthentication authentication;
     final PasswordLogins logins;
     final ChannelHub hub;
+    final ListWaiters listWaiters;
     final SentinelView sentinel;
     final Set<RedisConnection> connections = ConcurrentHashMap.newKeySet();
     final AtomicLong lastConnectionId = new AtomicLong();
@@ -59,6 +60,7 @@ public final class RedisEnvironment implements AutoCloseable {
         this.authentication = context.authentication("redis");
         this.logins = new PasswordLogins(context.member(), authentication);
         this.hub = new ChannelHub(context);
+        this.listWaiters = new ListWaiters(context);
         this.sentinel = new SentinelView(context.member(), hub, masterNames, advertised);
         this.endRevocations = context.revocations().onChange(() -> connections.forEach(RedisConnection::checkRights));
         this.timer = context.timers()
@@ -112,5 +114,6 @@ public final class RedisEnvironment implements AutoCloseable {
         timer.cancel(false);
         endRevocations.run();
         hub.close();
+        listWaiters.close();
     }
 }

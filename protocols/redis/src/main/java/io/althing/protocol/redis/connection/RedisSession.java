@@ -58,6 +58,7 @@ final class RedisSession {
 
     private final RedisConnection connection;
     private final RedisTransaction transaction = new RedisTransaction(this);
+    private @Nullable BlockingPop lastPop;
     private boolean wasAdmitted;
 
     private @Nullable AuthState rightsSource;
@@ -137,7 +138,9 @@ final class RedisSession {
     /// Returns whether a command must wait for the replies to all earlier ones, and later ones for
     /// its reply.
     static boolean needsOwnGroup(RedisWords words) {
-        return MemberCommand.find(words.name()) instanceof MemberCommand command && !command.isOfTransaction();
+        return MemberCommand.find(words.name()) instanceof MemberCommand command
+                ? !command.isOfTransaction()
+                : BlockingPop.isOne(words);
     }
 
     static PlannedReply orError(Supplier<PlannedReply> plan) {
@@ -165,6 +168,10 @@ final class RedisSession {
         if (transaction.isOpen()) {
             return new Known(transaction.add(words));
         }
+        if (BlockingPop.isOne(words)) {
+            lastPop = new BlockingPop(this, connection, words);
+            return lastPop.attempt();
+        }
         return switch (label) {
             case "ping" -> new Known(ping(words));
             case "echo" -> new Known(bulk(words.get(1)));
@@ -178,6 +185,13 @@ final class RedisSession {
                                 : integer(environment.hub.receiversOf(words.get(1))));
             default -> awaited(words, result -> result.replies().getFirst());
         };
+    }
+
+    /// Ends a command that waits for an element of a list.
+    void stopWaiting() {
+        if (lastPop != null) {
+            lastPop.abandon();
+        }
     }
 
     private void check(RedisWords words, String label, @Nullable MemberCommand own) {

@@ -55,6 +55,8 @@ final class ListCommands {
                 ofKey("lset", 4, WRITE, (run, words) -> new ListCommands(run, words).set()),
                 ofKey("lpop", -2, REMOVE, (run, words) -> pop(run, words, true)),
                 ofKey("rpop", -2, REMOVE, (run, words) -> pop(run, words, false)),
+                new RedisCommand("blpop", -3, REMOVE, -2, 1, (run, words) -> popFirst(run, words, "lpop")),
+                new RedisCommand("brpop", -3, REMOVE, -2, 1, (run, words) -> popFirst(run, words, "rpop")),
                 ofKey("lrem", 4, REMOVE, ListCommands::remove),
                 ofKey("ltrim", 4, REMOVE, ListCommands::trim));
     }
@@ -152,6 +154,18 @@ final class ListCommands {
             list.keep(isAtHead ? count : 0, list.size - count);
         }
         return hasCount ? array(taken.stream().map(RedisReplies::bulk)) : bulk(taken.getFirst());
+    }
+
+    /// Pops from the first list that exists. It never waits, as in Redis' transactions.
+    private static RedisReply popFirst(RedisExecution run, RedisWords words, String command) {
+        words.timeoutMillis();
+        for (Bytes name : words.words().subList(1, words.size() - 1)) {
+            RedisReply element = pop(run, new RedisWords(List.of(Bytes.utf8(command), name)), command.equals("lpop"));
+            if (!element.equals(NULL)) {
+                return array(bulk(name), element);
+            }
+        }
+        return NULL_ARRAY;
     }
 
     private static RedisReply remove(RedisExecution run, RedisWords words) {

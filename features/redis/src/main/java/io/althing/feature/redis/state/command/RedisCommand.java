@@ -8,8 +8,8 @@ import java.util.List;
 /// A command that the state machine executes.
 ///
 /// @param arity the number of words with the name; if negative, the least number
-/// @param lastKey the position of the last key; 0 if there is none, -1 for the last word. The first
-///     is at 1
+/// @param lastKey the position of the last key; 0 if there is none, -1 for the last word, -2 for
+///     the one before it. The first is at 1
 /// @param keyStep the distance between keys
 public record RedisCommand(String name, int arity, Effect effect, int lastKey, int keyStep, Handler handler) {
     public enum Effect {
@@ -44,7 +44,7 @@ public record RedisCommand(String name, int arity, Effect effect, int lastKey, i
 
     public List<Bytes> keysOf(RedisWords words) {
         var keys = new ArrayList<Bytes>();
-        for (int i = 1; i <= (lastKey < 0 ? words.size() - 1 : lastKey); i += keyStep) {
+        for (int i = 1; i <= (lastKey < 0 ? words.size() + lastKey : lastKey); i += keyStep) {
             keys.add(words.get(i));
         }
         return keys;

@@ -79,6 +79,17 @@ public record RedisWords(List<Bytes> words) {
         return value;
     }
 
+    /// Returns the last word of a blocking command, which is in seconds; 0 for no limit.
+    public long timeoutMillis() {
+        double millis = Math.ceil(RedisNumbers.realOf(text(size() - 1)) * 1_000);
+        if (Double.isNaN(millis)) {
+            throw new CommandException("ERR timeout is not a float or out of range");
+        } else if (millis < 0 || millis >= 0x1p63) {
+            throw new CommandException(millis < 0 ? "ERR timeout is negative" : "ERR timeout is out of range");
+        }
+        return (long) millis;
+    }
+
     /// Returns the number of a database.
     public int database(int position) {
         long index = integer(position);

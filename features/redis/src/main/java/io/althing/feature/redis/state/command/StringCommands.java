@@ -33,6 +33,7 @@ final class StringCommands {
                         2,
                         READ,
                         (run, words) -> integer(textOf(run, run.key(words)) instanceof Bytes text ? text.length() : 0)),
+                ofKey("getrange", 4, READ, StringCommands::range),
                 ofKey("set", -3, WRITE, StringCommands::set),
                 ofKey("setnx", 3, WRITE, (run, words) -> setAll(run, words, true)),
                 ofKey("setex", 4, WRITE, (run, words) -> setExpiring(run, words, "ex")),
@@ -97,6 +98,17 @@ final class StringCommands {
         long deadline(RedisExecution run, RedisWords words) {
             return expiryPosition == 0 ? 0 : ExpiryCommands.positiveDeadline(run, words, expiryPosition, expiry);
         }
+    }
+
+    /// Unlike in a list, an end before the first byte counts as that byte.
+    private static RedisReply range(RedisExecution run, RedisWords words) {
+        long start = words.integer(2);
+        long end = words.integer(3);
+        if (!(textOf(run, run.key(words)) instanceof Bytes text) || (start < 0 && start > end)) {
+            return bulk(Bytes.EMPTY);
+        }
+        var window = IndexWindow.of(start, Math.max(end, -text.length()), text.length());
+        return bulk(Bytes.wrap(Arrays.copyOfRange(text.array(), window.offset(), window.offset() + window.count())));
     }
 
     private static RedisReply set(RedisExecution run, RedisWords words) {

@@ -1,0 +1,76 @@
+package io.althing.protocol.redis.connection;
+
+import io.althing.feature.redis.state.RedisOperation;
+import io.althing.feature.redis.state.command.RedisCommands;
+import io.althing.feature.redis.state.command.RedisReplies;
+import io.althing.feature.redis.state.command.RedisWords;
+import io.althing.feature.redis.state.data.RedisKey;
+import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.protocol.redis.connection.PlannedReply.Known;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// One `BLPOP` or `BRPOP` outside a transaction. The state machine never waits, so this repeats the
+/// command after each push to one of its lists. Belongs to the event loop of its connection.
+final class BlockingPop {
+    private final RedisSession session;
+    private final RedisConnection connection;
+    private final RedisWords words;
+    private final long startNanos = System.nanoTime();
+    private final long timeoutNanos;
+    private @Nullable CompletableFuture<Boolean> push;
+    private boolean isAbandoned;
+
+    BlockingPop(RedisSession session, RedisConnection connection, RedisWords words) {
+        this.session = session;
+        this.connection = connection;
+        this.words = words;
+        long millis = words.timeoutMillis();
+        this.timeoutNanos = millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+
+    static boolean isOne(RedisWords words) {
+        return words.name().equals("blpop") || words.name().equals("brpop");
+    }
+
+    PlannedReply attempt() {
+        if (isAbandoned) {
+            return new Known(RedisReplies.failure("TRYAGAIN this member closes the connection: ask another one"));
+        }
+        // The wait begins before the attempt, so that no push falls between them.
+        CompletableFuture<Boolean> next =
+                session.environment.listWaiters.nextPush(RedisCommands.of(words).keysOf(words).stream()
+                        .map(name -> RedisKey.of(session.database, name))
+                        .toList());
+        push = next;
+        var pop = new PlannedReply.Awaited(
+                RedisOperation.Execute.of(session.database, words, session.rights()),
+                result -> result.replies().getFirst());
+        return new PlannedReply.Deferred(new OperationGroups(session.environment)
+                .execute(connection, session.caller(), List.of(pop))
+                .thenApply(replies -> () -> answerOrWait(replies.getFirst(), next)));
+    }
+
+    private PlannedReply answerOrWait(RedisReply reply, CompletableFuture<Boolean> next) {
+        long leftNanos = timeoutNanos - (System.nanoTime() - startNanos);
+        if (!reply.equals(RedisReplies.NULL_ARRAY) || leftNanos <= 0) {
+            next.complete(false);
+            return new Known(reply);
+        }
+        var timer = connection.schedule(() -> next.complete(false), leftNanos);
+        return new PlannedReply.Deferred(next.thenApply(isPushed -> () -> {
+            timer.cancel(false);
+            return isPushed || isAbandoned ? attempt() : new Known(reply);
+        }));
+    }
+
+    /// Ends the wait, so that no element is taken for a connection that closes.
+    void abandon() {
+        isAbandoned = true;
+        if (push != null) {
+            push.complete(false);
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.althing.protocol.redis.connection;
+
+import io.althing.feature.redis.state.RedisModule;
+import io.althing.feature.redis.state.data.RedisKey;
+import io.althing.feature.redis.state.data.RedisTables;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.read.ChangeFeed;
+import io.althing.store.StoreView;
+import io.althing.store.watch.KeyEvent;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// Wakes the clients of this member that wait for an element of a list. Any thread.
+final class ListWaiters implements ChangeFeed.Listener, AutoCloseable {
+    private final ProtocolContext context;
+    private final Map<RedisKey, Set<CompletableFuture<Boolean>>> waiters = new ConcurrentHashMap<>();
+
+    /// Opened for the first waiter. Guarded by this.
+    private @Nullable ChangeFeed feed;
+
+    ListWaiters(ProtocolContext context) {
+        this.context = context;
+    }
+
+    /// Returns what becomes true when this member next applies a push to one of the lists. The
+    /// caller ends the wait by completing it.
+    synchronized CompletableFuture<Boolean> nextPush(List<RedisKey> lists) {
+        var push = new CompletableFuture<Boolean>();
+        for (RedisKey list : lists) {
+            waiters.computeIfAbsent(list, _ -> ConcurrentHashMap.newKeySet()).add(push);
+        }
+        if (feed == null) {
+            StoreView store = context.member().store();
+            feed = new ChangeFeed(
+                    store.watches(RedisModule.NUMBER),
+                    context.watchExecutor(),
+                    RedisTables.ITEMS.all().range(),
+                    store.revision() + 1,
+                    this);
+        }
+        push.thenRun(() -> remove(lists, push));
+        return push;
+    }
+
+    private synchronized void remove(List<RedisKey> lists, CompletableFuture<Boolean> push) {
+        for (RedisKey list : lists) {
+            waiters.computeIfPresent(list, (_, all) -> all.remove(push) && all.isEmpty() ? null : all);
+        }
+    }
+
+    @Override
+    public void changed(List<KeyEvent> events) {
+        for (KeyEvent event : events) {
+            if (!event.isDelete() && !waiters.isEmpty()) {
+                wake(waiters.getOrDefault(
+                        RedisTables.ITEMS.keyOf(event.pair().key()).key(), Set.of()));
+            }
+        }
+    }
+
+    private static void wake(Set<CompletableFuture<Boolean>> pushes) {
+        List.copyOf(pushes).forEach(push -> push.complete(true));
+    }
+
+    /// A compaction or a snapshot has overtaken this member.
+    @Override
+    public long restart() {
+        long revision = context.member().store().revision();
+        List.copyOf(waiters.values()).forEach(ListWaiters::wake);
+        return revision;
+    }
+
+    @Override
+    public synchronized void close() {
+        if (feed != null) {
+            feed.close();
+        }
+    }
+}
