@@ -21,6 +21,7 @@ public final class RedisNumbers {
     private static final int MANTISSA_BITS = 64;
 
     private static final int PRINTED_DECIMALS = 17;
+    private static final int STEPS_PER_DIGIT = 20;
 
     private RedisNumbers() {}
 
@@ -66,12 +67,18 @@ public final class RedisNumbers {
 
     /// Returns the sum of two texts that [#realOf] accepts, with the digits that Redis prints.
     static Bytes addFloats(String one, String other, WorkBudget budget) {
-        budget.step(1_000);
+        budget.step(1_000 + STEPS_PER_DIGIT * (digitsOf(one) + digitsOf(other)));
         if (!Double.isFinite(realOf(one) + realOf(other))) {
             throw new CommandException("ERR increment would produce NaN or Infinity");
         }
         BigDecimal sum = rounded(extended(one).add(extended(other))).setScale(PRINTED_DECIMALS, RoundingMode.HALF_EVEN);
         return Bytes.utf8(sum.stripTrailingZeros().toPlainString());
+    }
+
+    /// Returns about how many digits the exact value of a number has.
+    private static long digitsOf(String text) {
+        double value = realOf(text);
+        return (long) text.length() + (value == 0 ? 0 : Math.abs(Math.getExponent(value)));
     }
 
     private static BigDecimal extended(String text) {
