@@ -8,6 +8,8 @@ import type { CompareRequest } from './models';
  */
 
 const TIMEOUT_MILLIS = 15_000;
+/** A retry begins the whole run again, so a busy member must get the time to finish it. */
+const WHOLE_RUN_TIMEOUT_MILLIS = 120_000;
 const RETRY_MILLIS = 250;
 const RETRY_MILLIS_MAX = 8_000;
 
@@ -63,7 +65,7 @@ export class LabSocket<R> {
 
   send(request: StartRequest | ContinueRequest | CompareRequest): void {
     this.socket?.send(JSON.stringify(request.kind === 'continue' ? request : { ...request, token: credential() }));
-    this.expect();
+    this.expect(request.kind === 'compare' ? WHOLE_RUN_TIMEOUT_MILLIS : TIMEOUT_MILLIS);
   }
 
   close(): void {
@@ -72,9 +74,9 @@ export class LabSocket<R> {
   }
 
   /** Closes the connection if the server does not respond in time. */
-  private expect(): void {
+  private expect(millis = TIMEOUT_MILLIS): void {
     clearTimeout(this.timeout);
-    this.timeout = setTimeout(() => this.lost(0, ''), TIMEOUT_MILLIS);
+    this.timeout = setTimeout(() => this.lost(0, ''), millis);
   }
 
   private drop(): void {
