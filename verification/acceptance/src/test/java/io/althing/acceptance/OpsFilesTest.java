@@ -88,7 +88,7 @@ class OpsFilesTest {
         // Prometheus adds this metric itself.
         asked.remove("up");
         assertThat(asked).contains("althing_write_stage_seconds_bucket", "etcd_server_has_leader");
-        try (Cluster cluster = new LocalCluster(3)) {
+        try (Cluster cluster = new LocalCluster(3, "--protocols=redis", "--redis-listen-urls=tcp://127.0.0.1:0")) {
             MetricsScrape page = new MetricsScrape(cluster.get(0, "/metrics"));
             Set<String> present = page.samples.stream()
                     .map(MetricsScrape.Sample::name)

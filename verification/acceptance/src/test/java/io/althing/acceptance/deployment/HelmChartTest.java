@@ -156,9 +156,9 @@ class HelmChartTest {
 
     @Test
     void unknownValuesAreRefused() throws IOException {
-        assertThat(template(TLS, "replicas=3,members=8,protocols.redis.enabled=true,protocols.nacos.enable=true")
+        assertThat(template(TLS, "replicas=3,members=8,protocols.memcached.enabled=true,protocols.nacos.enable=true")
                         .ofFailure())
-                .contains("replicas", "members", "redis", "enable");
+                .contains("replicas", "members", "memcached", "enable");
     }
 
     @Test
