@@ -6,7 +6,6 @@ import io.althing.store.data.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 
 /// A command as a client has sent it: its name at position 0, and then its arguments.
 public record RedisWords(List<Bytes> words) {
@@ -14,7 +13,7 @@ public record RedisWords(List<Bytes> words) {
     private static final int QUOTED_MAX = 128;
 
     /// What the users of a cache or a queue send first. Their error says why the command is unknown.
-    private static final Set<String> OF_OTHER_USES = Set.of(
+    private static final List<String> OF_OTHER_USES = List.of(
             "sadd srem smembers sismember scard xadd xread xreadgroup xgroup pfadd setbit getbit geoadd save bgsave"
                     .split(" ", -1));
 
