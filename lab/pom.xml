@@ -11,6 +11,11 @@
   <!-- The simulations behind the console's Lab. -->
   <artifactId>althing-lab</artifactId>
 
+  <properties>
+    <!-- Files outside this module that its tests read. -->
+    <tests.read>docs/understand/lab.md docs/understand/lab.zh.md</tests.read>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.althing</groupId>

@@ -2,6 +2,7 @@ package io.althing.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.testkit.TestCluster;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +22,7 @@ class LimitErrorsTest {
             }) {
                 assertThat(ctl.run(command.split(" ", -1)).code()).as(command).isZero();
             }
-            assertThat(ctl.run("doctor", "--all").out()).contains("it uses feature level 3");
+            assertThat(ctl.run("doctor", "--all").out()).contains("it uses feature level " + FeatureLevel.NEWEST);
             assertThat(ctl.run("limit", "set", "role", "smal", "--watches", "1").err())
                     .contains("there is no role smal: `ctl role list`");
             assertThat(ctl.run("auth", "enable").code()).isZero();

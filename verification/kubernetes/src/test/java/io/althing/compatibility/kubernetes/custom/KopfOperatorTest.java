@@ -33,6 +33,7 @@ class KopfOperatorTest {
 
     @Test
     void itHandlesCreationUpdateAndDeletion() throws IOException {
+        ForeignPrograms.pythonWith("kubernetes");
         Path python = ForeignPrograms.pythonWith("kopf");
         KubernetesCluster cluster = KubernetesCluster.shared();
         String namespace = cluster.newNamespace();
