@@ -20,6 +20,10 @@
     <module>verification/suite</module>
     <module>api</module>
     <module>clients/java</module>
+    <module>formats/hcl</module>
+    <module>formats/terraform-plugin</module>
+    <module>clients/stacks</module>
+    <module>clients/tasks</module>
     <module>clients/cli</module>
     <module>clients/kafka</module>
     <module>formats/bolt</module>
@@ -38,6 +42,9 @@
     <module>features/transactions</module>
     <module>features/kubernetes</module>
     <module>features/redis</module>
+    <module>features/stacks</module>
+    <module>features/tasks</module>
+    <module>features/keys</module>
     <module>backup</module>
     <module>verification/simulation</module>
     <module>formats/etcd-snapshot</module>
@@ -53,6 +60,7 @@
     <module>protocols/rocketmq</module>
     <module>protocols/kubernetes</module>
     <module>protocols/redis</module>
+    <module>protocols/terraform</module>
     <module>lab</module>
     <module>clients/agent</module>
     <module>clients/console</module>
@@ -66,6 +74,8 @@
     <module>verification/rocketmq</module>
     <module>verification/kubernetes</module>
     <module>verification/redis</module>
+    <module>verification/terraform</module>
+    <module>verification/tasks</module>
     <module>clients/kotlin</module>
     <module>examples</module>
     <module>examples/todo</module>
@@ -327,6 +337,46 @@
       <dependency>
         <groupId>io.althing</groupId>
         <artifactId>althing-protocol-redis</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.althing</groupId>
+        <artifactId>althing-hcl</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.althing</groupId>
+        <artifactId>althing-terraform-plugin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.althing</groupId>
+        <artifactId>althing-stacks</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.althing</groupId>
+        <artifactId>althing-tasks</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.althing</groupId>
+        <artifactId>althing-feature-stacks</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.althing</groupId>
+        <artifactId>althing-feature-tasks</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.althing</groupId>
+        <artifactId>althing-feature-keys</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.althing</groupId>
+        <artifactId>althing-protocol-terraform</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

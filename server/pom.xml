@@ -57,6 +57,18 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
+      <artifactId>althing-feature-stacks</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-feature-tasks</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-feature-keys</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
       <artifactId>althing-protocol-etcd</artifactId>
     </dependency>
     <dependency>
@@ -94,6 +106,10 @@
     <dependency>
       <groupId>io.althing</groupId>
       <artifactId>althing-protocol-redis</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-protocol-terraform</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>

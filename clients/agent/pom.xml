@@ -32,6 +32,10 @@
       <artifactId>althing-feature-kubernetes</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-stacks</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
     </dependency>

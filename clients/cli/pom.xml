@@ -16,6 +16,10 @@
       <artifactId>althing-client</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-stacks</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

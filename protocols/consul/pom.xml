@@ -21,6 +21,10 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
+      <artifactId>althing-hcl</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
       <artifactId>althing-feature-consul</artifactId>
     </dependency>
     <dependency>

@@ -45,6 +45,11 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
+      <artifactId>althing-tasks</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
       <artifactId>althing-kafka</artifactId>
       <scope>test</scope>
     </dependency>

@@ -74,6 +74,10 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
+      <artifactId>althing-tasks</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
       <artifactId>althing-testkit</artifactId>
       <exclusions>
         <exclusion>

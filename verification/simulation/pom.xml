@@ -49,6 +49,22 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
+      <artifactId>althing-feature-stacks</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-feature-tasks</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-feature-keys</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-tasks</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
       <artifactId>althing-gossip</artifactId>
     </dependency>
     <dependency>
@@ -75,6 +91,9 @@
       <resource><directory>../../features/registry/src/simulation/resources</directory></resource>
       <resource><directory>../../features/transactions/src/simulation/resources</directory></resource>
       <resource><directory>../../features/zookeeper/src/simulation/resources</directory></resource>
+      <resource><directory>../../features/keys/src/simulation/resources</directory></resource>
+      <resource><directory>../../features/stacks/src/simulation/resources</directory></resource>
+      <resource><directory>../../features/tasks/src/simulation/resources</directory></resource>
     </resources>
     <plugins>
       <plugin>
@@ -94,6 +113,9 @@
                 <root>${project.basedir}/../../features/registry/src/simulation/java</root>
                 <root>${project.basedir}/../../features/transactions/src/simulation/java</root>
                 <root>${project.basedir}/../../features/zookeeper/src/simulation/java</root>
+                <root>${project.basedir}/../../features/keys/src/simulation/java</root>
+                <root>${project.basedir}/../../features/stacks/src/simulation/java</root>
+                <root>${project.basedir}/../../features/tasks/src/simulation/java</root>
               </compileSourceRoots>
             </configuration>
           </execution>

@@ -17,8 +17,11 @@ public final class FeatureLevel {
     /// Adds the objects of Kubernetes and the keys of Redis.
     public static final int KUBERNETES_AND_REDIS = 4;
 
+    /// Adds stacks, tasks and actors, transactions over keys, and what older clients of other systems need.
+    public static final int STACKS_AND_TASKS = 5;
+
     /// The level that this version of the program supports.
-    public static final int NEWEST = KUBERNETES_AND_REDIS;
+    public static final int NEWEST = STACKS_AND_TASKS;
 
     private FeatureLevel() {}
 }
