@@ -1,5 +1,7 @@
 package io.althing.client;
 
+import io.althing.client.stack.RemoteStack;
+import io.althing.client.stack.StackAdmin;
 import io.althing.client.admin.Access;
 import io.althing.client.admin.AuditLog;
 import io.althing.client.admin.ConsulKeys;
@@ -293,6 +295,16 @@ public final class Althing implements AutoCloseable {
     /// The tree that ZooKeeper's clients see, for operators.
     public Znodes znodes() {
         return new Znodes(rpc);
+    }
+
+    /// One stack: a state in Terraform's format with its lock. It need not exist.
+    public RemoteStack stack(String name) {
+        return new RemoteStack(rpc, leases, name);
+    }
+
+    /// The stacks, for operators.
+    public StackAdmin stackAdmin() {
+        return new StackAdmin(rpc);
     }
 
     /// The keys that Consul's clients see, for operators.

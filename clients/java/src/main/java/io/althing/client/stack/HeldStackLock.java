@@ -1,0 +1,178 @@
+package io.althing.client.stack;
+
+import com.google.protobuf.ByteString;
+import io.althing.api.v1.AppendJournalRequest;
+import io.althing.api.v1.LockStateRequest;
+import io.althing.api.v1.LockStateResponse;
+import io.althing.api.v1.StacksGrpc;
+import io.althing.api.v1.StartRunRequest;
+import io.althing.api.v1.StateLock;
+import io.althing.api.v1.UnlockStateRequest;
+import io.althing.client.error.AlthingException;
+import io.althing.client.error.RefusedException;
+import io.althing.client.lease.Lease;
+import io.althing.client.lease.Leases;
+import io.althing.client.rpc.Answer;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// The lock of a stack, as its holder sees it. It ends with a lease that this process renews.
+///
+/// Any thread. The methods block. Once the lock is lost, they throw a [RefusedException] with the
+/// reason `LOCK_LOST` and change nothing.
+public final class HeldStackLock implements AutoCloseable {
+    private static final Duration TTL = Duration.ofSeconds(10);
+    private static final Duration ATTEMPT_PERIOD = Duration.ofMillis(500);
+    private static final int BATCH_BYTES_MAX = 1 << 20;
+    private static final int BATCH_RECORDS_MAX = 1_000;
+
+    private final RemoteStack stack;
+    private final Lease lease;
+    private final String id = UUID.randomUUID().toString();
+
+    /// Guarded by this object, which also keeps the batches in order.
+    private long batches;
+
+    private HeldStackLock(RemoteStack stack, Lease lease) {
+        this.stack = stack;
+        this.lease = lease;
+    }
+
+    static HeldStackLock acquire(
+            RemoteStack stack, Leases leases, String operation, Duration wait, boolean readsJournal) {
+        var lock = new HeldStackLock(stack, leases.grant(TTL).await().keepAlive());
+        try {
+            lock.await(operation, wait, readsJournal);
+            return lock;
+        } catch (RuntimeException e) {
+            // This gives up the place in the queue, too.
+            lock.lease.close();
+            throw e;
+        }
+    }
+
+    private void await(String operation, Duration wait, boolean readsJournal) {
+        var request = LockStateRequest.newBuilder()
+                .setName(stack.name())
+                .setLockId(id)
+                .setWho(who())
+                .setOperation(operation)
+                .setLease(lease.id())
+                .setReadsJournal(readsJournal)
+                .build();
+        long startNanos = System.nanoTime();
+        while (true) {
+            LockStateResponse response = stack.change(StacksGrpc.getLockMethod(), request);
+            if (response.getAcquired()) {
+                return;
+            }
+            if (Duration.ofNanos(System.nanoTime() - startNanos).compareTo(wait) >= 0) {
+                throw new RefusedException(describe(response.getLock()), null, "STATE_LOCKED");
+            }
+            var pause = new CompletableFuture<Boolean>()
+                    .completeOnTimeout(true, ATTEMPT_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+            new Answer<>(pause, stack.rpc().callbacks()).await();
+        }
+    }
+
+    private String describe(StateLock other) {
+        String client = other.getWho() + " (" + other.getOperation() + ", ID " + other.getId() + ") since "
+                + Instant.ofEpochMilli(other.getSinceMillis()).truncatedTo(ChronoUnit.SECONDS);
+        return other.getToken() == 0
+                ? "the lock of " + stack.name() + " goes to a client that waits for it: " + client + "; wait for it"
+                : "the state of " + stack.name() + " is locked by " + client + "; wait for it, or if that client has"
+                        + " ended, run: althing ctl state unlock " + stack.name() + " " + other.getId();
+    }
+
+    private static String who() {
+        String user = System.getProperty("user.name", "");
+        try {
+            return user + "@" + InetAddress.getLocalHost().getHostName();
+        } catch (UnknownHostException e) {
+            return user;
+        }
+    }
+
+    /// Returns the id that other clients see.
+    public String id() {
+        return id;
+    }
+
+    /// Returns whether the lease of the lock certainly exists: see [Lease#isSafe]. A forced release
+    /// shows only in the next call.
+    public boolean isSafe() {
+        return lease.isSafe();
+    }
+
+    /// Writes a state of up to 128 MiB, and returns the number of its version.
+    ///
+    /// @param state has the lineage of the current state and a higher serial, or is the same state
+    /// @param clearsJournal whether it contains all that the journal says, which is emptied in the
+    ///     same step
+    /// @throws RefusedException with the reason `OTHER_LINEAGE` or `OLD_SERIAL`
+    public long write(byte[] state, boolean clearsJournal) {
+        return stack.write(state, id, clearsJournal);
+    }
+
+    /// Adds records to the journal; a majority has stored them when this returns. If it fails, the
+    /// journal may have the first ones.
+    ///
+    /// @param records each of at most 1 MiB
+    public synchronized void append(List<byte[]> records) {
+        int next = 0;
+        while (next < records.size()) {
+            var batch = AppendJournalRequest.newBuilder().setName(stack.name()).setLockId(id);
+            long bytes = 0;
+            do {
+                bytes += records.get(next).length;
+                batch.addRecords(ByteString.copyFrom(records.get(next++)));
+            } while (next < records.size()
+                    && batch.getRecordsCount() < BATCH_RECORDS_MAX
+                    && bytes + records.get(next).length <= BATCH_BYTES_MAX);
+            stack.change(
+                    StacksGrpc.getAppendJournalMethod(),
+                    batch.setBatch(++batches).build());
+        }
+    }
+
+    /// Begins to show an apply in the console and in `ctl state run`.
+    ///
+    /// @param operation such as `apply`
+    /// @param planDigest a submitted plan with this digest counts as applied
+    /// @param planText without sensitive values; it is cut after 500 KiB
+    /// @param steps the first 20,000 are shown
+    public RunReporter startRun(String operation, String planDigest, String planText, List<RunReporter.Step> steps) {
+        var request = StartRunRequest.newBuilder()
+                .setName(stack.name())
+                .setLockId(id)
+                .setRunId(UUID.randomUUID().toString())
+                .setOperation(operation)
+                .setPlanDigest(planDigest)
+                .setPlanText(StackFields.planText(planText));
+        long number =
+                stack.change(StacksGrpc.getStartRunMethod(), request.build()).getNumber();
+        return new RunReporter(stack, id, number, steps);
+    }
+
+    /// Releases the lock. If the cluster cannot be reached, the lock ends with its lease.
+    @Override
+    public void close() {
+        try (lease) {
+            stack.change(
+                    StacksGrpc.getUnlockMethod(),
+                    UnlockStateRequest.newBuilder()
+                            .setName(stack.name())
+                            .setLockId(id)
+                            .build());
+        } catch (AlthingException e) {
+            // The lock was lost before, or ends within the TTL.
+        }
+    }
+}

@@ -1,0 +1,245 @@
+package io.althing.client.stack;
+
+import com.google.protobuf.ByteString;
+import io.althing.api.v1.GetRunRequest;
+import io.althing.api.v1.ReadJournalRequest;
+import io.althing.api.v1.ReadStateRequest;
+import io.althing.api.v1.ReportDriftRequest;
+import io.althing.api.v1.StackRequest;
+import io.althing.api.v1.StackRunPage;
+import io.althing.api.v1.StacksGrpc;
+import io.althing.api.v1.StateChunk;
+import io.althing.api.v1.SubmitPlanRequest;
+import io.althing.api.v1.UploadStateRequest;
+import io.althing.api.v1.WriteStateRequest;
+import io.althing.client.error.NotFoundException;
+import io.althing.client.error.RefusedException;
+import io.althing.client.lease.Leases;
+import io.althing.client.rpc.RetryMode;
+import io.althing.client.rpc.Rpc;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+
+/// One stack in the cluster: a state in Terraform's format with its lock, which are also those of
+/// the backend at `/terraform/state/NAME`. See docs/use/terraform.md.
+///
+/// ```java
+/// try (HeldStackLock lock = client.stack("network").lock("apply", Duration.ofMinutes(1))) {
+///     lock.write(changed(client.stack("network").read()), false);
+/// }
+/// ```
+///
+/// Any thread. The methods block, because most of them need several requests, and throw an
+/// [io.althing.client.error.AlthingException] if one fails.
+public final class RemoteStack {
+    private static final int CHUNK_BYTES = 512 << 10;
+    private static final int DRIFTED_MAX = 100;
+    private static final int LINE_CHARS_MAX = 500;
+    private static final int ERROR_CHARS_MAX = 2_000;
+
+    /// A member reads the whole state before it accepts it.
+    private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(2);
+
+    private final Rpc rpc;
+    private final Leases leases;
+    private final String name;
+
+    public RemoteStack(Rpc rpc, Leases leases, String name) {
+        this.rpc = rpc;
+        this.leases = leases;
+        this.name = name;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    /// Returns the stack with its history.
+    ///
+    /// @throws NotFoundException if it was never locked or written
+    public StackDetails describe() {
+        return StackDetails.of(get(StacksGrpc.getDescribeMethod(), request(0)));
+    }
+
+    /// Returns the current state with its sensitive values; empty if there is none.
+    public Optional<byte[]> read() {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return read(0);
+            } catch (NotFoundException e) {
+                // The holder of the lock has replaced the version between two of its chunks.
+                if (attempt == 3) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /// Returns a version of the state; for the number 0 as [#read()] does.
+    ///
+    /// @throws NotFoundException if the history does not have it
+    public Optional<byte[]> read(long version) {
+        var request = ReadStateRequest.newBuilder().setName(name).setVersion(version);
+        StateChunk first = get(StacksGrpc.getReadMethod(), request.build());
+        ByteString data = first.getData();
+        request.setVersion(first.getVersion().getNumber());
+        for (int i = 1; i < first.getVersion().getChunks(); i++) {
+            data = data.concat(
+                    get(StacksGrpc.getReadMethod(), request.setChunk(i).build()).getData());
+        }
+        return first.hasVersion() ? Optional.of(data.toByteArray()) : Optional.empty();
+    }
+
+    /// Returns the records that an apply has appended since the journal was last emptied, in order.
+    /// Hold the lock to be sure that no more follow.
+    public List<byte[]> journal() {
+        List<byte[]> records = new ArrayList<>();
+        var request = ReadJournalRequest.newBuilder().setName(name);
+        do {
+            get(StacksGrpc.getReadJournalMethod(), request.setOffset(records.size()).build())
+                    .getRecordsList()
+                    .forEach(record -> records.add(record.toByteArray()));
+        } while (records.size() > request.getOffset());
+        return records;
+    }
+
+    /// Takes the lock, in the order of arrival. It ends at most 10 s after this process. The caller
+    /// must fold the [#journal] into each state that it writes.
+    ///
+    /// @param operation what the lock is for, such as `apply`; other clients see it
+    /// @param wait zero for one attempt
+    /// @throws RefusedException with the reason `STATE_LOCKED`, and the holder in its message
+    public HeldStackLock lock(String operation, Duration wait) {
+        return HeldStackLock.acquire(this, leases, operation, wait, true);
+    }
+
+    /// Writes a state of up to 128 MiB under the lock, and returns the number of its version.
+    ///
+    /// @param wait for the lock
+    /// @throws RefusedException as [#lock] and [HeldStackLock#write], or with the reason
+    ///     `APPLY_INTERRUPTED` while there is a journal
+    public long push(byte[] state, Duration wait) {
+        try (HeldStackLock lock = HeldStackLock.acquire(this, leases, "push", wait, false)) {
+            return lock.write(state, false);
+        }
+    }
+
+    long write(byte[] state, String lockId, boolean clearsJournal) {
+        var chunk = UploadStateRequest.newBuilder()
+                .setName(name)
+                .setUpload(UUID.randomUUID().toString());
+        int chunks = 0;
+        for (int from = 0; from < state.length; from += CHUNK_BYTES) {
+            chunk.setData(ByteString.copyFrom(state, from, Math.min(CHUNK_BYTES, state.length - from)));
+            change(StacksGrpc.getUploadMethod(), chunk.setChunk(chunks++).build());
+        }
+        var write = WriteStateRequest.newBuilder()
+                .setName(name)
+                .setUpload(chunk.getUpload())
+                .setChunks(chunks)
+                .setLockId(lockId)
+                .setClearsJournal(clearsJournal);
+        return (chunks > 1 ? rpc.waiting(WRITE_TIMEOUT) : rpc)
+                .ask(StacksGrpc.getWriteMethod(), write.build(), RetryMode.DEDUPLICATED, Function.identity())
+                .awaitUninterruptibly()
+                .getNumber();
+    }
+
+    /// Returns the steps of a run, ordered by id.
+    ///
+    /// @param run its number; 0 for the last one
+    public List<StackRun.Progress> steps(long run) {
+        List<StackRun.Progress> steps = new ArrayList<>();
+        var request = GetRunRequest.newBuilder().setName(name).setNumber(run);
+        do {
+            StackRunPage page = get(StacksGrpc.getGetRunMethod(), request.build());
+            page.getStepsList().forEach(step -> steps.add(StackRun.Progress.of(step)));
+            request.setNumber(page.getRun().getNumber()).setPage(page.getNextPage());
+        } while (!request.getPage().isEmpty());
+        return steps;
+    }
+
+    /// Asks for the approval of a plan. If a plan with this digest is open or was rejected, this
+    /// returns that plan.
+    ///
+    /// @param digest the same for the same actions on the same state
+    /// @param serial of the state that the plan starts from; 0 if there is none
+    /// @param text without sensitive values; it is cut after 500 KiB
+    /// @throws RefusedException with the reason `OLD_SERIAL` if the state has changed
+    public StackPlan submitPlan(String digest, long serial, String summary, String text) {
+        var request = SubmitPlanRequest.newBuilder()
+                .setName(name)
+                .setDigest(digest)
+                .setSerial(serial)
+                .setSummary(StackFields.cut(summary, LINE_CHARS_MAX))
+                .setText(StackFields.planText(text));
+        return plan(change(StacksGrpc.getSubmitPlanMethod(), request.build()).getNumber());
+    }
+
+    /// Returns a plan with its text.
+    ///
+    /// @throws NotFoundException if it is not one of the last 20
+    public StackPlan plan(long number) {
+        return StackPlan.of(get(StacksGrpc.getGetPlanMethod(), request(number)));
+    }
+
+    /// Stores the result of a check for drift.
+    ///
+    /// @param resources the addresses of all that differ; none if there is no drift
+    /// @param text the difference without sensitive values; it is cut after 500 KiB
+    /// @param plan the number of the plan that needs approval; 0 for none
+    public void reportDrift(String agent, List<String> resources, String text, long plan) {
+        var drift = io.althing.api.v1.StackDrift.newBuilder()
+                .setAgent(agent)
+                .setCount(resources.size())
+                .setText(StackFields.planText(text))
+                .setPlan(plan);
+        resources.stream().limit(DRIFTED_MAX).forEach(each -> drift.addResources(StackFields.cut(each, LINE_CHARS_MAX)));
+        report(drift);
+    }
+
+    /// Stores that a check for drift has failed.
+    ///
+    /// @param error not empty, and without sensitive values
+    public void reportFailedCheck(String agent, String error) {
+        report(io.althing.api.v1.StackDrift.newBuilder()
+                .setAgent(agent)
+                .setError(StackFields.cut(error, ERROR_CHARS_MAX)));
+    }
+
+    private void report(io.althing.api.v1.StackDrift.Builder drift) {
+        change(
+                StacksGrpc.getReportDriftMethod(),
+                ReportDriftRequest.newBuilder().setName(name).setDrift(drift).build());
+    }
+
+    /// Returns the result of the last check for drift.
+    ///
+    /// @throws NotFoundException if no agent has checked the stack
+    public StackDrift drift() {
+        return StackDrift.of(get(StacksGrpc.getGetDriftMethod(), request(0)));
+    }
+
+    private StackRequest request(long number) {
+        return StackRequest.newBuilder().setName(name).setNumber(number).build();
+    }
+
+    private <Q, A> A get(MethodDescriptor<Q, A> method, Q request) {
+        return rpc.ask(method, request, RetryMode.READ, Function.<A>identity()).await();
+    }
+
+    /// An interrupt does not end the wait: an apply that is told to stop still records what it did.
+    <Q, A> A change(MethodDescriptor<Q, A> method, Q request) {
+        return rpc.ask(method, request, RetryMode.DEDUPLICATED, Function.<A>identity())
+                .awaitUninterruptibly();
+    }
+
+    Rpc rpc() {
+        return rpc;
+    }
+}

@@ -1,0 +1,133 @@
+package io.althing.client.stack;
+
+import io.althing.api.v1.CompareStatesRequest;
+import io.althing.api.v1.ListStacksRequest;
+import io.althing.api.v1.ReviewPlanRequest;
+import io.althing.api.v1.SetStackPolicyRequest;
+import io.althing.api.v1.StackChanged;
+import io.althing.api.v1.StackRequest;
+import io.althing.api.v1.StacksGrpc;
+import io.althing.api.v1.UnlockStateRequest;
+import io.althing.client.rpc.Answer;
+import io.althing.client.rpc.RetryMode;
+import io.althing.client.rpc.Rpc;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/// What operators do with stacks. Changes need the permission to write `stacks/admin/NAME`, reviews
+/// that for `stacks/approve/NAME`, and both are in the audit log. The answer of a change is true,
+/// or it fails. See docs/use/terraform.md.
+public final class StackAdmin {
+    /// A member reads whole states for a comparison and for a restore.
+    private static final Duration LONG_TIMEOUT = Duration.ofMinutes(2);
+
+    private final Rpc rpc;
+
+    public StackAdmin(Rpc rpc) {
+        this.rpc = rpc;
+    }
+
+    /// The differences between two versions of a state.
+    ///
+    /// @param from 0 for an empty state
+    /// @param text like a plan, without sensitive values; empty if there are none
+    public record Differences(long from, long to, String text) {}
+
+    /// Returns the stacks that the user may read, by name.
+    ///
+    /// @param prefix of their names; empty for all
+    public Answer<List<StackSummary>> list(String prefix) {
+        return list(ListStacksRequest.newBuilder().setPrefix(prefix).build(), new ArrayList<>());
+    }
+
+    private Answer<List<StackSummary>> list(ListStacksRequest request, List<StackSummary> found) {
+        var page = rpc.ask(StacksGrpc.getListMethod(), request, RetryMode.READ, Function.identity());
+        return page.then(response -> {
+            response.getStacksList().forEach(each -> found.add(StackSummary.of(each)));
+            return response.getNextPage().isEmpty()
+                    ? page.map(last -> found)
+                    : list(request.toBuilder().setPage(response.getNextPage()).build(), found);
+        });
+    }
+
+    /// Compares two versions.
+    ///
+    /// @param from 0 for the version before `to`
+    /// @param to 0 for the current version
+    public Answer<Differences> compare(String name, long from, long to) {
+        var request =
+                CompareStatesRequest.newBuilder().setName(name).setFrom(from).setTo(to);
+        return rpc.waiting(LONG_TIMEOUT)
+                .ask(
+                        StacksGrpc.getCompareMethod(),
+                        request.build(),
+                        RetryMode.READ,
+                        response -> new Differences(response.getFrom(), response.getTo(), response.getText()));
+    }
+
+    /// Writes an earlier version again with the next serial, and returns the number of the new
+    /// version. It is refused while the state is locked.
+    public Answer<Long> restore(String name, long version) {
+        var request = StackRequest.newBuilder().setName(name).setNumber(version);
+        return rpc.waiting(LONG_TIMEOUT)
+                .ask(StacksGrpc.getRestoreMethod(), request.build(), RetryMode.WRITE, StackChanged::getNumber);
+    }
+
+    /// Deletes a stack with its history. It is refused while the state is locked or has a journal.
+    public Answer<Boolean> delete(String name) {
+        return change(
+                StacksGrpc.getDeleteMethod(),
+                StackRequest.newBuilder().setName(name).build());
+    }
+
+    /// Releases the lock of another client, whose later writes are refused.
+    ///
+    /// @param lockId it is refused if another lock is held; empty for any lock
+    public Answer<Boolean> forceUnlock(String name, String lockId) {
+        return change(
+                StacksGrpc.getForceUnlockMethod(),
+                UnlockStateRequest.newBuilder().setName(name).setLockId(lockId).build());
+    }
+
+    /// Empties the journal, so that the state forgets what an interrupted apply has done.
+    public Answer<Boolean> discardJournal(String name) {
+        return change(
+                StacksGrpc.getDiscardJournalMethod(),
+                StackRequest.newBuilder().setName(name).build());
+    }
+
+    /// Ends each lock without a lease, also the current one, after a time without a write.
+    ///
+    /// @param expiry from one second to one year; zero for the members' setting
+    public Answer<Boolean> setLockExpiry(String name, Duration expiry) {
+        return setPolicy(name, SetStackPolicyRequest.newBuilder().setLockExpiryMillis(expiry.toMillis()));
+    }
+
+    /// Sets whether a write needs the lock even while no other client holds it.
+    public Answer<Boolean> requireLock(String name, boolean isRequired) {
+        return setPolicy(name, SetStackPolicyRequest.newBuilder().setRequiresLock(isRequired));
+    }
+
+    /// Sets whether the next write may have another lineage or an older serial.
+    public Answer<Boolean> allowPush(String name, boolean isAllowed) {
+        return setPolicy(name, SetStackPolicyRequest.newBuilder().setAllowsPush(isAllowed));
+    }
+
+    private Answer<Boolean> setPolicy(String name, SetStackPolicyRequest.Builder policy) {
+        return change(StacksGrpc.getSetPolicyMethod(), policy.setName(name).build());
+    }
+
+    /// Approves or rejects a plan. Except for root, users cannot approve their own plans.
+    public Answer<Boolean> reviewPlan(String name, long plan, boolean approves) {
+        var request =
+                ReviewPlanRequest.newBuilder().setName(name).setNumber(plan).setApprove(approves);
+        return change(StacksGrpc.getReviewPlanMethod(), request.build());
+    }
+
+    private <Q> Answer<Boolean> change(MethodDescriptor<Q, StackChanged> method, Q request) {
+        return rpc.ask(method, request, RetryMode.WRITE, response -> true);
+    }
+}

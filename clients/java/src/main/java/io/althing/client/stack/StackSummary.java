@@ -1,0 +1,114 @@
+package io.althing.client.stack;
+
+import io.althing.api.v1.StateLock;
+import io.althing.api.v1.StateVersion;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/// A stack as it is now. It has no value of the state.
+///
+/// @param state empty before the first write
+/// @param waiting how many clients wait for the lock
+/// @param journalRecords records of an apply that are not in the state yet
+/// @param run the last one
+/// @param drift empty if no agent has checked the stack
+/// @param lockExpiry after how long without a write a lock without a lease ends; zero for the
+///     members' setting
+/// @param requiresLock whether a write needs the lock even while no other client holds it
+/// @param allowsPush whether the next write may have another lineage or an older serial
+public record StackSummary(
+        String name,
+        Optional<Version> state,
+        Optional<Holder> lock,
+        int waiting,
+        int journalRecords,
+        Optional<StackRun> run,
+        int pendingPlans,
+        Optional<StackDrift> drift,
+        Duration lockExpiry,
+        boolean requiresLock,
+        boolean allowsPush) {
+    /// One version of a state.
+    ///
+    /// @param resources instances of resources and data sources
+    /// @param who that of the lock under which it was written, as is `operation`
+    /// @param restoredFrom the version that it restores; 0 for none
+    public record Version(
+            long number,
+            String lineage,
+            long serial,
+            long sizeBytes,
+            int resources,
+            boolean isEncrypted,
+            Instant time,
+            String user,
+            String who,
+            String operation,
+            long restoredFrom) {
+        static Version of(StateVersion version) {
+            return new Version(
+                    version.getNumber(),
+                    version.getLineage(),
+                    version.getSerial(),
+                    version.getSizeBytes(),
+                    version.getResources(),
+                    version.getEncrypted(),
+                    Instant.ofEpochMilli(version.getTimeMillis()),
+                    version.getUser(),
+                    version.getWho(),
+                    version.getOperation(),
+                    version.getRestoredFrom());
+        }
+    }
+
+    /// A client that holds the lock or waits for it.
+    ///
+    /// @param who what the client says about itself, such as `ada@laptop`
+    /// @param expires when the policy ends the lock
+    /// @param lease with which the lock ends; 0 for none
+    /// @param token greater than that of each earlier holder; 0 for a client that waits
+    public record Holder(
+            String id,
+            String who,
+            String operation,
+            String user,
+            String address,
+            Instant since,
+            Optional<Instant> expires,
+            long lease,
+            long token) {
+        static Holder of(StateLock lock) {
+            return new Holder(
+                    lock.getId(),
+                    lock.getWho(),
+                    lock.getOperation(),
+                    lock.getUser(),
+                    lock.getAddress(),
+                    Instant.ofEpochMilli(lock.getSinceMillis()),
+                    StackFields.time(lock.getExpiresAtMillis()),
+                    lock.getLease(),
+                    lock.getToken());
+        }
+    }
+
+    /// Returns whether an apply has ended without writing all that it did into the state.
+    public boolean isInterrupted() {
+        return journalRecords > 0 && lock.isEmpty();
+    }
+
+    static StackSummary of(io.althing.api.v1.StackSummary stack) {
+        return new StackSummary(
+                stack.getName(),
+                stack.hasState() ? Optional.of(Version.of(stack.getState())) : Optional.empty(),
+                stack.hasLock() ? Optional.of(Holder.of(stack.getLock())) : Optional.empty(),
+                stack.getWaiting(),
+                stack.getJournalRecords(),
+                stack.hasRun() ? Optional.of(StackRun.of(stack.getRun())) : Optional.empty(),
+                stack.getPendingPlans(),
+                stack.hasDrift() ? Optional.of(StackDrift.of(stack.getDrift())) : Optional.empty(),
+                Duration.ofMillis(stack.getPolicy().getLockExpiryMillis()),
+                stack.getPolicy().getRequiresLock(),
+                stack.getPolicy().getAllowsPush());
+    }
+}
