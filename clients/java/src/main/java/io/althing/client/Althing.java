@@ -1,7 +1,5 @@
 package io.althing.client;
 
-import io.althing.client.stack.RemoteStack;
-import io.althing.client.stack.StackAdmin;
 import io.althing.client.admin.Access;
 import io.althing.client.admin.AuditLog;
 import io.althing.client.admin.ConsulKeys;
@@ -36,6 +34,8 @@ import io.althing.client.reconcile.Informer;
 import io.althing.client.rpc.ClientSettings;
 import io.althing.client.rpc.MemberHealth;
 import io.althing.client.rpc.Rpc;
+import io.althing.client.stack.RemoteStack;
+import io.althing.client.stack.StackAdmin;
 import io.althing.client.transaction.TransactionAdmin;
 import io.althing.client.transaction.Transactions;
 import io.althing.client.watch.Watches;

@@ -101,7 +101,9 @@ public final class RemoteStack {
         List<byte[]> records = new ArrayList<>();
         var request = ReadJournalRequest.newBuilder().setName(name);
         do {
-            get(StacksGrpc.getReadJournalMethod(), request.setOffset(records.size()).build())
+            get(
+                            StacksGrpc.getReadJournalMethod(),
+                            request.setOffset(records.size()).build())
                     .getRecordsList()
                     .forEach(record -> records.add(record.toByteArray()));
         } while (records.size() > request.getOffset());
@@ -199,7 +201,9 @@ public final class RemoteStack {
                 .setCount(resources.size())
                 .setText(StackFields.planText(text))
                 .setPlan(plan);
-        resources.stream().limit(DRIFTED_MAX).forEach(each -> drift.addResources(StackFields.cut(each, LINE_CHARS_MAX)));
+        resources.stream()
+                .limit(DRIFTED_MAX)
+                .forEach(each -> drift.addResources(StackFields.cut(each, LINE_CHARS_MAX)));
         report(drift);
     }
 

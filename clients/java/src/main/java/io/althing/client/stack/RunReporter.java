@@ -93,8 +93,7 @@ public final class RunReporter {
             return;
         }
         var batch = request();
-        for (int bytes = 0;
-                !unsent.isEmpty() && bytes < BATCH_BYTES_MAX && batch.getStepsCount() < BATCH_STEPS_MAX; ) {
+        for (int bytes = 0; !unsent.isEmpty() && bytes < BATCH_BYTES_MAX && batch.getStepsCount() < BATCH_STEPS_MAX; ) {
             bytes += unsent.element().getSerializedSize();
             batch.addSteps(unsent.remove());
         }

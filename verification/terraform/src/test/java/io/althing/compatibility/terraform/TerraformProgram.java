@@ -125,7 +125,9 @@ public final class TerraformProgram {
     /// Returns the output of a command that must succeed.
     public String succeed(String... arguments) throws IOException {
         Outcome outcome = run(arguments);
-        assertThat(outcome.exitCode()).as("%s: %s", List.of(arguments), outcome.output()).isZero();
+        assertThat(outcome.exitCode())
+                .as("%s: %s", List.of(arguments), outcome.output())
+                .isZero();
         return outcome.output();
     }
 }
