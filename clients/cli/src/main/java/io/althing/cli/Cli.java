@@ -199,6 +199,10 @@ public final class Cli {
                         () -> ConsulKeyCommands.of(terminal),
                         "The keys of Consul's clients: get, list, put, delete."),
                 Subcommand.of(
+                        "migrate",
+                        () -> MigrateCommands.of(terminal),
+                        "Move in from another system: `migrate from SYSTEM` copies its data and compares it."),
+                Subcommand.of(
                         "import",
                         () -> new ImportCommand(terminal),
                         "Import the keys of a file that `get --prefix -o json`, `etcdctl get -w json` or the JSON"

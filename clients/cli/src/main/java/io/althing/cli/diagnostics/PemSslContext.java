@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
 
 /// A TLS configuration for HTTP from the same files that the SDK uses. Certificates are checked as
 /// strictly.
-final class PemSslContext {
+public final class PemSslContext {
     private static final List<String> KEY_KINDS = List.of("EC", "RSA", "EdDSA");
     private static final char[] NO_PASSWORD = {};
 
     private PemSslContext() {}
 
-    static SSLContext of(CommonOptions commonOptions) {
+    public static SSLContext of(CommonOptions commonOptions) {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(

@@ -38,4 +38,12 @@ record ClusterTree(Znodes znodes) implements ZnodeSource {
                     each -> ZnodeSource.isIncluded(each) && !each.path().equals(SYSTEM));
         }
     }
+
+    /// Deletes all nodes, and makes later zxids greater than those of any ensemble.
+    void beginImport(String source) {
+        int deleted;
+        do {
+            deleted = znodes.beginImport(source).await();
+        } while (deleted > 0);
+    }
 }

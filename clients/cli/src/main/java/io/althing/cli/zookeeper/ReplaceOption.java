@@ -21,9 +21,6 @@ final class ReplaceOption implements HasArguments {
         if (!isReplacing && !cluster.isEmpty()) {
             throw CommandFailure.failed("the cluster has znodes already; --replace deletes them first");
         }
-        int deleted;
-        do {
-            deleted = cluster.znodes().beginImport(source.description()).await();
-        } while (deleted > 0);
+        cluster.beginImport(source.description());
     }
 }

@@ -47,6 +47,10 @@ final class SourceOptions implements HasArguments {
         if (hosts.isEmpty() || data != null) {
             throw CommandFailure.misused("give servers of a running ensemble, such as --from zk1:2181,zk2:2181");
         }
+        return connect(hosts, logins, timeout);
+    }
+
+    static Ensemble connect(String hosts, List<String> logins, Duration timeout) throws IOException {
         for (String login : logins) {
             if (login.indexOf(':') < 1) {
                 throw CommandFailure.misused("--from-auth needs a scheme, such as digest:USER:PASSWORD");

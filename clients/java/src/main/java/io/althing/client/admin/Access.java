@@ -33,6 +33,7 @@ public final class Access {
     private static final int ENABLED_FIELD = 2;
     private static final int REVISION_FIELD = 3;
     private static final int USER_OPTIONS_FIELD = 3;
+    private static final int HASH_FIELD = 4;
     private static final ByteString NO_PASSWORD = ByteString.copyFrom(new byte[] {1 << 3, 1});
 
     /// Not part of the generated code. The request is empty; the fields of the response are read as
@@ -101,6 +102,24 @@ public final class Access {
         return add(AuthUserAddRequest.newBuilder()
                 .setName(name)
                 .setPassword(password)
+                .build());
+    }
+
+    /// Adds a user with the password of another cluster.
+    ///
+    /// @param passwordHash of bcrypt, as etcd stores it
+    public Answer<Long> addUserWithHash(String name, String passwordHash) {
+        ByteString encoded = ByteString.copyFromUtf8(passwordHash);
+        UnknownFieldSet hash = UnknownFieldSet.newBuilder()
+                .addField(
+                        HASH_FIELD,
+                        UnknownFieldSet.Field.newBuilder()
+                                .addLengthDelimited(encoded)
+                                .build())
+                .build();
+        return add(AuthUserAddRequest.newBuilder()
+                .setName(name)
+                .setUnknownFields(hash)
                 .build());
     }
 

@@ -90,7 +90,7 @@ public final class SnapshotReader {
 
     private Store.Applied read(RestoreOptions restoreOptions, byte[] configuration) throws IOException {
         var modules = modules();
-        keys(bucket(BucketNames.KEY));
+        keys(bucket(path, file, BucketNames.KEY));
         for (var module : modules.entrySet()) {
             module(module.getKey(), module.getValue());
         }
@@ -100,12 +100,12 @@ public final class SnapshotReader {
         // The old cluster, or an empty one, is unlikely to have the same log index.
         long index = present;
         leases(index);
-        auth();
+        target.auth(auth(path, file));
         return target.finish(
                 FIRST_TERM, index, present, restoreOptions.isCompacted ? present : compacted, configuration);
     }
 
-    private BoltBucket bucket(byte[] name) throws IOException {
+    static BoltBucket bucket(Path path, BoltFile file, byte[] name) throws IOException {
         var boltBucket = file.root().bucket(name);
         if (boltBucket == null) {
             throw new SnapshotException(path + " is a bbolt file but not etcd's: it has no bucket "
@@ -219,12 +219,12 @@ public final class SnapshotReader {
     }
 
     private long compaction(byte[] name) throws IOException {
-        byte[] value = value(BucketNames.META, name);
+        byte[] value = value(path, file, BucketNames.META, name);
         return value == null ? -1 : revisionKey(path, value).revision();
     }
 
-    private byte @Nullable [] value(byte[] bucket, byte[] key) throws IOException {
-        var boltCursor = bucket(bucket).cursor();
+    private static byte @Nullable [] value(Path path, BoltFile file, byte[] bucket, byte[] key) throws IOException {
+        var boltCursor = bucket(path, file, bucket).cursor();
         while (boltCursor.next()) {
             if (Arrays.equals(boltCursor.key(), key)) {
                 return boltCursor.value();
@@ -234,7 +234,7 @@ public final class SnapshotReader {
     }
 
     private void leases(long index) throws IOException {
-        var boltCursor = bucket(BucketNames.LEASE).cursor();
+        var boltCursor = bucket(path, file, BucketNames.LEASE).cursor();
         while (boltCursor.next()) {
             var record = LeaseRecord.decode(boltCursor.value());
             var lease = record.lease();
@@ -246,21 +246,21 @@ public final class SnapshotReader {
         }
     }
 
-    private void auth() throws IOException {
-        byte[] enabled = value(BucketNames.AUTH, BucketNames.AUTH_ENABLED);
-        byte[] revisionRow = value(BucketNames.AUTH, BucketNames.AUTH_REVISION);
+    static AuthState auth(Path path, BoltFile file) throws IOException {
+        byte[] enabled = value(path, file, BucketNames.AUTH, BucketNames.AUTH_ENABLED);
+        byte[] revisionRow = value(path, file, BucketNames.AUTH, BucketNames.AUTH_REVISION);
         long revision = revisionRow == null || revisionRow.length != Long.BYTES
                 ? AuthState.OFF.revision()
                 : ByteBuffer.wrap(revisionRow).getLong();
         boolean isEnabled = enabled != null && enabled.length == 1 && enabled[0] == 1;
         var users = new TreeMap<String, User>();
-        var boltCursor = bucket(BucketNames.AUTH_USERS).cursor();
+        var boltCursor = bucket(path, file, BucketNames.AUTH_USERS).cursor();
         while (boltCursor.next()) {
             var user = AuthRecords.user(boltCursor.value(), revision);
             users.put(user.name(), user);
         }
         var userRoles = new TreeMap<String, UserRole>();
-        boltCursor = bucket(BucketNames.AUTH_ROLES).cursor();
+        boltCursor = bucket(path, file, BucketNames.AUTH_ROLES).cursor();
         while (boltCursor.next()) {
             var userRole = AuthRecords.role(boltCursor.value());
             userRoles.put(userRole.name(), userRole);
@@ -270,6 +270,6 @@ public final class SnapshotReader {
             throw new SnapshotException(path + " is damaged: auth is enabled, but no user root has the role root");
         }
         // The key that signs tokens is not part of a snapshot: the first login creates a new one.
-        target.auth(new AuthState(isEnabled, revision, Bytes.EMPTY, users, userRoles));
+        return new AuthState(isEnabled, revision, Bytes.EMPTY, users, userRoles);
     }
 }

@@ -1,0 +1,20 @@
+package io.althing.cli;
+
+import io.althing.cli.command.CommandGroup;
+import io.althing.cli.terminal.Terminal;
+import io.althing.cli.zookeeper.ZooKeeperMigration;
+import picocli.CommandLine;
+
+/// The systems that `migrate from` reads.
+final class MigrateCommands {
+    private MigrateCommands() {}
+
+    static CommandLine of(Terminal terminal) {
+        CommandLine from = CommandGroup.of(new ZooKeeperMigration(terminal));
+        from.getCommandSpec()
+                .name("from")
+                .usageMessage()
+                .description("Copy the data of another system, from its files or while it runs.");
+        return CommandGroup.of(from);
+    }
+}

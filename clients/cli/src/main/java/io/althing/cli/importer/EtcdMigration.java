@@ -1,0 +1,147 @@
+package io.althing.cli.importer;
+
+import io.althing.cli.command.Arguments;
+import io.althing.cli.command.CommandFailure;
+import io.althing.cli.migrate.Inventory;
+import io.althing.cli.migrate.MigrateCommand;
+import io.althing.cli.terminal.Terminal;
+import io.althing.client.Althing;
+import io.althing.client.AlthingOptions;
+import io.althing.client.Tls;
+import io.althing.client.admin.Snapshot;
+import io.althing.client.error.AlthingException;
+import io.althing.client.kv.Bytes;
+import io.althing.client.kv.KeyValue;
+import io.althing.client.kv.Keys;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.ServiceLoader;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// `migrate from etcd`. A running cluster is read as a snapshot, too: that has one revision, and the
+/// hashes of passwords, which no other call returns.
+public final class EtcdMigration extends MigrateCommand {
+    private String prefix = "";
+    private String user = "";
+    private @Nullable Path authorities;
+    private @Nullable Path certificate;
+    private @Nullable Path key;
+
+    public EtcdMigration(Terminal terminal) {
+        super(
+                terminal,
+                "etcd",
+                "URL",
+                "a file of `etcdctl snapshot save`, or of `etcdctl get --prefix -w json`",
+                "Copy the keys, roles and users of etcd 3.4 to 3.6 into a cluster that runs.");
+    }
+
+    @Override
+    public void declare(Arguments arguments) {
+        super.declare(arguments);
+        arguments.option("--prefix", "PREFIX", "only the keys with this prefix, and no users", value -> prefix = value);
+        arguments.option(
+                "--from-user",
+                "NAME",
+                "user of etcd with the role root; the password is read from $ALTHING_FROM_PASSWORD",
+                value -> user = value);
+        arguments.option(
+                "--from-cacert", "FILE", "certificate authorities of etcd", Path.class, value -> authorities = value);
+        arguments.option(
+                "--from-cert", "FILE", "client certificate for etcd", Path.class, value -> certificate = value);
+        arguments.option("--from-key", "FILE", "its key, in PKCS#8", Path.class, value -> key = value);
+    }
+
+    @Override
+    protected void readFile(Path file, Althing althing, Inventory inventory) throws IOException {
+        if (!Files.isRegularFile(file)) {
+            throw new IOException(file + " is no file: make one with `etcdctl snapshot save`");
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            if (in.read() == '{') {
+                addKeys(exported(file), althing, inventory);
+                inventory.omit("users and roles", "only a snapshot has them");
+                return;
+            }
+        }
+        EtcdSnapshots.Content content = ServiceLoader.load(EtcdSnapshots.class)
+                .findFirst()
+                .orElseThrow(() -> new IOException("this program reads no snapshots: use `althing ctl`"))
+                .read(file);
+        addKeys(content.keys(), althing, inventory);
+        if (prefix.isEmpty() && !(content.roles().isEmpty() && content.users().isEmpty())) {
+            inventory.add(new EtcdParts.Roles(content.roles(), althing.access()));
+            inventory.add(new EtcdParts.Users(content.users(), althing.access()));
+            inventory.omit("passwords of users that the cluster has already", "they keep their password here");
+        }
+        if (content.isAuthEnabled() && !althing.access().status().await().isEnabled()) {
+            inventory.omit("that authentication is on", "run `ctl auth enable` afterwards");
+        }
+    }
+
+    private static List<KeyValue> exported(Path file) throws IOException {
+        Map<Bytes, KeyValue> keys = new TreeMap<>();
+        try (var entries = new ImportReader(Files.newBufferedReader(file))) {
+            for (ImportEntry each = entries.next(); each != null; each = entries.next()) {
+                keys.put(each.key(), new KeyValue(each.key(), each.value(), 0, 0, 0, each.hadLease() ? 1 : 0));
+            }
+        } catch (ImportFormatException e) {
+            throw new IOException(file + " is damaged or no export of etcd: " + e.getMessage(), e);
+        }
+        return List.copyOf(keys.values());
+    }
+
+    private void addKeys(List<KeyValue> keys, Althing althing, Inventory inventory) {
+        Keys wanted = Keys.prefix(commonOptions.bytes(prefix));
+        List<KeyValue> lasting = new ArrayList<>();
+        for (KeyValue each : keys) {
+            if (wanted.contains(each.key()) && each.lease() == 0) {
+                lasting.add(each);
+            } else if (wanted.contains(each.key())) {
+                inventory.omit(
+                        "keys with a lease", each.key().toString(), "their clients write them again with a new lease");
+            }
+        }
+        inventory.add(new EtcdParts.Pairs(lasting, althing.kv()));
+        inventory.omit("revisions and history", "clients must read again; `ctl snapshot restore` keeps them");
+    }
+
+    @Override
+    protected void readRunning(String address, Althing althing, Inventory inventory) throws IOException {
+        if ((certificate == null) != (key == null)) {
+            throw CommandFailure.misused("--from-cert and --from-key need each other: use both");
+        }
+        Tls trust = authorities == null ? Tls.system() : Tls.trusting(authorities);
+        AlthingOptions options = AlthingOptions.defaults()
+                .tls(certificate == null || key == null ? trust : trust.withCertificate(certificate, key))
+                .timeout(commonOptions.timeout())
+                .shortLived();
+        // Only its owner can read a temporary file.
+        Path file = Files.createTempFile("etcd", ".db");
+        try {
+            save(address, user.isEmpty() ? options : options.login(user, sourcePassword()), file);
+            readFile(file, althing, inventory);
+        } finally {
+            Files.deleteIfExists(file);
+        }
+    }
+
+    private static void save(String address, AlthingOptions options, Path file) throws IOException {
+        try (Althing etcd = Althing.connect(List.of(address), options);
+                Snapshot snapshot = etcd.maintenance().snapshot();
+                OutputStream out = Files.newOutputStream(file)) {
+            snapshot.writeTo(out, _ -> {});
+        } catch (AlthingException e) {
+            throw new IOException(
+                    "etcd at " + address + " gives no snapshot: " + e.getMessage() + "; check --from and --from-user",
+                    e);
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package io.althing.cli.migrate;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// What a source has: the parts that move, and what does not carry over.
+public final class Inventory {
+    private static final int EXAMPLES_MAX = 3;
+
+    /// Something that does not carry over.
+    ///
+    /// @param examples names of the first items; none if the items are not counted
+    record Omission(String kind, String advice, long count, List<String> examples) {}
+
+    private final List<Part<?>> parts = new ArrayList<>();
+    private final Map<String, Omission> omissions = new LinkedHashMap<>();
+
+    /// Adds a part. Parts are written in this order.
+    public void add(Part<?> part) {
+        parts.add(part);
+    }
+
+    /// Records one item that does not carry over. Items of one kind are counted.
+    ///
+    /// @param kind in the plural, such as `sessions`
+    /// @param name of the item, without secrets
+    /// @param advice what happens instead, or what the operator can do
+    public void omit(String kind, String name, String advice) {
+        Omission known = omissions.getOrDefault(kind, new Omission(kind, advice, 0, List.of()));
+        List<String> examples = new ArrayList<>(known.examples());
+        if (examples.size() < EXAMPLES_MAX) {
+            examples.add(name);
+        }
+        omissions.put(kind, new Omission(kind, advice, known.count() + 1, examples));
+    }
+
+    /// Records something that does not carry over and is not counted, such as the history.
+    public void omit(String kind, String advice) {
+        omissions.putIfAbsent(kind, new Omission(kind, advice, 0, List.of()));
+    }
+
+    List<Part<?>> parts() {
+        return Collections.unmodifiableList(parts);
+    }
+
+    List<Omission> omissions() {
+        return List.copyOf(omissions.values());
+    }
+}

@@ -1,0 +1,242 @@
+package io.althing.cli.migrate;
+
+import io.althing.cli.command.Arguments;
+import io.althing.cli.command.ClusterCommand;
+import io.althing.cli.command.CommandFailure;
+import io.althing.cli.migrate.Part.Match;
+import io.althing.cli.terminal.EscapedText;
+import io.althing.cli.terminal.Json;
+import io.althing.cli.terminal.ProgressLine;
+import io.althing.cli.terminal.Terminal;
+import io.althing.cli.terminal.TextTable;
+import io.althing.client.Althing;
+import io.althing.client.error.AlthingException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Moves the data of another system into the cluster. All of the source is read and compared with the
+/// cluster before the first write, so a damaged source or a conflict changes nothing. Only what is
+/// missing is written, so a second run continues the first.
+///
+/// A system says how its data is read: it fills an [Inventory], and throws an [IOException] that names
+/// the cause if the source is damaged, of another system, or cannot be reached.
+public abstract class MigrateCommand extends ClusterCommand {
+    private final String system;
+    private final String addressLabel;
+    private final String fileDescription;
+    private final String description;
+    private @Nullable Path file;
+    private String address = "";
+    private boolean isDry;
+    private boolean isReplacing;
+    private boolean isComparing;
+
+    /// @param system the name of the command, such as `etcd`
+    /// @param addressLabel the form of `--from`, such as `HOST:PORT`
+    /// @param fileDescription which files are read
+    /// @param description one sentence that says what moves
+    protected MigrateCommand(
+            Terminal terminal, String system, String addressLabel, String fileDescription, String description) {
+        super(terminal);
+        this.system = system;
+        this.addressLabel = addressLabel;
+        this.fileDescription = fileDescription;
+        this.description = description;
+    }
+
+    /// Reads a file or a directory, which exists. Writes nothing.
+    protected abstract void readFile(Path file, Althing althing, Inventory inventory) throws IOException;
+
+    /// Reads a running system. Writes nothing. Called again for the comparison at the end, so that it
+    /// shows what clients have changed there meanwhile.
+    protected abstract void readRunning(String address, Althing althing, Inventory inventory) throws IOException;
+
+    /// Returns the password or the token for the running system; empty for none. It is no option,
+    /// because other users of a machine can see those.
+    protected final String sourcePassword() {
+        return commonOptions.terminal().variable("ALTHING_FROM_PASSWORD");
+    }
+
+    /// Closes what the reads have opened. Called once, at the end.
+    protected void close() throws IOException {}
+
+    @Override
+    public void declare(Arguments arguments) {
+        super.declare(arguments);
+        arguments.name(
+                system,
+                description,
+                "It can be repeated: what the cluster has already is not written again. It ends with a comparison.");
+        arguments
+                .parameter("FILE", fileDescription, Path.class, value -> file = value)
+                .arity("0..1");
+        arguments.option("--from", addressLabel, "the running system, instead of FILE", value -> address = value);
+        arguments.flag("--dry-run", "write nothing: show what would move, and what would not", value -> isDry = value);
+        arguments.flag(
+                "--replace",
+                "replace what the cluster has under the same name with other content",
+                value -> isReplacing = value);
+        arguments.flag(
+                "--compare",
+                "write nothing: only compare; the exit code is 1 if something is missing or different",
+                value -> isComparing = value);
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        if ((file == null) == address.isEmpty()) {
+            throw CommandFailure.misused("give either FILE or --from " + addressLabel);
+        }
+        if (file != null && !Files.isReadable(file)) {
+            throw CommandFailure.misused("there is no file " + file + " that you may read");
+        }
+        if (isComparing && (isDry || isReplacing)) {
+            throw CommandFailure.misused("--compare writes nothing: omit --dry-run and --replace");
+        }
+        try {
+            return super.call();
+        } finally {
+            close();
+        }
+    }
+
+    @Override
+    protected final void execute(Althing althing) {
+        String outcome = "nothing was written";
+        try {
+            Inventory inventory = read(althing);
+            List<PartRun<?>> before = pass(inventory, "checking", Set.of());
+            print(before, inventory);
+            if (isComparing) {
+                requireEqual(before, 0);
+                return;
+            }
+            requireNoConflict(before);
+            if (isDry) {
+                long due = sum(before, Match.MISSING) + sum(before, Match.DIFFERENT);
+                commonOptions.print("dry run: would write " + due + " items; nothing was written", "wouldWrite", due);
+                return;
+            }
+            outcome = "a part may have been written: run the same command again to continue";
+            for (PartRun<?> run : before) {
+                run.prepare();
+            }
+            Set<Match> due = isReplacing ? Set.of(Match.MISSING, Match.DIFFERENT) : Set.of(Match.MISSING);
+            long written = pass(inventory, "copying", due).stream()
+                    .mapToLong(PartRun::written)
+                    .sum();
+            requireEqual(pass(file == null ? read(althing) : inventory, "comparing", Set.of()), written);
+        } catch (IOException e) {
+            throw CommandFailure.failed(e.getMessage() + "; " + outcome);
+        } catch (UncheckedIOException e) {
+            throw CommandFailure.failed(
+                    Objects.requireNonNullElse(e.getCause(), e).getMessage() + "; " + outcome);
+        } catch (AlthingException e) {
+            throw CommandFailure.failed(CommandFailure.explain(e) + "; " + outcome);
+        }
+    }
+
+    private Inventory read(Althing althing) throws IOException {
+        var inventory = new Inventory();
+        try (var progress = new ProgressLine(commonOptions.terminal(), "reading")) {
+            progress.at(0, 0, file == null ? system : file.toString());
+            if (file == null) {
+                readRunning(address, althing, inventory);
+            } else {
+                readFile(file, althing, inventory);
+            }
+        }
+        return inventory;
+    }
+
+    private List<PartRun<?>> pass(Inventory inventory, String activity, Set<Match> toWrite) throws IOException {
+        List<PartRun<?>> runs = new ArrayList<>();
+        for (Part<?> part : inventory.parts()) {
+            runs.add(PartRun.of(part, commonOptions.terminal(), activity, toWrite));
+        }
+        return runs;
+    }
+
+    private void requireNoConflict(List<PartRun<?>> runs) {
+        if (!isReplacing && sum(runs, Match.DIFFERENT) > 0) {
+            throw CommandFailure.failed("the cluster has other content for " + examples(runs, Match.DIFFERENT)
+                    + "; nothing was written: --replace overwrites it");
+        }
+    }
+
+    private void requireEqual(List<PartRun<?>> runs, long written) {
+        long total = runs.stream().mapToLong(PartRun::total).sum();
+        long equal = sum(runs, Match.EQUAL);
+        String done = isComparing ? "" : "wrote " + written + " items; ";
+        if (equal < total) {
+            String missing = examples(runs, Match.MISSING);
+            String different = examples(runs, Match.DIFFERENT);
+            throw CommandFailure.failed(done + (total - equal) + " of " + total + " items differ"
+                    + (missing.isEmpty() ? "" : "; missing in the cluster are " + missing)
+                    + (different.isEmpty() ? "" : "; other content have " + different)
+                    + (isComparing ? "" : "; stop the clients that write, and run it again with --replace"));
+        }
+        commonOptions.print(
+                done + "all " + total + " items of the source are equal in the cluster",
+                "written",
+                written,
+                "compared",
+                total);
+    }
+
+    private static long sum(List<PartRun<?>> runs, Match match) {
+        return runs.stream().mapToLong(run -> run.count(match)).sum();
+    }
+
+    private static String examples(List<PartRun<?>> runs, Match match) {
+        return runs.stream()
+                .filter(run -> run.count(match) > 0)
+                .map(run -> run.examples(match))
+                .collect(Collectors.joining(", and "));
+    }
+
+    private void print(List<PartRun<?>> runs, Inventory inventory) {
+        if (commonOptions.isStructured()) {
+            runs.forEach(run -> commonOptions.print(Json.object(
+                    "kind", run.kind(),
+                    "inSource", run.total(),
+                    "missing", run.count(Match.MISSING),
+                    "equal", run.count(Match.EQUAL),
+                    "different", run.count(Match.DIFFERENT))));
+        } else {
+            try (TextTable table = commonOptions.table("DATA", "IN SOURCE", "MISSING", "EQUAL", "DIFFERENT")) {
+                runs.forEach(run -> table.row(
+                        run.kind(),
+                        Long.toString(run.total()),
+                        Long.toString(run.count(Match.MISSING)),
+                        Long.toString(run.count(Match.EQUAL)),
+                        Long.toString(run.count(Match.DIFFERENT))));
+            }
+        }
+        inventory.omissions().forEach(this::print);
+    }
+
+    private void print(Inventory.Omission omission) {
+        String names = omission.examples().stream().map(EscapedText::cell).collect(Collectors.joining(", "));
+        String more = omission.count() > omission.examples().size() ? ", ..." : "";
+        String counted = omission.count() == 0 ? "" : " (" + omission.count() + ": " + names + more + ")";
+        commonOptions.print(
+                "does not carry over: " + omission.kind() + counted + ": " + omission.advice(),
+                "omitted",
+                omission.kind(),
+                "count",
+                omission.count(),
+                "examples",
+                omission.examples(),
+                "advice",
+                omission.advice());
+    }
+}

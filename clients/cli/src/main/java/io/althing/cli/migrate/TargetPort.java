@@ -1,0 +1,74 @@
+package io.althing.cli.migrate;
+
+import io.althing.cli.command.Arguments;
+import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.CommonOptions;
+import io.althing.cli.command.HasArguments;
+import io.althing.cli.diagnostics.PemSslContext;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.URI;
+import java.util.List;
+import javax.net.ssl.SSLContext;
+
+/// The option `--to`, for a system whose data is written through the port of its own protocol.
+public final class TargetPort implements HasArguments {
+    private final CommonOptions options;
+    private final String protocol;
+    private final String plainScheme;
+    private final int defaultPort;
+    private String address = "";
+
+    /// @param plainScheme such as `http`; with an `s` it stands for TLS
+    public TargetPort(CommonOptions options, String protocol, String plainScheme, int defaultPort) {
+        this.options = options;
+        this.protocol = protocol;
+        this.plainScheme = plainScheme;
+        this.defaultPort = defaultPort;
+    }
+
+    @Override
+    public void declare(Arguments arguments) {
+        arguments.option(
+                "--to",
+                "URL",
+                "where a member serves the protocol " + protocol + "; by default port " + defaultPort
+                        + " of the first endpoint",
+                value -> address = value);
+    }
+
+    /// Returns an address of this protocol with its scheme and its port.
+    public URI parse(String given) {
+        URI uri = URI.create(given.contains("://") ? given : plainScheme + "://" + given);
+        if (uri.getHost() == null
+                || uri.getUserInfo() != null
+                || !List.of(plainScheme, plainScheme + "s").contains(uri.getScheme())) {
+            throw CommandFailure.misused("an address is HOST:PORT, " + plainScheme + "://HOST:PORT or " + plainScheme
+                    + "s://HOST:PORT, without a password");
+        }
+        return URI.create(
+                uri.getScheme() + "://" + uri.getHost() + ":" + (uri.getPort() < 0 ? defaultPort : uri.getPort()));
+    }
+
+    /// Returns where the cluster serves the protocol.
+    ///
+    /// @throws IOException if the user's password would leave this machine unencrypted
+    public URI uri() throws IOException {
+        String first = options.addresses().getFirst();
+        URI endpoint = URI.create(first.contains("://") ? first : "http://" + first);
+        String scheme = plainScheme + (endpoint.getScheme().equals("https") ? "s" : "");
+        URI uri = parse(address.isEmpty() ? scheme + "://" + endpoint.getHost() : address);
+        if (!options.user().isEmpty()
+                && uri.getScheme().equals(plainScheme)
+                && !InetAddress.getByName(uri.getHost()).isLoopbackAddress()) {
+            throw new IOException("the password would go to " + uri + " unencrypted: give --to " + plainScheme
+                    + "s://HOST:PORT, or run this on a member");
+        }
+        return uri;
+    }
+
+    /// Returns TLS as for the cluster's client port.
+    public SSLContext tls() {
+        return PemSslContext.of(options);
+    }
+}

@@ -1,0 +1,220 @@
+package io.althing.cli.migrate.redis;
+
+import static io.althing.cli.migrate.redis.RespConnection.command;
+
+import io.althing.cli.command.Arguments;
+import io.althing.cli.migrate.Inventory;
+import io.althing.cli.migrate.MigrateCommand;
+import io.althing.cli.migrate.Part;
+import io.althing.cli.migrate.TargetPort;
+import io.althing.cli.terminal.Terminal;
+import io.althing.client.Althing;
+import io.althing.client.kv.Bytes;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// `migrate from redis`.
+public final class RedisMigration extends MigrateCommand {
+    private static final Set<String> TYPES = Set.of("string", "list", "hash", "zset");
+    private static final Pattern DATABASE = Pattern.compile("^db(\\d+):", Pattern.MULTILINE);
+
+    /// A key is written in one transaction, so that it is never there in part.
+    private static final int KEY_BYTES_MAX = 1 << 20;
+
+    private static final int ELEMENTS_MAX = 20_000;
+    private static final int DATABASES = 16;
+
+    /// Two reads of one time to live differ by the time that the requests take.
+    private static final long EXPIRY_TOLERANCE_MILLIS = 10_000;
+
+    private final TargetPort targetPort = new TargetPort(commonOptions, "redis", "redis", 6379);
+    private String user = "";
+    private String prefix = "";
+    private @Nullable RespConnection target;
+
+    public RedisMigration(Terminal terminal) {
+        super(
+                terminal,
+                "redis",
+                "URL",
+                "an RDB file, such as dump.rdb",
+                "Copy the strings, hashes, lists and sorted sets of Redis or Valkey, with their times to live.");
+    }
+
+    @Override
+    public void declare(Arguments arguments) {
+        super.declare(arguments);
+        targetPort.declare(arguments);
+        arguments.option("--prefix", "PREFIX", "only the keys with this prefix", value -> prefix = value);
+        arguments.option(
+                "--from-user",
+                "NAME",
+                "user of Redis; the password, also of the default user, is read from $ALTHING_FROM_PASSWORD",
+                value -> user = value);
+    }
+
+    @Override
+    protected void readFile(Path file, Althing althing, Inventory inventory) throws IOException {
+        add(RdbFile.read(file), inventory);
+    }
+
+    @Override
+    protected void readRunning(String address, Althing althing, Inventory inventory) throws IOException {
+        URI uri = targetPort.parse(address);
+        if (uri.equals(targetPort.uri())) {
+            throw new IOException("the source and the cluster are both at " + uri + ": give --to");
+        }
+        List<RedisEntry> entries = new ArrayList<>();
+        try (var source = new RespConnection(uri, targetPort.tls(), user, sourcePassword(), commonOptions.timeout())) {
+            String info = source.ask(command("INFO")).getFirst().utf8();
+            if (info.contains("cluster_enabled:1")) {
+                inventory.omit("keys of other shards", "run this for each master of the Redis Cluster");
+            }
+            for (Matcher found = DATABASE.matcher(info); found.find(); ) {
+                entries.addAll(scan(source, Integer.parseInt(found.group(1))));
+            }
+        }
+        add(entries, inventory);
+        inventory.omit("times to live of single fields of hashes", "the fields stay until they are deleted");
+    }
+
+    private Collection<RedisEntry> scan(RespConnection source, int database) throws IOException {
+        // A scan can return a key twice.
+        Map<Bytes, RedisEntry> entries = new TreeMap<>();
+        source.ask(command("SELECT", database));
+        String cursor = "0";
+        do {
+            List<Bytes> page = source.ask(command("SCAN", cursor, "COUNT", 200));
+            cursor = page.getFirst().utf8();
+            entries.putAll(source.entries(
+                    database, page.stream().skip(1).filter(this::isWanted).toList()));
+        } while (!cursor.equals("0"));
+        return entries.values();
+    }
+
+    private boolean isWanted(Bytes key) {
+        return key.startsWith(commonOptions.bytes(prefix));
+    }
+
+    private void add(List<RedisEntry> entries, Inventory inventory) throws IOException {
+        List<RedisEntry> moved = new ArrayList<>();
+        for (RedisEntry entry :
+                entries.stream().filter(each -> isWanted(each.key())).toList()) {
+            if (!TYPES.contains(entry.type())) {
+                inventory.omit("keys of the type " + entry.type(), entry.name(), "the cluster does not have this type");
+            } else if (entry.database() >= DATABASES) {
+                inventory.omit("keys in databases above 15", entry.name(), "move them to a lower database first");
+            } else if (entry.sizeBytes() > KEY_BYTES_MAX || entry.content().size() > ELEMENTS_MAX) {
+                inventory.omit(
+                        "keys above 1 MiB, 20,000 elements or 10,000 fields", entry.name(), "keep them in Redis");
+            } else {
+                moved.add(entry);
+            }
+        }
+        if (target == null) {
+            String password = commonOptions.user().isEmpty() ? "" : commonOptions.password();
+            target = new RespConnection(
+                    targetPort.uri(), targetPort.tls(), commonOptions.userName(), password, commonOptions.timeout());
+        }
+        inventory.add(new Entries(moved, target));
+        inventory.omit("users, scripts and functions", "add users with `ctl user`; clients load their scripts again");
+    }
+
+    @Override
+    protected void close() throws IOException {
+        if (target != null) {
+            target.close();
+        }
+    }
+
+    private record Entries(List<RedisEntry> items, RespConnection target) implements Part<RedisEntry> {
+        @Override
+        public String kind() {
+            return "keys";
+        }
+
+        @Override
+        public String nameOf(RedisEntry entry) {
+            return entry.name();
+        }
+
+        @Override
+        public long sizeBytes(RedisEntry entry) {
+            return entry.sizeBytes();
+        }
+
+        @Override
+        public List<Match> compare(List<RedisEntry> batch) throws IOException {
+            Map<Integer, Map<Bytes, RedisEntry>> found = new TreeMap<>();
+            for (int database :
+                    batch.stream().map(RedisEntry::database).distinct().toList()) {
+                found.put(
+                        database,
+                        target.entries(
+                                database,
+                                batch.stream()
+                                        .filter(entry -> entry.database() == database)
+                                        .map(RedisEntry::key)
+                                        .toList()));
+            }
+            return batch.stream()
+                    .map(entry -> compare(
+                            entry,
+                            found.getOrDefault(entry.database(), Map.of()).get(entry.key())))
+                    .toList();
+        }
+
+        private static Match compare(RedisEntry entry, @Nullable RedisEntry found) {
+            if (entry.expiresMillis() != 0 && entry.expiresMillis() <= System.currentTimeMillis()) {
+                // The source does not have it any more.
+                return Match.EQUAL;
+            }
+            return found == null
+                    ? Match.MISSING
+                    : Match.of(
+                            true,
+                            found.type().equals(entry.type())
+                                    && found.content().equals(entry.content())
+                                    && Math.abs(found.expiresMillis() - entry.expiresMillis())
+                                            <= EXPIRY_TOLERANCE_MILLIS);
+        }
+
+        @Override
+        public void write(List<RedisEntry> batch) throws IOException {
+            List<List<Bytes>> commands = new ArrayList<>();
+            for (RedisEntry entry : batch) {
+                commands.add(command("SELECT", entry.database()));
+                commands.addAll(List.of(command("MULTI"), command("DEL", entry.key()), creation(entry)));
+                if (entry.expiresMillis() != 0) {
+                    long leftMillis = entry.expiresMillis() - System.currentTimeMillis();
+                    commands.add(command("PEXPIRE", entry.key(), Math.max(1, leftMillis)));
+                }
+                commands.add(command("EXEC"));
+            }
+            target.askAll(commands);
+        }
+
+        private static List<Bytes> creation(RedisEntry entry) {
+            String name = switch (entry.type()) {
+                case "string" -> "SET";
+                case "list" -> "RPUSH";
+                case "hash" -> "HSET";
+                default -> "ZADD";
+            };
+            List<Bytes> words = new ArrayList<>(command(name, entry.key()));
+            // Reversed, each score comes before its member.
+            words.addAll(name.equals("ZADD") ? entry.content().reversed() : entry.content());
+            return words;
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package io.althing.cli.zookeeper;
+
+import io.althing.cli.command.Arguments;
+import io.althing.cli.migrate.Inventory;
+import io.althing.cli.migrate.MigrateCommand;
+import io.althing.cli.migrate.Part;
+import io.althing.cli.terminal.Terminal;
+import io.althing.client.Althing;
+import io.althing.client.admin.Znode;
+import io.althing.client.error.NotFoundException;
+import io.althing.client.rpc.Answer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// `migrate from zookeeper`.
+public final class ZooKeeperMigration extends MigrateCommand {
+    private @Nullable Path logs;
+    private List<String> logins = List.of();
+
+    public ZooKeeperMigration(Terminal terminal) {
+        super(
+                terminal,
+                "zookeeper",
+                "HOST:PORT,...",
+                "dataDir of a ZooKeeper server that is stopped, or a copy of it",
+                "Copy the tree of ZooKeeper 3.5 to 3.9, with data, ACLs and Stat. --replace deletes the cluster's"
+                        + " tree first.");
+    }
+
+    @Override
+    public void declare(Arguments arguments) {
+        super.declare(arguments);
+        arguments.option(
+                "--log-dir", "DIR", "dataLogDir of the server, if it has one", Path.class, value -> logs = value);
+        arguments.list(
+                "--from-auth",
+                "SCHEME:ID",
+                "login at the ensemble, such as digest:super:PASSWORD; can be repeated",
+                String.class,
+                value -> logins = value);
+    }
+
+    @Override
+    protected void readFile(Path file, Althing althing, Inventory inventory) throws IOException {
+        read(ZooKeeperDataDirectory.read(file, logs == null ? file : logs), althing, inventory);
+    }
+
+    @Override
+    protected void readRunning(String address, Althing althing, Inventory inventory) throws IOException {
+        try (Ensemble ensemble = SourceOptions.connect(address, logins, commonOptions.timeout())) {
+            read(ensemble, althing, inventory);
+        }
+        inventory.omit(
+                "the kind of containers and of nodes with a TTL",
+                "they become persistent, because only the data directory shows the kind");
+    }
+
+    private static void read(ZnodeSource source, Althing althing, Inventory inventory) throws IOException {
+        List<Znode> nodes =
+                new ArrayList<>(source.find(ZnodeSource.ROOT).stream().toList());
+        for (int i = 0; i < nodes.size(); i++) {
+            if (nodes.get(i).stat().childCount() > 0) {
+                nodes.addAll(source.children(nodes.get(i).path()));
+            }
+        }
+        inventory.add(new Nodes(nodes, new ClusterTree(althing.znodes()), source.description()));
+        inventory.omit("sessions and ephemeral nodes", "clients open new sessions and create these nodes again");
+    }
+
+    /// @param items parents before their children
+    private record Nodes(List<Znode> items, ClusterTree cluster, String source) implements Part<Znode> {
+        @Override
+        public String kind() {
+            return "znodes";
+        }
+
+        @Override
+        public String nameOf(Znode node) {
+            return node.path();
+        }
+
+        @Override
+        public long sizeBytes(Znode node) {
+            return node.stat().dataLength();
+        }
+
+        @Override
+        public List<Match> compare(List<Znode> batch) {
+            List<Answer<Znode>> answers = batch.stream()
+                    .map(node -> cluster.znodes().get(node.path()))
+                    .toList();
+            return IntStream.range(0, batch.size())
+                    .mapToObj(i -> compare(batch.get(i), answers.get(i)))
+                    .toList();
+        }
+
+        private Match compare(Znode node, Answer<Znode> answer) {
+            try {
+                if (new TreeComparison.Difference(node, answer.await())
+                        .attributes()
+                        .isEmpty()) {
+                    return Match.EQUAL;
+                }
+            } catch (NotFoundException _) {
+                return Match.MISSING;
+            }
+            // Every tree has these nodes, so they are no sign of other data.
+            boolean isBuiltIn = node.path().equals(ZnodeSource.ROOT)
+                    ? cluster.isEmpty()
+                    : List.of(ZnodeSource.SYSTEM, ZnodeSource.SYSTEM + "/quota").contains(node.path());
+            return isBuiltIn ? Match.MISSING : Match.DIFFERENT;
+        }
+
+        /// A node that stays below a replaced parent could have a sequence number that is given again.
+        @Override
+        public void prepare(boolean isReplacing) {
+            if (isReplacing || cluster.isEmpty()) {
+                cluster.beginImport(source);
+            }
+        }
+
+        @Override
+        public void write(List<Znode> batch) {
+            cluster.znodes().importNodes(batch, List.of()).await();
+        }
+    }
+}
