@@ -1,0 +1,92 @@
+package io.althing.stacks.provider;
+
+import io.althing.format.hcl.value.Type;
+import io.althing.format.hcl.value.Value;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The attributes and nested blocks of a resource, a data source, a provider or a nested block.
+///
+/// @param version the version of a resource's schema; 0 for everything else
+public record BlockSchema(long version, Map<String, Field> attributes, Map<String, Nested> blocks) {
+    /// What a schema says about an attribute.
+    public enum Flag {
+        REQUIRED,
+        OPTIONAL,
+        COMPUTED,
+        SENSITIVE,
+        WRITE_ONLY
+    }
+
+    /// How often a nested block or object occurs. A `GROUP` is a `SINGLE` that is never null.
+    public enum Nesting {
+        SINGLE,
+        LIST,
+        SET,
+        MAP,
+        GROUP
+    }
+
+    /// An attribute.
+    ///
+    /// @param nested in protocol 6, the schema of an attribute that has attributes of its own
+    public record Field(
+            Type type, Set<Flag> flags, @Nullable Nested nested, String description) {
+        /// Makes an attribute without nested ones.
+        public static Field of(Type type, String description, Flag... flags) {
+            return new Field(type, Set.of(flags), null, description);
+        }
+
+        /// Returns whether the attribute has a flag.
+        public boolean is(Flag flag) {
+            return flags.contains(flag);
+        }
+
+        /// Returns the type to which a configured value is converted. In contrast to [#type],
+        /// nested attributes that are not required may be left out.
+        public Type constraint() {
+            if (nested == null) {
+                return type;
+            }
+            Map<String, Type> types = new HashMap<>();
+            Map<String, Value> optional = new HashMap<>();
+            nested.block().attributes().forEach((name, field) -> {
+                types.put(name, field.constraint());
+                if (!field.is(Flag.REQUIRED)) {
+                    optional.put(name, Value.NULL);
+                }
+            });
+            return nested.around(new Type.ObjectOf(types, optional));
+        }
+    }
+
+    /// A type of nested block. A `maxItems` of 0 means no limit.
+    public record Nested(Nesting nesting, BlockSchema block, long minItems, long maxItems) {
+        /// Returns the type of the attribute that holds these blocks.
+        public Type type() {
+            Type element = block.type();
+            return element.containsDynamic() && (nesting == Nesting.LIST || nesting == Nesting.MAP)
+                    ? Type.DYNAMIC
+                    : around(element);
+        }
+
+        Type around(Type element) {
+            return switch (nesting) {
+                case SINGLE, GROUP -> element;
+                case LIST -> new Type.ListOf(element);
+                case SET -> new Type.SetOf(element);
+                case MAP -> new Type.MapOf(element);
+            };
+        }
+    }
+
+    /// Returns the type of the objects that have this schema.
+    public Type.ObjectOf type() {
+        Map<String, Type> types = new HashMap<>();
+        attributes.forEach((name, field) -> types.put(name, field.type()));
+        blocks.forEach((name, nested) -> types.put(name, nested.type()));
+        return new Type.ObjectOf(types);
+    }
+}

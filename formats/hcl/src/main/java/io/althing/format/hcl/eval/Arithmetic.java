@@ -1,0 +1,60 @@
+package io.althing.format.hcl.eval;
+
+import io.althing.format.hcl.value.Coercion;
+import io.althing.format.hcl.value.Decimals;
+import io.althing.format.hcl.value.Type;
+import io.althing.format.hcl.value.Value;
+import java.math.BigDecimal;
+
+/// The operators of numbers, the comparisons, and negation.
+final class Arithmetic {
+    private Arithmetic() {}
+
+    static Value unary(String operator, Value operand) {
+        Type type = operator.equals("!") ? Type.BOOL : Type.NUMBER;
+        Value value = Coercion.convert(operand, type);
+        if (!value.isKnown()) {
+            return value;
+        }
+        return (operator.equals("!")
+                        ? Value.of(!value.asBool())
+                        : Value.of(value.asNumber().negate()))
+                .sensitiveIf(value.isSensitive());
+    }
+
+    static Value binary(String operator, Value left, Value right) {
+        Value result = switch (operator) {
+            case "==" -> equal(left.unmarked(), right.unmarked());
+            case "!=" -> unary("!", equal(left.unmarked(), right.unmarked()));
+            default -> numeric(operator, Coercion.convert(left, Type.NUMBER), Coercion.convert(right, Type.NUMBER));
+        };
+        return result.sensitiveIf(left.containsSensitive() || right.containsSensitive());
+    }
+
+    private static Value equal(Value left, Value right) {
+        if (left.isKnown() && right.isKnown() && (left.isNull() || right.isNull())) {
+            return Value.of(left.isNull() && right.isNull());
+        }
+        return left.isWhollyKnown() && right.isWhollyKnown() ? Value.of(left.equals(right)) : Value.unknown(Type.BOOL);
+    }
+
+    private static Value numeric(String operator, Value first, Value second) {
+        if (!first.isKnown() || !second.isKnown()) {
+            return Value.unknown("+-*/%".contains(operator) ? Type.NUMBER : Type.BOOL);
+        }
+        BigDecimal left = first.asNumber();
+        BigDecimal right = second.asNumber();
+        return switch (operator) {
+            case "+" -> Value.of(Decimals.add(left, right));
+            case "-" -> Value.of(Decimals.add(left, right.negate()));
+            case "*" -> Value.of(Decimals.multiply(left, right));
+            case "/" -> Value.of(Decimals.divide(left, right));
+            case "%" -> Value.of(Decimals.remainder(left, right));
+            case "<" -> Value.of(left.compareTo(right) < 0);
+            case "<=" -> Value.of(left.compareTo(right) <= 0);
+            case ">" -> Value.of(left.compareTo(right) > 0);
+            case ">=" -> Value.of(left.compareTo(right) >= 0);
+            default -> throw new IllegalArgumentException(operator);
+        };
+    }
+}

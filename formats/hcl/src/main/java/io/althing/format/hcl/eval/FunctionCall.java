@@ -1,0 +1,120 @@
+package io.althing.format.hcl.eval;
+
+import io.althing.format.hcl.Diagnostic;
+import io.althing.format.hcl.Diagnostics;
+import io.althing.format.hcl.function.Builtin;
+import io.althing.format.hcl.function.Builtins;
+import io.althing.format.hcl.function.Given;
+import io.althing.format.hcl.syntax.Expr;
+import io.althing.format.hcl.syntax.HclParser;
+import io.althing.format.hcl.syntax.Reference;
+import io.althing.format.hcl.value.Type;
+import io.althing.format.hcl.value.Value;
+import io.althing.format.hcl.value.ValueException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/// One call of a function. Those that evaluate something themselves are implemented here.
+final class FunctionCall {
+    private static final int MAX_TEMPLATE_DEPTH = 16;
+
+    private final Evaluator evaluator;
+    private final Expr.Call call;
+    private final Diagnostics errors;
+
+    FunctionCall(Evaluator evaluator, Expr.Call call, Diagnostics errors) {
+        this.evaluator = evaluator;
+        this.call = call;
+        this.errors = errors;
+    }
+
+    Value result() {
+        String name = call.name().replace("core::", "");
+        if (name.equals("try") || name.equals("can")) {
+            return attempt(name.equals("can"));
+        }
+        Builtin function = switch (name) {
+            case "templatefile", "templatestring" ->
+                Builtin.of("s.", Type.DYNAMIC, arguments -> template(name, arguments))
+                        .partial()
+                        .nulls();
+            default ->
+                Builtins.find(name)
+                        .orElseThrow(() -> new ValueException("the function " + name
+                                + " is not supported; docs/reference/hcl.md lists those that are"));
+        };
+        List<Value> arguments = new ArrayList<>();
+        call.arguments().forEach(argument -> arguments.add(evaluator.evaluate(argument, errors)));
+        if (call.expand()) {
+            Value last = arguments.removeLast();
+            if (!last.isKnown()) {
+                return Value.UNKNOWN.sensitiveIf(last.isSensitive());
+            }
+            last.elements().forEach(element -> arguments.add(element.sensitiveIf(last.isSensitive())));
+        }
+        Surroundings around = evaluator.surroundings();
+        if (around.planning() && (name.equals("timestamp") || name.equals("uuid"))) {
+            return Value.unknown(Type.STRING);
+        }
+        return function.call(name, arguments, around.directory());
+    }
+
+    private Value attempt(boolean onlyAsk) {
+        if (call.expand()
+                || call.arguments().isEmpty()
+                || (onlyAsk && call.arguments().size() > 1)) {
+            throw new ValueException("try takes one or more arguments, and can takes one, without ...");
+        }
+        List<String> causes = new ArrayList<>();
+        for (Expr argument : call.arguments()) {
+            var failures = new Diagnostics();
+            Value value = evaluator.evaluate(argument, failures);
+            for (Diagnostic failure : failures.all()) {
+                // Terraform would have a value here, so a fallback would be a wrong result.
+                if (failure.message().contains("not supported")) {
+                    errors.error(failure.at(), failure.message());
+                    return Value.UNKNOWN;
+                }
+                causes.add(failure.message());
+            }
+            if (!failures.hasErrors()) {
+                return value.isWhollyKnown()
+                        ? (onlyAsk ? Value.TRUE : value)
+                        : Value.unknown(onlyAsk ? Type.BOOL : Type.DYNAMIC)
+                                .sensitiveIf(!onlyAsk && value.containsSensitive());
+            }
+        }
+        if (onlyAsk) {
+            return Value.FALSE;
+        }
+        throw new ValueException("no argument of try succeeded: " + String.join("; ", causes));
+    }
+
+    private Value template(String name, Given arguments) {
+        Surroundings around = evaluator.surroundings();
+        if (around.templateDepth() >= MAX_TEMPLATE_DEPTH) {
+            throw new ValueException("more than " + MAX_TEMPLATE_DEPTH + " nested templates are not supported");
+        }
+        boolean file = name.equals("templatefile");
+        Map<String, Value> variables = arguments.get(1).entries();
+        var failures = new Diagnostics();
+        Expr template = HclParser.parseTemplate(
+                file ? arguments.text(0) : "template", file ? arguments.fileText(0) : arguments.text(0), failures);
+        for (Reference reference : Reference.in(template)) {
+            if (!variables.containsKey(reference.root())) {
+                failures.error(reference.at(), "the second argument has no \"" + reference.root() + '"');
+            }
+        }
+        var inner = new Surroundings(around.directory(), around.planning(), around.templateDepth() + 1);
+        Value result = failures.hasErrors()
+                ? Value.UNKNOWN
+                : new Evaluator(Bindings.NONE, variables, inner).evaluate(template, failures);
+        if (failures.hasErrors()) {
+            throw new ValueException(
+                    failures.all().stream().map(Diagnostic::toString).collect(Collectors.joining("; ")));
+        }
+        return result;
+    }
+}

@@ -1,0 +1,135 @@
+package io.althing.format.hcl.function;
+
+import io.althing.format.hcl.value.Coercion;
+import io.althing.format.hcl.value.Type;
+import io.althing.format.hcl.value.Value;
+import io.althing.format.hcl.value.ValueException;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// A function with its signature.
+///
+/// By default the body sees arguments that are converted, not null, wholly known and unmarked, and
+/// the result is sensitive if any part of an argument is.
+///
+/// @param parameters a letter for each: `s` string, `n` number, `l` list of strings, `L` list,
+///     `S` set, `.` anything. A final `*` repeats the last one zero or more times, and a final `?`
+///     makes it optional
+/// @param result the type of the result if an argument is unknown
+public record Builtin(String parameters, Type result, Function<Given, Value> body, Set<Accepts> accepts) {
+    /// What a body handles itself.
+    public enum Accepts {
+        /// Null arguments.
+        NULLS,
+        /// Arguments whose parts are unknown or sensitive.
+        PARTIAL,
+        /// Arguments that are unknown or sensitive as a whole.
+        EVERYTHING
+    }
+
+    /// Makes a function with the default treatment of arguments.
+    public static Builtin of(String parameters, Type result, Function<Given, Value> body) {
+        return new Builtin(parameters, result, body, Set.of());
+    }
+
+    static Builtin text(String parameters, Function<Given, String> body) {
+        return of(parameters, Type.STRING, given -> Value.of(body.apply(given)));
+    }
+
+    static Builtin test(String parameters, Predicate<Given> body) {
+        return of(parameters, Type.BOOL, given -> Value.of(body.test(given)));
+    }
+
+    static Builtin any(String parameters, Function<Given, Value> body) {
+        return of(parameters, Type.DYNAMIC, body);
+    }
+
+    /// Returns this function with [Accepts#NULLS].
+    public Builtin nulls() {
+        return accepting(Accepts.NULLS);
+    }
+
+    /// Returns this function with [Accepts#PARTIAL].
+    public Builtin partial() {
+        return accepting(Accepts.PARTIAL);
+    }
+
+    Builtin raw() {
+        return nulls().accepting(Accepts.EVERYTHING);
+    }
+
+    private Builtin accepting(Accepts more) {
+        return new Builtin(
+                parameters,
+                result,
+                body,
+                Stream.concat(accepts.stream(), Stream.of(more)).collect(Collectors.toSet()));
+    }
+
+    /// Calls the function. Relative paths are resolved against `directory`.
+    ///
+    /// @throws ValueException if the arguments do not fit
+    public Value call(String name, List<Value> arguments, Path directory) {
+        List<Value> converted = convert(name, arguments);
+        boolean partial = accepts.contains(Accepts.PARTIAL);
+        try {
+            if (accepts.contains(Accepts.EVERYTHING)) {
+                return body.apply(new Given(converted, directory));
+            }
+            boolean known = converted.stream().allMatch(partial ? Value::isKnown : Value::isWhollyKnown);
+            boolean sensitive =
+                    converted.stream().anyMatch(partial && known ? Value::isSensitive : Value::containsSensitive);
+            List<Value> plain = converted.stream()
+                    .map(partial ? Value::withoutOwnMark : Value::unmarked)
+                    .toList();
+            return (known ? body.apply(new Given(plain, directory)) : Value.unknown(result)).sensitiveIf(sensitive);
+        } catch (ValueException | IllegalArgumentException | ArithmeticException | DateTimeException e) {
+            String cause = String.valueOf(e.getMessage());
+            if (arguments.stream().anyMatch(Value::containsSensitive)) {
+                cause = (cause.contains("not supported") ? "this use is not supported" : "the call failed")
+                        + "; the cause is not shown, because an argument is sensitive";
+            }
+            throw new ValueException(name + ": " + cause);
+        }
+    }
+
+    private List<Value> convert(String name, List<Value> arguments) {
+        String letters = parameters.replaceAll("[*?]", "");
+        int least = letters.length() - (parameters.length() - letters.length());
+        if (arguments.size() < least || (arguments.size() > letters.length() && !parameters.endsWith("*"))) {
+            String most = parameters.endsWith("*") ? " or more" : parameters.endsWith("?") ? " or " + (least + 1) : "";
+            throw new ValueException(name + " takes " + least + most + " arguments, not " + arguments.size());
+        }
+        List<Value> converted = new ArrayList<>();
+        for (Value argument : arguments) {
+            try {
+                if (argument.isNull() && !accepts.contains(Accepts.NULLS)) {
+                    throw new ValueException("null is not allowed");
+                }
+                converted.add(Coercion.convert(
+                        argument, type(letters.charAt(Math.min(converted.size(), letters.length() - 1)))));
+            } catch (ValueException e) {
+                throw new ValueException(name + ": argument " + (converted.size() + 1) + ": " + e.getMessage());
+            }
+        }
+        return converted;
+    }
+
+    private static Type type(char letter) {
+        return switch (letter) {
+            case 's' -> Type.STRING;
+            case 'n' -> Type.NUMBER;
+            case 'l' -> new Type.ListOf(Type.STRING);
+            case 'L' -> new Type.ListOf(Type.DYNAMIC);
+            case 'S' -> new Type.SetOf(Type.DYNAMIC);
+            default -> Type.DYNAMIC;
+        };
+    }
+}

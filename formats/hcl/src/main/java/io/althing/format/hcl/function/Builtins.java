@@ -1,0 +1,69 @@
+package io.althing.format.hcl.function;
+
+import io.althing.format.hcl.value.Coercion;
+import io.althing.format.hcl.value.Type;
+import io.althing.format.hcl.value.Value;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// The table of functions.
+public final class Builtins {
+    private static final Map<String, Builtin> ALL = new TreeMap<>();
+
+    static {
+        TextFunctions.addTo(ALL);
+        PatternFunctions.addTo(ALL);
+        SequenceFunctions.addTo(ALL);
+        MappingFunctions.addTo(ALL);
+        NumberFunctions.addTo(ALL);
+        EncodingFunctions.addTo(ALL);
+        FileFunctions.addTo(ALL);
+        NetworkFunctions.addTo(ALL);
+        TimeFunctions.addTo(ALL);
+        Map.of(
+                        "tostring",
+                        Type.STRING,
+                        "tonumber",
+                        Type.NUMBER,
+                        "tobool",
+                        Type.BOOL,
+                        "tolist",
+                        new Type.ListOf(Type.DYNAMIC),
+                        "toset",
+                        new Type.SetOf(Type.DYNAMIC),
+                        "tomap",
+                        new Type.MapOf(Type.DYNAMIC))
+                .forEach((name, type) -> ALL.put(
+                        name,
+                        Builtin.any(".", given -> Coercion.convert(given.get(0), type))
+                                .raw()));
+        ALL.put(
+                "sensitive",
+                Builtin.any(".", given -> given.get(0).asSensitive()).raw());
+        ALL.put(
+                "nonsensitive",
+                Builtin.any(".", given -> given.get(0).withoutOwnMark()).raw());
+        ALL.put(
+                "issensitive",
+                Builtin.any(
+                                ".",
+                                given -> given.get(0).isKnown() || given.get(0).isSensitive()
+                                        ? Value.of(given.get(0).isSensitive())
+                                        : Value.unknown(Type.BOOL))
+                        .raw());
+    }
+
+    private Builtins() {}
+
+    /// Returns the function with this name.
+    public static Optional<Builtin> find(String name) {
+        return Optional.ofNullable(ALL.get(name));
+    }
+
+    /// Returns the names, sorted.
+    public static List<String> names() {
+        return List.copyOf(ALL.keySet());
+    }
+}

@@ -1,0 +1,85 @@
+package io.althing.format.hcl.function;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.althing.format.hcl.value.Value;
+import io.althing.format.hcl.value.ValueException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/// The arguments of a call, and the directory against which paths are resolved.
+public record Given(List<Value> all, Path directory) {
+    private static final int MAX_FILE_BYTES = 64 << 20;
+
+    /// Returns an argument.
+    public Value get(int index) {
+        return all.get(index);
+    }
+
+    /// Returns a string argument.
+    public String text(int index) {
+        return get(index).asString();
+    }
+
+    /// Returns the content of the UTF-8 file that an argument names.
+    public String fileText(int index) {
+        return utf8(fileBytes(index));
+    }
+
+    int integer(int index) {
+        return get(index).asInt();
+    }
+
+    BigDecimal number(int index) {
+        return get(index).asNumber();
+    }
+
+    List<Value> elements(int index) {
+        return get(index).elements();
+    }
+
+    List<Value> from(int index) {
+        return all.subList(index, all.size());
+    }
+
+    Path path(int index) {
+        return directory.resolve(expandHome(text(index)));
+    }
+
+    byte[] fileBytes(int index) {
+        try (InputStream in = Files.newInputStream(path(index))) {
+            byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
+            if (bytes.length > MAX_FILE_BYTES) {
+                throw new ValueException("files above 64 MiB are not supported");
+            }
+            return bytes;
+        } catch (IOException e) {
+            throw new ValueException("cannot read the file " + text(index) + "; it must exist before the plan is made");
+        }
+    }
+
+    static String expandHome(String path) {
+        String home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
+        return path.equals("~") || path.startsWith("~/") ? home + path.substring(1) : path;
+    }
+
+    static String utf8(byte[] bytes) {
+        try {
+            return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+        } catch (CharacterCodingException e) {
+            throw new ValueException("the bytes are not valid UTF-8");
+        }
+    }
+
+    static void require(boolean condition, String otherwise) {
+        if (!condition) {
+            throw new ValueException(otherwise);
+        }
+    }
+}

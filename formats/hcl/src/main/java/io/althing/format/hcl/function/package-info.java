@@ -1,0 +1,5 @@
+/// The functions that expressions can call.
+@NullMarked
+package io.althing.format.hcl.function;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,315 @@
+package io.althing.format.hcl.value;
+
+import java.math.BigDecimal;
+import java.text.Normalizer;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// An immutable value with its type. It may be null, unknown until apply, and marked as sensitive.
+///
+/// `equals` compares type, content and marks, and takes two unknown values of one type as equal.
+/// `toString` never shows a sensitive part. An accessor throws [ValueException] for a value that is
+/// null, unknown or of another type; it does not convert.
+public final class Value {
+    private enum Absent {
+        NULL,
+        UNKNOWN
+    }
+
+    /// The order of strings, keys and attributes: by code point, which is the order of UTF-8.
+    public static final Comparator<String> TEXT_ORDER = ValueOrder::compareText;
+
+    public static final Value TRUE = new Value(Type.BOOL, true, false);
+    public static final Value FALSE = new Value(Type.BOOL, false, false);
+
+    /// The literal `null`.
+    public static final Value NULL = nullOf(Type.DYNAMIC);
+
+    /// A value of which not even the type is known.
+    public static final Value UNKNOWN = unknown(Type.DYNAMIC);
+
+    private final Type type;
+    private final Object content;
+    private final boolean sensitive;
+
+    private Value(Type type, Object content, boolean sensitive) {
+        this.type = type;
+        this.content = content;
+        this.sensitive = sensitive;
+    }
+
+    /// Returns a string, in Unicode's normal form C like all strings of HCL.
+    public static Value of(String text) {
+        return new Value(Type.STRING, Normalizer.normalize(text, Normalizer.Form.NFC), false);
+    }
+
+    /// Returns a number.
+    public static Value of(BigDecimal number) {
+        return new Value(Type.NUMBER, Decimals.canonical(number), false);
+    }
+
+    /// Returns a number.
+    public static Value of(long number) {
+        return of(BigDecimal.valueOf(number));
+    }
+
+    /// Returns a bool.
+    public static Value of(boolean bool) {
+        return bool ? TRUE : FALSE;
+    }
+
+    /// Returns the null value of a type.
+    public static Value nullOf(Type type) {
+        return new Value(type, Absent.NULL, false);
+    }
+
+    /// Returns an unknown value of a type.
+    public static Value unknown(Type type) {
+        return new Value(type, Absent.UNKNOWN, false);
+    }
+
+    /// Returns a list. The elements must have the type `element`; if that contains
+    /// [Type#DYNAMIC], the elements decide.
+    public static Value list(Type element, List<Value> elements) {
+        return new Value(new Type.ListOf(elementType(element, elements)), List.copyOf(elements), false);
+    }
+
+    /// Returns a list of strings.
+    public static Value strings(Collection<String> texts) {
+        return list(Type.STRING, texts.stream().map(Value::of).toList());
+    }
+
+    /// Returns a set, in Terraform's order. A sensitive element makes the whole set sensitive.
+    public static Value set(Type element, Collection<Value> elements) {
+        Set<Value> seen = new HashSet<>();
+        List<Value> distinct = elements.stream()
+                .map(Value::unmarked)
+                .filter(value -> !value.isWhollyKnown() || seen.add(value))
+                .sorted(ValueOrder::compare)
+                .toList();
+        boolean marked = elements.stream().anyMatch(Value::containsSensitive);
+        return new Value(new Type.SetOf(elementType(element, distinct)), distinct, marked);
+    }
+
+    /// Returns a map.
+    public static Value map(Type element, Map<String, Value> entries) {
+        return new Value(new Type.MapOf(elementType(element, entries.values())), sorted(entries), false);
+    }
+
+    /// Returns a tuple.
+    public static Value tuple(List<Value> elements) {
+        return new Value(new Type.TupleOf(elements.stream().map(Value::type).toList()), List.copyOf(elements), false);
+    }
+
+    /// Returns an object.
+    public static Value object(Map<String, Value> attributes) {
+        Map<String, Type> types = new HashMap<>();
+        attributes.forEach((name, value) -> types.put(name, value.type));
+        return new Value(new Type.ObjectOf(types), sorted(attributes), false);
+    }
+
+    private static Type elementType(Type declared, Collection<Value> elements) {
+        if (!declared.containsDynamic()) {
+            return declared;
+        }
+        return elements.stream()
+                .map(Value::type)
+                .filter(type -> !type.isDynamic())
+                .min(Comparator.comparing(Type::containsDynamic))
+                .orElse(declared);
+    }
+
+    static <T> Map<String, T> sorted(Map<String, T> entries) {
+        SortedMap<String, T> sorted = new TreeMap<>(TEXT_ORDER);
+        sorted.putAll(entries);
+        return Collections.unmodifiableSortedMap(sorted);
+    }
+
+    /// Returns the type.
+    public Type type() {
+        return type;
+    }
+
+    /// Returns whether this is a null value.
+    public boolean isNull() {
+        return content == Absent.NULL;
+    }
+
+    /// Returns whether this value is known; its parts may still be unknown. Null is known.
+    public boolean isKnown() {
+        return content != Absent.UNKNOWN;
+    }
+
+    /// Returns whether this value is known and not null, so that its accessor works.
+    public boolean isPresent() {
+        return !(content instanceof Absent);
+    }
+
+    /// Returns whether this value and all its parts are known.
+    public boolean isWhollyKnown() {
+        return isKnown() && parts().stream().allMatch(Value::isWhollyKnown);
+    }
+
+    /// Returns whether this value as a whole is marked as sensitive.
+    public boolean isSensitive() {
+        return sensitive;
+    }
+
+    /// Returns whether this value or any of its parts is marked as sensitive.
+    public boolean containsSensitive() {
+        return sensitive || parts().stream().anyMatch(Value::containsSensitive);
+    }
+
+    /// Returns this value, marked as sensitive if `condition` holds.
+    public Value sensitiveIf(boolean condition) {
+        return condition && !sensitive ? new Value(type, content, true) : this;
+    }
+
+    /// Returns this value, marked as sensitive.
+    public Value asSensitive() {
+        return sensitiveIf(true);
+    }
+
+    /// Returns this value without its own mark; its parts keep theirs.
+    public Value withoutOwnMark() {
+        return sensitive ? new Value(type, content, false) : this;
+    }
+
+    /// Returns this value without marks at any depth.
+    public Value unmarked() {
+        return containsSensitive() ? withoutOwnMark().mapParts(Value::unmarked) : this;
+    }
+
+    /// Returns the text of a string.
+    public String asString() {
+        return content(String.class, "a string");
+    }
+
+    /// Returns a number, without trailing zeros behind the point.
+    public BigDecimal asNumber() {
+        return content(BigDecimal.class, "a number");
+    }
+
+    /// Returns a whole number of 64 bits.
+    public long asLong() {
+        try {
+            return asNumber().longValueExact();
+        } catch (ArithmeticException e) {
+            throw new ValueException("a whole number of at most 64 bits is required");
+        }
+    }
+
+    /// Returns a whole number of 32 bits.
+    public int asInt() {
+        long number = asLong();
+        if (number != (int) number) {
+            throw new ValueException("a whole number of at most 32 bits is required");
+        }
+        return (int) number;
+    }
+
+    /// Returns a bool.
+    public boolean asBool() {
+        return content(Boolean.class, "a bool");
+    }
+
+    /// Returns the elements of a list, set or tuple. They do not inherit this value's mark.
+    @SuppressWarnings("unchecked") // Only the factories above make contents.
+    public List<Value> elements() {
+        return content(List.class, "a list, set or tuple");
+    }
+
+    /// Returns the entries of a map or object, by name. They do not inherit this value's mark.
+    @SuppressWarnings("unchecked") // Only the factories above make contents.
+    public Map<String, Value> entries() {
+        return content(Map.class, "a map or object");
+    }
+
+    /// Returns an attribute or entry, which inherits this value's mark, or [#NULL] if it is absent.
+    public Value get(String name) {
+        return entries().getOrDefault(name, NULL).sensitiveIf(sensitive);
+    }
+
+    /// Returns this map or object with one entry added or replaced.
+    public Value with(String name, Value value) {
+        Map<String, Value> entries = new HashMap<>(entries());
+        entries.put(name, value);
+        return withEntries(entries);
+    }
+
+    /// Returns the elements or the entries' values; nothing for any other value.
+    public Collection<Value> parts() {
+        return content instanceof List
+                ? elements()
+                : content instanceof Map ? entries().values() : List.of();
+    }
+
+    /// Returns this value with `change` applied to each direct part.
+    public Value mapParts(UnaryOperator<Value> change) {
+        if (content instanceof Map) {
+            Map<String, Value> entries = new HashMap<>(entries());
+            entries.replaceAll((_, value) -> change.apply(value));
+            return withEntries(entries);
+        }
+        return content instanceof List
+                ? withElements(elements().stream().map(change).toList())
+                : this;
+    }
+
+    /// Returns a value of this kind and with this mark that has other entries.
+    public Value withEntries(Map<String, Value> entries) {
+        return (type instanceof Type.MapOf map ? map(map.element(), entries) : object(entries)).sensitiveIf(sensitive);
+    }
+
+    /// Returns a value of this kind and with this mark that has other elements.
+    public Value withElements(List<Value> elements) {
+        Value changed = type instanceof Type.ListOf list
+                ? list(list.element(), elements)
+                : type instanceof Type.SetOf set ? set(set.element(), elements) : tuple(elements);
+        return changed.sensitiveIf(sensitive);
+    }
+
+    private <T> T content(Class<T> kind, String wanted) {
+        if (kind.isInstance(content)) {
+            return kind.cast(content);
+        }
+        String found = isNull() ? "null" : isKnown() ? type.describe() : "a value that is known only after apply";
+        throw new ValueException(wanted + " is required, not " + found);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Value value
+                && sensitive == value.sensitive
+                && content.equals(value.content)
+                && type.equals(value.type);
+    }
+
+    @Override
+    public int hashCode() {
+        return content instanceof Absent absent ? absent.ordinal() : content.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        if (sensitive) {
+            return "(sensitive value)";
+        }
+        return switch (content) {
+            case Absent _ -> isNull() ? "null" : "(known after apply)";
+            case String text -> JsonValues.quote(text);
+            case BigDecimal number -> number.toPlainString();
+            default -> content.toString();
+        };
+    }
+}
