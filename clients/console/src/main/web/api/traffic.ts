@@ -60,6 +60,7 @@ export interface Finding {
 const TITLES: Record<string, string> = {
   etcd: 'etcd', zookeeper: 'ZooKeeper', consul: 'Consul', dns: 'DNS', nacos: 'Nacos', apollo: 'Apollo',
   seata: 'Seata', redis: 'Redis', rocketmq: 'RocketMQ', native: 'Althing SDK', kubernetes: 'Kubernetes',
+  terraform: 'Terraform',
 };
 const KNOWN = Object.keys(TITLES);
 

@@ -14,7 +14,9 @@ import java.util.function.Consumer;
 ///     `/health`, are not allowed, nor are those of JSON routes, such as `/v3`
 /// @param access `TokenCallers.route` makes a route that enforces it
 /// @param handler runs on the event loop of all clients, must not block, and responds now or later
-public record HttpRoute(String method, String path, RouteAccess access, Consumer<HttpExchange> handler)
+/// @param bodyBytesMax the longest body, if that is more than the port accepts for all routes; else 0
+public record HttpRoute(
+        String method, String path, RouteAccess access, Consumer<HttpExchange> handler, int bodyBytesMax)
         implements RoutePattern {
     private static final Set<String> OF_SERVER =
             Set.of("ui", "health", "livez", "readyz", "metrics", "version", "debug");
@@ -24,6 +26,15 @@ public record HttpRoute(String method, String path, RouteAccess access, Consumer
             throw new IllegalArgumentException(
                     "path " + path + " belongs to the server, has no slash at its beginning, or one at its end");
         }
+    }
+
+    public HttpRoute(String method, String path, RouteAccess access, Consumer<HttpExchange> handler) {
+        this(method, path, access, handler, 0);
+    }
+
+    /// Returns this route with a higher limit for bodies whose length is declared.
+    public HttpRoute withBodyBytesMax(int bytes) {
+        return new HttpRoute(method, path, access, handler, bytes);
     }
 
     /// Returns a route that needs no caller.

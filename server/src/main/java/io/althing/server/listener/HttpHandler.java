@@ -80,6 +80,9 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         context.channel().closeFuture().addListener(_ -> meter.close());
         connection = services.traffic().connect(context.channel(), meter);
         context.pipeline().addBefore(context.name(), null, new HttpErrorCounter(() -> protocol));
+        ChannelHandlerContext aggregator = context.pipeline().context(RequestAggregator.class);
+        int bytesMax = ((RequestAggregator) aggregator.handler()).maxContentLength();
+        context.pipeline().addBefore(aggregator.name(), null, new LongBodyCollector(services.router(), bytesMax));
     }
 
     private void count(String path) {

@@ -137,6 +137,7 @@ public final class AuthCommands {
                 "rocketmq",
                 "seata",
                 "spring",
+                "terraform",
                 "zookeeper");
 
         private String protocol = "";

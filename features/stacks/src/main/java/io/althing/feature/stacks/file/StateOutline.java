@@ -1,0 +1,216 @@
+package io.althing.feature.stacks.file;
+
+import com.google.gson.JsonPrimitive;
+import com.google.gson.stream.JsonToken;
+import io.althing.store.data.Limit;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/// The resources and outputs of one state, each as a hash, and some of them with their values.
+final class StateOutline {
+    @Limit(of = "resources in a state that is compared")
+    private static final int ITEMS_MAX = 100_000;
+
+    private static final int VALUES_OF_ITEM_MAX = 2_000;
+    private static final int VALUES_KEPT_MAX = 20_000;
+    private static final int SECRETS_MAX = 200_000;
+    private static final int SHOWN_CHARS_MAX = 200;
+
+    /// A member has no schemas, so it also distrusts what is named like a secret.
+    private static final Pattern SECRET_NAME =
+            Pattern.compile("password|passphrase|secret|token|credential|sensitive|private_key|api_?key|access_key");
+
+    /// Earlier versions do not record the attributes that a provider declares as sensitive.
+    private static final Pattern RECORDS_SENSITIVE = Pattern.compile("(1\\.(9|[1-9][0-9])|[2-9]\\.[0-9]+)\\..*");
+
+    /// @param attribute the first part of its path
+    record Leaf(String attribute, String shown, long hash) {}
+
+    /// A resource instance or an output.
+    static final class Item {
+        final int position;
+        final Set<String> sensitive = new HashSet<>();
+        SortedMap<String, Leaf> leaves = new TreeMap<>();
+        boolean isCut;
+        long hash;
+        private String suffix = "";
+
+        Item(int position) {
+            this.position = position;
+        }
+    }
+
+    final Map<String, Item> items = new HashMap<>();
+
+    /// Hashes of sensitive values. Providers copy values into attributes that are not marked.
+    private final Set<Long> secrets = new HashSet<>();
+
+    private final MessageDigest sha256 = StateHeader.sha256();
+    private final StateScanner json;
+    private final Set<Integer> wanted;
+    private boolean hasAllMarks;
+    private int count;
+    private int valuesKept;
+
+    /// @param wanted the positions of the items whose values are kept, from an earlier outline
+    StateOutline(InputStream state, Set<Integer> wanted) throws IOException {
+        this.json = new StateScanner(state);
+        this.wanted = wanted;
+        json.fields(key -> {
+            switch (key) {
+                case "terraform_version" ->
+                    hasAllMarks = RECORDS_SENSITIVE.matcher(json.scalar()).matches();
+                case "outputs" -> json.fields(this::readOutput);
+                case "resources" -> json.elements(this::readResource);
+                case "encrypted_data", "modules" ->
+                    throw new IllegalArgumentException("the state is encrypted by OpenTofu or is older than"
+                            + " Terraform 0.12, so the cluster cannot compare it");
+                default -> json.skipValue();
+            }
+        });
+    }
+
+    /// Returns whether this state gives a reason not to show a value.
+    boolean hides(Leaf leaf) {
+        return !hasAllMarks || secrets.size() >= SECRETS_MAX || secrets.contains(leaf.hash);
+    }
+
+    private Item newItem() {
+        if (count == ITEMS_MAX) {
+            throw new IllegalArgumentException("a member compares states of at most " + ITEMS_MAX + " resources");
+        }
+        return new Item(count++);
+    }
+
+    private void readOutput(String name) throws IOException {
+        Item item = newItem();
+        json.fields(key -> {
+            if (key.equals("value")) {
+                readValue(item, "value", "value");
+            } else if (!key.equals("sensitive")) {
+                json.skipValue();
+            } else if (!json.scalar().equals("false")) {
+                item.sensitive.add("value");
+            }
+        });
+        items.put("output." + cut(name), finished(item));
+    }
+
+    private void readResource() throws IOException {
+        Map<String, String> head = new HashMap<>();
+        List<Item> instances = new ArrayList<>();
+        json.fields(key -> {
+            switch (key) {
+                case "module", "mode", "type", "name" -> head.put(key, cut(json.scalar()));
+                case "instances" -> json.elements(() -> instances.add(readInstance()));
+                default -> json.skipValue();
+            }
+        });
+        String address = (head.containsKey("module") ? head.get("module") + "." : "")
+                + ("data".equals(head.get("mode")) ? "data." : "") + head.get("type") + "." + head.get("name");
+        instances.forEach(item -> items.put(address + item.suffix, item));
+    }
+
+    private Item readInstance() throws IOException {
+        Item item = newItem();
+        json.fields(key -> {
+            switch (key) {
+                case "index_key" -> item.suffix = "[" + shown(json.peek(), json.scalar()) + "]" + item.suffix;
+                case "deposed" -> item.suffix += " (deposed object " + cut(json.scalar()) + ")";
+                case "status" -> readValue(item, "(status)", "(status)");
+                case "attributes" -> json.fields(name -> readValue(item, cut(name), cut(name)));
+                case "sensitive_attributes" -> json.elements(() -> readSensitivePath(item));
+                default -> json.skipValue();
+            }
+        });
+        return finished(item);
+    }
+
+    /// A path is a list of steps. The whole attribute of the first step is hidden, with its keys.
+    private void readSensitivePath(Item item) throws IOException {
+        boolean[] isFirst = {true};
+        json.elements(() -> json.fields(key -> {
+            if (key.equals("value") && isFirst[0]) {
+                isFirst[0] = false;
+                markSensitive(item, cut(json.scalar()));
+            } else {
+                json.skipValue();
+            }
+        }));
+    }
+
+    private static void markSensitive(Item item, String attribute) {
+        if (item.sensitive.size() < VALUES_OF_ITEM_MAX) {
+            item.sensitive.add(attribute);
+        } else {
+            item.sensitive.add("");
+        }
+    }
+
+    private void readValue(Item item, String attribute, String path) throws IOException {
+        JsonToken token = json.peek();
+        int[] index = {0};
+        switch (token) {
+            case BEGIN_OBJECT -> json.fields(key -> readValue(item, attribute, cut(path + "." + cut(key))));
+            case BEGIN_ARRAY -> json.elements(() -> readValue(item, attribute, cut(path + "[" + index[0]++ + "]")));
+            case NULL -> json.skipValue();
+            default -> {
+                String text = json.scalar();
+                long hash = ByteBuffer.wrap(sha256.digest(text.getBytes(StandardCharsets.UTF_8)))
+                        .getLong();
+                // The sum does not depend on the order of keys.
+                item.hash += Long.rotateLeft(hash, 17) * (2L * path.hashCode() + 1);
+                if (item.leaves.size() < VALUES_OF_ITEM_MAX) {
+                    item.leaves.put(path, new Leaf(attribute, shown(token, text), hash));
+                } else {
+                    item.isCut = true;
+                }
+            }
+        }
+    }
+
+    private Item finished(Item item) {
+        // The empty name stands for more marks than are kept.
+        boolean isAll = item.sensitive.contains("");
+        item.leaves.forEach((path, leaf) -> {
+            if (isAll || SECRET_NAME.matcher(path.toLowerCase(Locale.ROOT)).find()) {
+                item.sensitive.add(leaf.attribute);
+            }
+        });
+        for (Leaf leaf : item.leaves.values()) {
+            boolean isCommon = leaf.shown.equals("true") || leaf.shown.equals("false") || leaf.shown.equals("\"\"");
+            if (item.sensitive.contains(leaf.attribute) && !isCommon && secrets.size() < SECRETS_MAX) {
+                secrets.add(leaf.hash);
+            }
+        }
+        if (wanted.contains(item.position) && valuesKept < VALUES_KEPT_MAX) {
+            valuesKept += item.leaves.size() + item.sensitive.size();
+        } else {
+            item.leaves = new TreeMap<>();
+            item.sensitive.clear();
+            item.isCut = true;
+        }
+        return item;
+    }
+
+    private static String shown(JsonToken token, String text) {
+        return token == JsonToken.STRING ? new JsonPrimitive(cut(text)).toString() : cut(text);
+    }
+
+    private static String cut(String text) {
+        return text.length() <= SHOWN_CHARS_MAX ? text : text.substring(0, SHOWN_CHARS_MAX) + "…";
+    }
+}

@@ -1,0 +1,116 @@
+package io.althing.feature.stacks.file;
+
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import io.althing.store.data.Limit;
+import java.io.FilterReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.nio.charset.StandardCharsets;
+
+/// Reads JSON token by token. It skips values of any length, but loads only those up to a limit.
+final class StateScanner extends JsonReader {
+    @Limit(
+            of = "one value in a state that is compared or restored",
+            unit = Limit.Unit.CHARACTERS,
+            beyond = "refused; `ctl state pull --version` works")
+    private static final int VALUE_CHARS_MAX = 8 << 20;
+
+    private final CountedReader source;
+
+    /// Reads the value of one key.
+    interface Field {
+        void read(String key) throws IOException;
+    }
+
+    /// Reads one value.
+    interface Element {
+        void read() throws IOException;
+    }
+
+    StateScanner(InputStream state) {
+        this(new CountedReader(new InputStreamReader(state, StandardCharsets.UTF_8)));
+    }
+
+    private StateScanner(CountedReader source) {
+        super(source);
+        this.source = source;
+        setStrictness(Strictness.STRICT);
+    }
+
+    /// Reads an object, or skips another value.
+    void fields(Field field) throws IOException {
+        if (peek() != JsonToken.BEGIN_OBJECT) {
+            skipValue();
+            return;
+        }
+        beginObject();
+        while (hasNext()) {
+            field.read(nextName());
+        }
+        endObject();
+    }
+
+    /// Reads an array, or skips another value.
+    void elements(Element element) throws IOException {
+        if (peek() != JsonToken.BEGIN_ARRAY) {
+            skipValue();
+            return;
+        }
+        beginArray();
+        while (hasNext()) {
+            element.read();
+        }
+        endArray();
+    }
+
+    /// Returns a string, a number or a boolean as text; skips any other value and returns "null".
+    String scalar() throws IOException {
+        return switch (peek()) {
+            case STRING, NUMBER -> nextString();
+            case BOOLEAN -> String.valueOf(nextBoolean());
+            default -> {
+                skipValue();
+                yield "null";
+            }
+        };
+    }
+
+    @Override
+    public String nextName() throws IOException {
+        source.remaining = VALUE_CHARS_MAX;
+        String name = super.nextName();
+        source.remaining = Long.MAX_VALUE;
+        return name;
+    }
+
+    @Override
+    public String nextString() throws IOException {
+        source.remaining = VALUE_CHARS_MAX;
+        String text = super.nextString();
+        source.remaining = Long.MAX_VALUE;
+        return text;
+    }
+
+    private static final class CountedReader extends FilterReader {
+        long remaining = Long.MAX_VALUE;
+
+        CountedReader(Reader source) {
+            super(source);
+        }
+
+        @Override
+        public int read(char[] target, int offset, int length) throws IOException {
+            if (remaining < 0) {
+                throw new IllegalArgumentException("the state has a value of more than 8 MiB, which a member does not"
+                        + " load: get its versions with `althing ctl state pull NAME --version N`");
+            }
+            int count = super.read(target, offset, length);
+            remaining -= Math.max(0, count);
+            return count;
+        }
+    }
+}

@@ -1,0 +1,156 @@
+package io.althing.feature.stacks.service;
+
+import io.althing.feature.stacks.state.StackTables.Sealed;
+import io.althing.feature.stacks.state.StackTables.WrappedKey;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.secret.MasterKeys;
+import io.althing.store.data.Bytes;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.zip.Deflater;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.InflaterInputStream;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
+
+/// Compresses what stacks store, and encrypts it with AES-256-GCM before it enters the log. Each
+/// stack has a key of its own, which is stored encrypted with a master key. Any thread; may block.
+public final class StackCipher {
+    private static final int KEY_BYTES = 32;
+    private static final int NONCE_BYTES = 12;
+    private static final int TAG_BITS = 128;
+    private static final int CACHE_MAX = 1_000;
+
+    private final Supplier<@Nullable MasterKeys> masterKeys;
+    private final SecureRandom random = new SecureRandom();
+
+    /// Decrypted keys: a master key may be in another process.
+    private final Map<WrappedKey, SecretKeySpec> keys = new ConcurrentHashMap<>();
+
+    /// @param masterKeys returns null if the member has none
+    public StackCipher(Supplier<@Nullable MasterKeys> masterKeys) {
+        this.masterKeys = masterKeys;
+    }
+
+    boolean isOn() {
+        return masterKeys.get() != null;
+    }
+
+    private MasterKeys masterKeys() throws IOException {
+        if (masterKeys.get() instanceof MasterKeys present) {
+            return present;
+        }
+        throw new IOException("it is encrypted, and this member has no master key: start it with --secret-keys");
+    }
+
+    String currentMasterKey() throws IOException {
+        return masterKeys().current();
+    }
+
+    WrappedKey newKey() {
+        byte[] key = new byte[KEY_BYTES];
+        random.nextBytes(key);
+        try {
+            return wrapped(key);
+        } catch (IOException e) {
+            throw unavailable(e);
+        }
+    }
+
+    /// Returns the key, encrypted with the current master key.
+    WrappedKey rewrap(WrappedKey key) throws IOException {
+        return wrapped(unwrapped(key).getEncoded());
+    }
+
+    private WrappedKey wrapped(byte[] key) throws IOException {
+        String masterKey = currentMasterKey();
+        return new WrappedKey(masterKey, Bytes.wrap(masterKeys().wrap(masterKey, key)));
+    }
+
+    private SecretKeySpec unwrapped(WrappedKey key) throws IOException {
+        SecretKeySpec known = keys.get(key);
+        if (known == null) {
+            known = new SecretKeySpec(
+                    masterKeys().unwrap(key.masterKey(), key.wrapped().array()), "AES");
+            if (keys.size() >= CACHE_MAX) {
+                keys.clear();
+            }
+            keys.put(key, known);
+        }
+        return known;
+    }
+
+    /// @param key null to compress only
+    /// @param place is authenticated, so that the result cannot be read in another place
+    Sealed seal(@Nullable WrappedKey key, String place, byte[] plain) {
+        byte[] compressed = compress(plain);
+        if (key == null) {
+            return new Sealed(false, Bytes.wrap(compressed));
+        }
+        byte[] nonce = new byte[NONCE_BYTES];
+        random.nextBytes(nonce);
+        try {
+            byte[] encrypted = cipher(Cipher.ENCRYPT_MODE, key, place, nonce).doFinal(compressed);
+            var both = ByteBuffer.allocate(NONCE_BYTES + encrypted.length);
+            return new Sealed(true, Bytes.wrap(both.put(nonce).put(encrypted).array()));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java runtime has AES", e);
+        }
+    }
+
+    byte[] open(@Nullable WrappedKey key, String place, Sealed sealed) {
+        byte[] bytes = sealed.bytes().array();
+        try {
+            if (sealed.isEncrypted() && key != null) {
+                bytes = cipher(Cipher.DECRYPT_MODE, key, place, bytes)
+                        .doFinal(bytes, NONCE_BYTES, bytes.length - NONCE_BYTES);
+            }
+            try (var in = new InflaterInputStream(new ByteArrayInputStream(bytes))) {
+                return in.readAllBytes();
+            }
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalStateException("the stored data of " + place + " is damaged", e);
+        }
+    }
+
+    private static byte[] compress(byte[] plain) {
+        var compressed = new ByteArrayOutputStream(plain.length / 4);
+        try (var deflater = new Deflater(Deflater.BEST_SPEED);
+                var out = new DeflaterOutputStream(compressed, deflater, 8 << 10)) {
+            out.write(plain);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return compressed.toByteArray();
+    }
+
+    private Cipher cipher(int mode, WrappedKey key, String place, byte[] nonce) throws GeneralSecurityException {
+        var cipher = Cipher.getInstance("AES/GCM/NoPadding");
+        try {
+            cipher.init(mode, unwrapped(key), new GCMParameterSpec(TAG_BITS, nonce, 0, NONCE_BYTES));
+        } catch (IOException e) {
+            throw unavailable(e);
+        }
+        cipher.updateAAD(place.getBytes(StandardCharsets.UTF_8));
+        return cipher;
+    }
+
+    private static StatusRuntimeException unavailable(IOException problem) {
+        return GrpcErrors.withReason(
+                Status.UNAVAILABLE.withDescription("the stack cannot be read or written: " + problem.getMessage()),
+                "NO_MASTER_KEY");
+    }
+}

@@ -1,0 +1,183 @@
+package io.althing.feature.stacks.service;
+
+import static io.althing.feature.stacks.state.StackTables.DRIFTS;
+import static io.althing.feature.stacks.state.StackTables.EVENTS;
+import static io.althing.feature.stacks.state.StackTables.JOURNAL;
+import static io.althing.feature.stacks.state.StackTables.LOCKS;
+import static io.althing.feature.stacks.state.StackTables.PLANS;
+import static io.althing.feature.stacks.state.StackTables.RUNS;
+import static io.althing.feature.stacks.state.StackTables.STACKS;
+import static io.althing.feature.stacks.state.StackTables.STEPS;
+import static io.althing.feature.stacks.state.StackTables.VERSIONS;
+import static io.althing.feature.stacks.state.StackTables.WAITERS;
+
+import io.althing.api.v1.RunStep;
+import io.althing.api.v1.StackDetails;
+import io.althing.api.v1.StackDrift;
+import io.althing.api.v1.StackEvent;
+import io.althing.api.v1.StackPlan;
+import io.althing.api.v1.StackPolicy;
+import io.althing.api.v1.StackRun;
+import io.althing.api.v1.StackSummary;
+import io.althing.api.v1.StateLock;
+import io.althing.api.v1.StateVersion;
+import io.althing.feature.stacks.state.StackTables;
+import io.althing.feature.stacks.state.StackTables.Client;
+import io.althing.feature.stacks.state.StackTables.Drift;
+import io.althing.feature.stacks.state.StackTables.Entry;
+import io.althing.feature.stacks.state.StackTables.Event;
+import io.althing.feature.stacks.state.StackTables.Holder;
+import io.althing.feature.stacks.state.StackTables.Plan;
+import io.althing.feature.stacks.state.StackTables.Policy;
+import io.althing.feature.stacks.state.StackTables.Run;
+import io.althing.feature.stacks.state.StackTables.Step;
+import io.althing.feature.stacks.state.StackTables.Version;
+import io.althing.platform.state.Refusal;
+import io.althing.platform.state.Row;
+import io.althing.store.module.KeyspaceView;
+
+/// Makes the messages of `stacks.proto` from rows.
+final class StackMessages {
+    private StackMessages() {}
+
+    static StackSummary summary(KeyspaceView keys, String name) {
+        Policy policy = STACKS.get(keys, name);
+        if (policy == null) {
+            throw Refusal.Kind.NOT_FOUND.because("there is no stack " + name + ": see althing ctl state list");
+        }
+        var summary = StackSummary.newBuilder()
+                .setName(name)
+                .setWaiting(WAITERS.where(name).count(keys))
+                .setJournalRecords(JOURNAL.where(name).count(keys))
+                .setPendingPlans(pendingPlans(keys, name))
+                .setPolicy(StackPolicy.newBuilder()
+                        .setLockExpiryMillis(policy.lockExpiryMillis())
+                        .setRequiresLock(policy.requiresLock())
+                        .setAllowsPush(policy.allowsPush()));
+        VERSIONS.where(name)
+                .rows(keys, 1)
+                .forEach(row -> summary.setState(version(row.key().number(), row.value())));
+        RUNS.where(name).rows(keys, 1).forEach(row -> summary.setRun(run(keys, row.key(), row.value())));
+        if (LOCKS.row(keys, name) instanceof Row<String, Holder> row) {
+            Holder holder = row.value();
+            summary.setLock(lock(holder.client(), holder.sinceMillis())
+                    .setExpiresAtMillis(holder.expiresAtMillis())
+                    .setLease(row.lease())
+                    .setToken(holder.token()));
+        }
+        if (DRIFTS.get(keys, name) instanceof Drift drift) {
+            summary.setDrift(drift(drift).clearResources());
+        }
+        return summary.build();
+    }
+
+    static int pendingPlans(KeyspaceView keys, String name) {
+        return (int) PLANS.where(name)
+                .scan(keys)
+                .filter(row -> row.value().status() == Plan.Status.PENDING)
+                .count();
+    }
+
+    static StackDetails details(KeyspaceView keys, String name) {
+        var details = StackDetails.newBuilder().setSummary(summary(keys, name));
+        StackTables.queue(keys, name).forEach(each -> details.addWaiters(lock(each.client(), each.sinceMillis())));
+        VERSIONS.where(name)
+                .scan(keys)
+                .forEach(row -> details.addVersions(version(row.key().number(), row.value())));
+        EVENTS.where(name).scan(keys).forEach(row -> details.addEvents(event(row.value())));
+        RUNS.where(name).scan(keys).forEach(row -> details.addRuns(run(keys, row.key(), row.value())));
+        PLANS.where(name)
+                .scan(keys)
+                .forEach(row -> details.addPlans(plan(row.key().number(), row.value())));
+        return details.build();
+    }
+
+    static StateVersion version(long number, Version version) {
+        var content = version.content();
+        return StateVersion.newBuilder()
+                .setNumber(number)
+                .setLineage(content.lineage())
+                .setSerial(content.serial())
+                .setSizeBytes(content.sizeBytes())
+                .setChunks(content.chunks())
+                .setResources(content.resources())
+                .setEncrypted(content.isEncrypted())
+                .setTimeMillis(version.timeMillis())
+                .setUser(version.writer().user())
+                .setWho(version.writer().who())
+                .setOperation(version.writer().operation())
+                .setRestoredFrom(version.restoredFrom())
+                .build();
+    }
+
+    static StateLock.Builder lock(Client client, long sinceMillis) {
+        return StateLock.newBuilder()
+                .setId(client.id())
+                .setWho(client.who())
+                .setOperation(client.operation())
+                .setUser(client.user())
+                .setAddress(client.address())
+                .setSinceMillis(sinceMillis);
+    }
+
+    private static StackEvent.Builder event(Event event) {
+        return StackEvent.newBuilder()
+                .setKind(StackEvent.Kind.valueOf(event.kind().name()))
+                .setTimeMillis(event.timeMillis())
+                .setUser(event.user())
+                .setLockId(event.client().id())
+                .setWho(event.client().who())
+                .setOperation(event.client().operation())
+                .setDetail(event.detail());
+    }
+
+    static StackRun.Builder run(KeyspaceView keys, Entry key, Run run) {
+        return StackRun.newBuilder()
+                .setNumber(key.number())
+                .setStatus(StackRun.Status.valueOf(run.status().name()))
+                .setOperation(run.operation())
+                .setUser(run.user())
+                .setWho(run.who())
+                .setStartedMillis(run.startedMillis())
+                .setFinishedMillis(run.finishedMillis())
+                .setSummary(run.summary())
+                .setSteps(STEPS.where(key.name(), key.number()).count(keys));
+    }
+
+    static RunStep step(String id, Step step) {
+        return RunStep.newBuilder()
+                .setId(id)
+                .setAddress(step.address())
+                .setAction(step.action())
+                .addAllDependencies(step.dependencies())
+                .setStatus(RunStep.Status.valueOf(step.status().name()))
+                .setDetail(step.detail())
+                .setStartedMillis(step.startedMillis())
+                .setFinishedMillis(step.finishedMillis())
+                .build();
+    }
+
+    static StackPlan.Builder plan(long number, Plan plan) {
+        return StackPlan.newBuilder()
+                .setNumber(number)
+                .setStatus(StackPlan.Status.valueOf(plan.status().name()))
+                .setDigest(plan.digest())
+                .setSerial(plan.serial())
+                .setSummary(plan.summary())
+                .setUser(plan.user())
+                .setTimeMillis(plan.timeMillis())
+                .setReviewer(plan.reviewer())
+                .setReviewedMillis(plan.reviewedMillis());
+    }
+
+    static StackDrift.Builder drift(Drift drift) {
+        return StackDrift.newBuilder()
+                .setAgent(drift.agent())
+                .setCheckedMillis(drift.checkedMillis())
+                .setSinceMillis(drift.sinceMillis())
+                .setCount(drift.count())
+                .addAllResources(drift.resources())
+                .setError(drift.error())
+                .setPlan(drift.plan());
+    }
+}

@@ -1,0 +1,256 @@
+package io.althing.feature.stacks.state;
+
+import io.althing.platform.state.Empty;
+import io.althing.platform.state.Table;
+import io.althing.platform.state.Timer;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.data.Bytes;
+import io.althing.store.module.KeyspaceView;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The tables of stacks. `stacks.proto` describes the fields that clients see.
+public final class StackTables {
+    /// The key of a row in a history. Histories begin with their newest row, so that it is found
+    /// without a counter.
+    public record Entry(String name, long negatedNumber) {
+        public static Entry of(String name, long number) {
+            return new Entry(name, -number);
+        }
+
+        public long number() {
+            return -negatedNumber;
+        }
+    }
+
+    /// The key of something that has an id in its stack.
+    public record Part(String name, String id) {}
+
+    public record ChunkKey(String name, String upload, int index) {}
+
+    public record RecordKey(String name, int index) {}
+
+    public record StepKey(String name, long run, String id) {}
+
+    /// @param number of the run or the plan; 0 for drift
+    public record TextKey(String name, Owner owner, long number) {
+        public enum Owner {
+            RUN,
+            PLAN,
+            DRIFT
+        }
+    }
+
+    /// When a place in a queue ends, or the chunks of an upload are deleted.
+    public record Deadline(long dueMillis, boolean isWaiter, Part part) implements Timer {}
+
+    public record Expiry(long dueMillis, String name) implements Timer {}
+
+    /// Compressed bytes, which are encrypted with the key of their stack if members have master keys.
+    public record Sealed(boolean isEncrypted, Bytes bytes) {}
+
+    /// The key of one stack, encrypted with a master key.
+    public record WrappedKey(String masterKey, Bytes wrapped) {}
+
+    public record Policy(long lockExpiryMillis, boolean requiresLock, boolean allowsPush) {
+        static final Policy DEFAULT = new Policy(0, false, false);
+    }
+
+    /// Chunks that no version has.
+    ///
+    /// @param isClosed whether they were written before, and are only kept for readers
+    public record Upload(int chunks, long storedBytes, boolean isClosed, long dueMillis) {}
+
+    /// What a member has found in a state before it proposed the write.
+    ///
+    /// @param digest SHA-256 of the state
+    public record Content(
+            String upload,
+            int chunks,
+            long sizeBytes,
+            Bytes digest,
+            String lineage,
+            long serial,
+            int resources,
+            boolean isEncrypted) {}
+
+    /// @param lockToken of the lock under which it was written; 0 for none
+    public record Version(
+            Content content, long storedBytes, long timeMillis, Client writer, long lockToken, long restoredFrom) {}
+
+    /// A client that asks for the lock.
+    public record Client(String id, String who, String operation, String user, String address, boolean readsJournal) {
+        static Client withoutLock(String user) {
+            return new Client("", "", "", user, "", false);
+        }
+    }
+
+    /// @param usedMillis when it was taken or last used for a write
+    /// @param expiryMillis applies unless the policy has its own
+    /// @param batches the number of the last batch for the journal
+    /// @param run the number of its last run; 0 for none
+    public record Holder(
+            Client client,
+            long token,
+            long sinceMillis,
+            long usedMillis,
+            long expiryMillis,
+            long expiresAtMillis,
+            long batches,
+            long run) {
+        Holder expiring(long used, long expiresAt) {
+            return new Holder(client, token, sinceMillis, used, expiryMillis, expiresAt, batches, run);
+        }
+
+        Holder with(long lastBatch, long lastRun) {
+            return new Holder(
+                    client, token, sinceMillis, usedMillis, expiryMillis, expiresAtMillis, lastBatch, lastRun);
+        }
+    }
+
+    /// @param arrival the revision of its first attempt
+    public record Waiter(Client client, long arrival, long sinceMillis, int attempts, long dueMillis) {}
+
+    /// @param client that of the lock which it concerns
+    public record Event(Kind kind, long timeMillis, String user, Client client, String detail) {
+        public enum Kind {
+            LOCKED,
+            UNLOCKED,
+            UNLOCK_FORCED,
+            LOCK_EXPIRED,
+            LEASE_ENDED,
+            WRITE_REFUSED,
+            JOURNAL_DISCARDED
+        }
+    }
+
+    public record Run(
+            String id,
+            Status status,
+            String operation,
+            String user,
+            String who,
+            long startedMillis,
+            long finishedMillis,
+            String summary) {
+        public enum Status {
+            RUNNING,
+            SUCCEEDED,
+            FAILED,
+            INTERRUPTED
+        }
+
+        Run ended(Status end, long timeMillis, String text) {
+            return new Run(id, end, operation, user, who, startedMillis, timeMillis, text);
+        }
+    }
+
+    public record Step(
+            String address,
+            String action,
+            List<String> dependencies,
+            Status status,
+            String detail,
+            long startedMillis,
+            long finishedMillis) {
+        public enum Status {
+            WAITING,
+            RUNNING,
+            DONE,
+            FAILED,
+            SKIPPED
+        }
+    }
+
+    public record Plan(
+            Status status,
+            String digest,
+            long serial,
+            String summary,
+            String user,
+            long timeMillis,
+            String reviewer,
+            long reviewedMillis) {
+        public enum Status {
+            PENDING,
+            APPROVED,
+            REJECTED,
+            APPLIED,
+            SUPERSEDED
+        }
+
+        boolean isOpen() {
+            return status == Status.PENDING || status == Status.APPROVED;
+        }
+
+        Plan with(Status next) {
+            return new Plan(next, digest, serial, summary, user, timeMillis, reviewer, reviewedMillis);
+        }
+    }
+
+    public record Drift(
+            String agent,
+            long checkedMillis,
+            long sinceMillis,
+            int count,
+            List<String> resources,
+            String error,
+            long plan) {}
+
+    public static final Table<Deadline, Empty> DEADLINES = table(1, "deadlines", Deadline.class, Empty.class);
+    public static final Table<Expiry, Empty> EXPIRIES = table(2, "expiries", Expiry.class, Empty.class);
+    public static final Table<String, Policy> STACKS = table(3, "stacks", String.class, Policy.class);
+
+    /// A key outlives its stack, because a member may be encrypting with it while the stack is deleted.
+    public static final Table<String, WrappedKey> DATA_KEYS = table(4, "data-keys", String.class, WrappedKey.class);
+
+    public static final Table<ChunkKey, Sealed> CHUNKS = table(5, "chunks", ChunkKey.class, Sealed.class);
+    public static final Table<Part, Upload> UPLOADS = table(6, "uploads", Part.class, Upload.class)
+            .indexedBy(DEADLINES, (part, upload) -> List.of(new Deadline(upload.dueMillis, false, part)));
+    public static final Table<Entry, Version> VERSIONS = table(7, "versions", Entry.class, Version.class);
+    public static final Table<String, Holder> LOCKS = table(8, "locks", String.class, Holder.class)
+            .indexedBy(
+                    EXPIRIES,
+                    (name, holder) -> holder.expiresAtMillis == 0
+                            ? List.of()
+                            : List.of(new Expiry(holder.expiresAtMillis, name)));
+    public static final Table<Part, Waiter> WAITERS = table(9, "waiters", Part.class, Waiter.class)
+            .indexedBy(DEADLINES, (part, waiter) -> List.of(new Deadline(waiter.dueMillis, true, part)));
+    public static final Table<Entry, Event> EVENTS = table(10, "events", Entry.class, Event.class);
+    public static final Table<RecordKey, Sealed> JOURNAL = table(11, "journal", RecordKey.class, Sealed.class);
+    public static final Table<Entry, Run> RUNS = table(12, "runs", Entry.class, Run.class);
+    public static final Table<StepKey, Step> STEPS = table(13, "steps", StepKey.class, Step.class);
+    public static final Table<Entry, Plan> PLANS = table(14, "plans", Entry.class, Plan.class);
+    public static final Table<String, Drift> DRIFTS = table(15, "drifts", String.class, Drift.class);
+    public static final Table<TextKey, Sealed> TEXTS = table(16, "texts", TextKey.class, Sealed.class);
+
+    static final List<Table<?, ?>> ALL = List.of(
+            STACKS, DATA_KEYS, CHUNKS, UPLOADS, VERSIONS, LOCKS, WAITERS, EVENTS, JOURNAL, RUNS, STEPS, PLANS, DRIFTS,
+            TEXTS);
+
+    private StackTables() {}
+
+    private static <K, V> Table<K, V> table(int number, String name, Class<K> key, Class<V> value) {
+        return Table.of(number, name, key, value).since(FeatureLevel.STACKS_AND_TASKS);
+    }
+
+    /// Returns the number of the newest row in a history; 0 if there is none.
+    public static long newest(Table<Entry, ?> history, KeyspaceView keys, String name) {
+        var first = history.where(name).first(keys);
+        return first == null ? 0 : first.key().number();
+    }
+
+    /// Returns the current state of a stack.
+    public static @Nullable Version current(KeyspaceView keys, String name) {
+        var first = VERSIONS.where(name).first(keys);
+        return first == null ? null : first.value();
+    }
+
+    /// Returns the clients that wait for a lock, in the order of their arrival.
+    public static List<Waiter> queue(KeyspaceView keys, String name) {
+        return WAITERS.where(name).values(keys, Integer.MAX_VALUE).stream()
+                .sorted(Comparator.comparingLong(Waiter::arrival))
+                .toList();
+    }
+}

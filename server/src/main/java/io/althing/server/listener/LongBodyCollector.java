@@ -1,0 +1,94 @@
+package io.althing.server.listener;
+
+import io.althing.platform.endpoint.HttpRoute;
+import io.althing.platform.endpoint.HttpRouter;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Collects the requests of routes that accept longer bodies than the port does. It stands in front
+/// of [RequestAggregator], which would copy such a body again and again on the event loop. The bytes
+/// count for the connection's memory like those of any request.
+final class LongBodyCollector extends ChannelInboundHandlerAdapter {
+    private static final int BLOCK_BYTES = 64 << 10;
+
+    private final HttpRouter<HttpRoute> router;
+    private final int usualBytesMax;
+    private final List<ByteBuf> blocks = new ArrayList<>();
+    private @Nullable HttpRequest head;
+
+    LongBodyCollector(HttpRouter<HttpRoute> router, int usualBytesMax) {
+        this.router = router;
+        this.usualBytesMax = usualBytesMax;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        if (message instanceof HttpRequest request && isLong(request)) {
+            head = request;
+        } else if (head != null && message instanceof HttpContent content) {
+            add(context, head, content);
+        } else {
+            context.fireChannelRead(message);
+        }
+    }
+
+    /// A body without a declared length has the usual limit.
+    private boolean isLong(HttpRequest request) {
+        long length = request.decoderResult().isSuccess() ? HttpUtil.getContentLength(request, 0L) : 0;
+        return length > usualBytesMax
+                && !HttpUtil.isTransferEncodingChunked(request)
+                && router.find(request.method().name(), new QueryStringDecoder(request.uri()).rawPath())
+                        instanceof HttpRouter.Found<HttpRoute> found
+                && length <= found.route().bodyBytesMax();
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        if (head != null && HttpUtil.is100ContinueExpected(head)) {
+            head.headers().remove(HttpHeaderNames.EXPECT);
+            context.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+        }
+        context.fireChannelReadComplete();
+    }
+
+    private void add(ChannelHandlerContext context, HttpRequest request, HttpContent content) {
+        ByteBuf bytes = content.content();
+        while (bytes.isReadable()) {
+            if (blocks.isEmpty() || !blocks.getLast().isWritable()) {
+                blocks.add(Unpooled.wrappedBuffer(new byte[BLOCK_BYTES]).clear());
+            }
+            ByteBuf last = blocks.getLast();
+            last.writeBytes(bytes, Math.min(bytes.readableBytes(), last.writableBytes()));
+        }
+        content.release();
+        if (content instanceof LastHttpContent) {
+            var whole = new DefaultFullHttpRequest(
+                    request.protocolVersion(),
+                    request.method(),
+                    request.uri(),
+                    Unpooled.wrappedBuffer(Integer.MAX_VALUE, blocks.toArray(ByteBuf[]::new)),
+                    request.headers(),
+                    EmptyHttpHeaders.INSTANCE);
+            whole.setDecoderResult(content.decoderResult());
+            head = null;
+            blocks.clear();
+            context.fireChannelRead(whole);
+        }
+    }
+}
