@@ -38,12 +38,12 @@
     <module>features/registry</module>
     <module>features/consul</module>
     <module>features/config</module>
+    <module>features/tasks</module>
     <module>features/messaging</module>
     <module>features/transactions</module>
     <module>features/kubernetes</module>
     <module>features/redis</module>
     <module>features/stacks</module>
-    <module>features/tasks</module>
     <module>features/keys</module>
     <module>backup</module>
     <module>verification/simulation</module>

@@ -25,9 +25,11 @@ commands_of_checkout() {
   bench [--peers etcd,zookeeper] [...]       compare with other systems, or measure a running cluster
   sim --seeds N | --seed S [--trace]         run simulated clusters with injected faults
   sim gossip [AGENTS ...]                    measure the gossip of simulated agents
+  sim references [SEEDS]                     run the reference counting of tasks among simulated processes
   chaos [--load L] [--minutes M] [--faults a,b,...]   run a real cluster with injected faults
   fuzz [--minutes M] [--seed S] [--only operations|ports]   send generated requests to all features and ports
   example job|stock|worker|numbers|services|spring [HOST:PORT ...]   run a small program that uses the Java SDK
+  example words|parameters [FILE ...]        run a program with tasks or with actors; it needs no cluster
   example transfer [--transfers N] [--chaos]   transactions over three databases, which it starts itself
   example order [--orders N] [--chaos]       the same for orders, with TCC
 COMMANDS
@@ -58,7 +60,7 @@ need_node() {
 # Folders are compared too, as only they show deleted files.
 is_build_current() {
     [ -f "$jar" ] && [ -f "$built_stamp" ] || return 1
-    [ -z "$(cd "$root" && find pom.xml api core platform features protocols formats backup server clients/agent clients/java clients/cli clients/console \
+    [ -z "$(cd "$root" && find pom.xml api core platform features protocols formats backup server clients/agent clients/tasks clients/java clients/cli clients/console \
         docs ./*.md ops/README.md examples/README.md \
         -type d \( -name target -o -name node_modules -o -path '*/src/test' \) -prune -o -newer "$built_stamp" \
         \( -name pom.xml -o -name package-lock.json -o -name vite.config.ts -o -name generate-api.mjs -o -path '*/src/main/*' \
@@ -145,7 +147,7 @@ pack() {
         && cp "$root/althing" "$folder/bin/" \
         && cp "$root/LICENSE" "$root/ops/archive/README.md" "$folder/" \
         && cp "$root"/ops/systemd/* "$folder/systemd/" \
-        && cp -p "$jar" "$program/ctl.jar" "$program/ctl-libraries.jar" "$demo_jar" "$jvm_options_file" "$folder/" \
+        && cp -p "$jar" "$program/ctl.jar" "$program/ctl-libraries.jar" "$program/tasks.classpath" "$demo_jar" "$jvm_options_file" "$folder/" \
         && ln "$program"/lib/*.jar "$folder/lib/" \
         && "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC \
             "$root/verification/suite/src/main/java/io/althing/suite/NativeLibraries.java" "$platform" "$folder" \
@@ -183,7 +185,7 @@ bench() {
 
 sim() {
     find_jdk
-    package_if_changed 'the simulator' "$simulation_jar" verification/simulation api core platform features
+    package_if_changed 'the simulator' "$simulation_jar" verification/simulation api core platform features clients/tasks
     exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx2g -XX:+UseParallelGC "-Dalthing.sources=$root" -jar "$simulation_jar" "$@"
 }
 
@@ -267,13 +269,15 @@ example() {
         worker) example=ElectedWorker ;;
         numbers) example=OrderNumbers ;;
         services) example=RollingRestart ;;
+        words) example=tasks.WordCount ;;
+        parameters) example=tasks.ParameterServer ;;
         spring) shift; spring_example "$@" ;;
         transfer | order) transfer_example "$@" ;;
-        *) misused 'example needs one of job, stock, worker, numbers, services, spring, transfer, order; see examples/README.md.' ;;
+        *) misused 'example needs one of job, stock, worker, numbers, services, spring, words, parameters, transfer, order; see examples/README.md.' ;;
     esac
     shift
     find_jdk
-    package_if_changed 'the examples' "$examples_jar" examples api clients/java
+    package_if_changed 'the examples' "$examples_jar" examples api clients/java clients/tasks
     exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -cp "$examples_jar" "io.althing.examples.$example" "$@"
 }
 

@@ -19,6 +19,10 @@
   <dependencies>
     <dependency>
       <groupId>io.althing</groupId>
+      <artifactId>althing-tasks</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
       <artifactId>althing-client</artifactId>
     </dependency>
     <dependency>

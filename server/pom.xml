@@ -187,6 +187,13 @@
       <artifactId>slf4j-jdk-platform-logging</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- For `althing classpath tasks` and the agent with workers. Optional, so that users of the testkit do not get it. -->
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-tasks</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
   </dependencies>
 
   <build>
@@ -312,6 +319,9 @@
                     <attribute name="Class-Path" value="ctl-libraries.jar"/>
                   </manifest>
                 </jar>
+                <loadfile property="tasks.path" srcFile="../clients/tasks/target/class-path"/>
+                <echo file="${project.build.directory}/althing/tasks.classpath"
+                      message="lib/althing-tasks-${project.version}.jar:${tasks.path}${line.separator}"/>
                 <loadfile property="class.path" srcFile="../clients/cli/target/class-path"/>
                 <exec executable="${java.home}/bin/java" failonerror="true">
                   <arg value="-XX:TieredStopAtLevel=1"/>

@@ -41,6 +41,11 @@
         <artifactId>althing-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.althing</groupId>
+        <artifactId>althing-tasks</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -43,6 +43,10 @@
       <groupId>io.althing</groupId>
       <artifactId>althing-testkit</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-tasks</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

@@ -13,6 +13,10 @@
   <dependencies>
     <dependency>
       <groupId>io.althing</groupId>
+      <artifactId>althing-feature-tasks</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
       <artifactId>althing-platform</artifactId>
     </dependency>
     <dependency>

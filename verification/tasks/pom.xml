@@ -25,6 +25,12 @@
       <artifactId>althing-tasks</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-examples</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

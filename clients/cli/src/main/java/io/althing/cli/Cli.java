@@ -36,6 +36,8 @@ import io.althing.cli.object.ObjectCommands;
 import io.althing.cli.services.AgentsCommand;
 import io.althing.cli.services.DatacentersCommand;
 import io.althing.cli.services.ServiceCommands;
+import io.althing.cli.tasks.ActorCommands;
+import io.althing.cli.tasks.TaskCommands;
 import io.althing.cli.terminal.Terminal;
 import io.althing.cli.transaction.TransactionCommands;
 import io.althing.cli.zookeeper.ZooKeeperCommands;
@@ -249,6 +251,12 @@ public final class Cli {
                         () -> ConfigCommands.of(terminal),
                         "Configuration of applications: publish, get, list, show, history, diff, rollback, remove,"
                                 + " end-canary, edit, review, release, render, export, import."),
+                Subcommand.of(
+                        "tasks",
+                        () -> TaskCommands.of(terminal),
+                        "Recent calls of tasks and actors; objects, nodes, jobs, groups."),
+                Subcommand.of(
+                        "actors", () -> ActorCommands.of(terminal), "Actors with their nodes and incarnations; kill."),
                 Subcommand.of("object", () -> ObjectCommands.of(terminal), "Objects of Kubernetes: history, restore."),
                 Subcommand.of(
                         "tx",

@@ -36,6 +36,7 @@ import io.althing.client.rpc.MemberHealth;
 import io.althing.client.rpc.Rpc;
 import io.althing.client.stack.RemoteStack;
 import io.althing.client.stack.StackAdmin;
+import io.althing.client.tasks.TaskAdmin;
 import io.althing.client.transaction.TransactionAdmin;
 import io.althing.client.transaction.Transactions;
 import io.althing.client.watch.Watches;
@@ -290,6 +291,11 @@ public final class Althing implements AutoCloseable {
     /// Topics, consumer groups and dead letters, for operators. Programs use [#topic].
     public MessagingAdmin messagingAdmin() {
         return new MessagingAdmin(rpc);
+    }
+
+    /// Jobs, actors, tasks and objects, for operators. Programs use Ray's API.
+    public TaskAdmin taskAdmin() {
+        return new TaskAdmin(rpc);
     }
 
     /// The tree that ZooKeeper's clients see, for operators.

@@ -95,7 +95,7 @@ class ArchitectureRulesTest {
                 Map.entry("feature.registry", BELOW_FEATURES + " client"),
                 Map.entry("feature.consul", BELOW_FEATURES),
                 Map.entry("feature.config", BELOW_FEATURES),
-                Map.entry("feature.messaging", BELOW_FEATURES + " feature.coordination"),
+                Map.entry("feature.messaging", BELOW_FEATURES + " feature.coordination feature.tasks"),
                 Map.entry("feature.transactions", BELOW_FEATURES + " feature.messaging"),
                 Map.entry("feature.kubernetes", BELOW_FEATURES + " feature.registry"),
                 Map.entry("feature.redis", BELOW_FEATURES),
@@ -121,7 +121,7 @@ class ArchitectureRulesTest {
                 Map.entry("client", "api"),
                 Map.entry("format.hcl", ""),
                 Map.entry("stacks", "client format.hcl"),
-                Map.entry("tasks", "client"),
+                Map.entry("tasks", "client api"),
                 Map.entry("cli", "client stacks format.hcl"),
                 Map.entry(
                         "agent",

@@ -46,6 +46,7 @@ record BenchOptions(
                ./althing bench --messages
                ./althing bench --locks
                ./althing bench --redis-failover
+               ./althing bench tasks [--millis N]
                    ./althing bench kubernetes [--objects N] [--watches N] [--writers N] [--seconds S] [--rate R]
                                               [--peers etcd|etcd36|none]
 
@@ -55,6 +56,7 @@ record BenchOptions(
         The fifth form measures the CPU time that a member needs to apply messages.
             The last form compares the Kubernetes API with kube-apiserver on etcd.
         --locks compares the speed of Redis' locks with others, and --redis-failover the effect of a failover.
+        tasks compares tasks and actors with those of Ray, if python3 can import it.
 
           --peers P,...         etcd (as installed), etcd36 (built with Go), zookeeper, limit (a gRPC server that
                                 does nothing), or none (default: all that are installed);

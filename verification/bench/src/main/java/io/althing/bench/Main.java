@@ -21,6 +21,7 @@ import io.althing.bench.system.KafkaSystem;
 import io.althing.bench.system.NullSystem;
 import io.althing.bench.system.RocketMqSystem;
 import io.althing.bench.system.ZooKeeperSystem;
+import io.althing.bench.tasks.RayComparison;
 import io.althing.testkit.process.FileTrees;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
@@ -83,6 +84,10 @@ public final class Main {
                         jvmOptions(),
                         peerSources(),
                         System.out::println);
+                return 0;
+            }
+            if (!arguments.isEmpty() && arguments.getFirst().equals("tasks")) {
+                RayComparison.run(arguments.subList(1, arguments.size()), System.out::println);
                 return 0;
             }
             if (arguments.equals(List.of("--locks")) || arguments.equals(List.of("--redis-failover"))) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.feature.config.state.ConfigModule;
 import io.althing.feature.messaging.state.MessagingModule;
 import io.althing.feature.registry.state.RegistryModule;
+import io.althing.feature.tasks.state.TaskModule;
 import io.althing.feature.transactions.state.TransactionsModule;
 import io.althing.platform.permission.DeclaredRoute;
 import io.althing.platform.permission.RouteAccess;
@@ -218,6 +219,7 @@ class AccessMatrixTest {
         return !changes.isEmpty()
                 && changes.stream()
                         .allMatch(row -> row.startsWith(MessagingModule.NUMBER + " ")
+                                || row.startsWith(TaskModule.NUMBER + " ")
                                 || row.startsWith(TransactionsModule.NUMBER + " "));
     }
 

@@ -1,6 +1,7 @@
 package io.althing.client.coordination;
 
 import com.google.protobuf.ByteString;
+import io.althing.api.v1.ActorIncarnation;
 import io.althing.api.v1.CommitRequest;
 import io.althing.api.v1.KeyChange;
 import io.althing.api.v1.MessagingGrpc;
@@ -9,6 +10,7 @@ import io.althing.client.messaging.Topics;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
+import io.althing.client.tasks.Incarnation;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +75,14 @@ public final class AtomicChanges {
     public AtomicChanges release(Grant grant) {
         request.setLock(grant.releaseInCommit());
         released = grant;
+        return this;
+    }
+
+    /// Lets the changes take effect only while this is the current incarnation of its actor. Otherwise
+    /// [#commit] fails with [io.althing.client.error.StaleTokenException].
+    public AtomicChanges fencedBy(Incarnation incarnation) {
+        request.setIncarnation(
+                ActorIncarnation.newBuilder().setActor(incarnation.actor()).setIncarnation(incarnation.token()));
         return this;
     }
 

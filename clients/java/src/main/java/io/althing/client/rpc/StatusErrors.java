@@ -11,6 +11,7 @@ import io.althing.client.error.OverloadedException;
 import io.althing.client.error.QuotaExceededException;
 import io.althing.client.error.RefusedException;
 import io.althing.client.error.SessionLostException;
+import io.althing.client.error.StaleTokenException;
 import io.althing.client.error.UnknownOutcomeException;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -134,7 +135,10 @@ final class StatusErrors {
                 text.contains("space exceeded") || "TOPIC_FULL".equals(reason) || "STORED_BYTES_LIMIT".equals(reason)
                         ? new QuotaExceededException(text, cause)
                         : new OverloadedException(text, cause);
-            default -> new RefusedException(text, cause, reason);
+            default ->
+                "STALE_INCARNATION".equals(reason)
+                        ? new StaleTokenException(text, cause)
+                        : new RefusedException(text, cause, reason);
         };
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import io.althing.api.v1.AcquireRequest;
+import io.althing.api.v1.ActorDefinition;
 import io.althing.api.v1.AddBranchRequest;
 import io.althing.api.v1.AwaitCounterRequest;
 import io.althing.api.v1.AwaitRequest;
@@ -28,6 +29,8 @@ import io.althing.api.v1.ConfigSource;
 import io.althing.api.v1.ConsumeRequest;
 import io.althing.api.v1.ConsumerGroup;
 import io.althing.api.v1.CounterChange;
+import io.althing.api.v1.CreateActorRequest;
+import io.althing.api.v1.CreatePlacementGroupRequest;
 import io.althing.api.v1.DecideTransactionRequest;
 import io.althing.api.v1.DeleteConsulKeyRequest;
 import io.althing.api.v1.DeleteDraftRequest;
@@ -75,8 +78,10 @@ import io.althing.api.v1.MethodPolicy;
 import io.althing.api.v1.MoveLeaderRequest;
 import io.althing.api.v1.NamespaceSettings;
 import io.althing.api.v1.OpenSessionRequest;
+import io.althing.api.v1.OpenTaskSessionRequest;
 import io.althing.api.v1.Options;
 import io.althing.api.v1.ParticipateRequest;
+import io.althing.api.v1.PlacementDefinition;
 import io.althing.api.v1.ProclaimRequest;
 import io.althing.api.v1.PublishConfigRequest;
 import io.althing.api.v1.PublishRequest;
@@ -85,6 +90,7 @@ import io.althing.api.v1.PutConsulKeyRequest;
 import io.althing.api.v1.PutNamespaceSettingsRequest;
 import io.althing.api.v1.ReadRegistryRequest;
 import io.althing.api.v1.RegisterInstanceRequest;
+import io.althing.api.v1.RegisterTaskNodeRequest;
 import io.althing.api.v1.ReleaseDraftRequest;
 import io.althing.api.v1.ReleaseRequest;
 import io.althing.api.v1.RemoveConfigRequest;
@@ -97,6 +103,7 @@ import io.althing.api.v1.ReserveWorkerRequest;
 import io.althing.api.v1.ResizeRequest;
 import io.althing.api.v1.ResolveBranchRequest;
 import io.althing.api.v1.Resource;
+import io.althing.api.v1.ResourceBundle;
 import io.althing.api.v1.RetryBranchRequest;
 import io.althing.api.v1.ReviewClaimsRequest;
 import io.althing.api.v1.ReviewDraftRequest;
@@ -117,6 +124,8 @@ import io.althing.api.v1.SubscribeRequest;
 import io.althing.api.v1.TakePermitsRequest;
 import io.althing.api.v1.TakeRequest;
 import io.althing.api.v1.TakeWorkerRequest;
+import io.althing.api.v1.TaskNode;
+import io.althing.api.v1.TasksGrpc;
 import io.althing.api.v1.Topic;
 import io.althing.api.v1.TopicMessage;
 import io.althing.api.v1.TransactionKind;
@@ -416,6 +425,7 @@ class RbacMatrixTest {
         counterRules(rules, claimant);
         transactionRules(rules);
         messagingRules(rules);
+        taskRules(rules);
         znodeRules(rules);
         consulRules(rules);
         rules.put("althing.v1.RedisKeys/ListLocks", new Rule(Needs.LOGIN, Empty.getDefaultInstance()));
@@ -434,6 +444,32 @@ class RbacMatrixTest {
         rules.put("althing.v1.Limits/Set", new Rule(Needs.ROOT, SetLimitsRequest.getDefaultInstance()));
         rules.put("althing.v1.Limits/List", new Rule(Needs.ROOT, ListLimitsRequest.getDefaultInstance()));
         rules.put("althing.v1.Activity/Look", new Rule(Needs.ROOT, LookActivityRequest.getDefaultInstance()));
+    }
+
+    /// All calls are authorised like the key `task-workers`.
+    private static void taskRules(Map<String, Rule> rules) {
+        var group = PlacementDefinition.newBuilder().setId("k").addBundles(ResourceBundle.getDefaultInstance());
+        Map<String, Message> requests = Map.of(
+                "Open", OpenTaskSessionRequest.newBuilder().setTtlMillis(1).build(),
+                "RegisterNode",
+                        RegisterTaskNodeRequest.newBuilder()
+                                .setNode(TaskNode.newBuilder().setId("k"))
+                                .build(),
+                "CreateActor",
+                        CreateActorRequest.newBuilder()
+                                .setDefinition(ActorDefinition.newBuilder().setId("k"))
+                                .build(),
+                "CreateGroup",
+                        CreatePlacementGroupRequest.newBuilder()
+                                .setDefinition(group)
+                                .build());
+        for (var method : TasksGrpc.getServiceDescriptor().getMethods()) {
+            String call = String.valueOf(method.getBareMethodName());
+            Needs needs = Set.of("View", "ListReports").contains(call) ? Needs.READ : Needs.WRITE;
+            rules.put(
+                    method.getFullMethodName(),
+                    new Rule(needs, requests.getOrDefault(call, Empty.getDefaultInstance())));
+        }
     }
 
     private static void lockRules(Map<String, Rule> rules, Claimant claimant, Resource lock) {
@@ -947,6 +983,10 @@ class RbacMatrixTest {
                             .setRangeEnd(bytes(prefix + "l")))
                     .build());
         }
+        auth.roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
+                .setName(name(caller))
+                .setPerm(Permission.newBuilder().setPermType(type).setKey(bytes("task-workers")))
+                .build());
         auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
                 .setUser(name(caller))
                 .setRole(name(caller))

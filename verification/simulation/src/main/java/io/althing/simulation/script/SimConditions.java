@@ -30,6 +30,7 @@ import java.util.random.RandomGenerator;
 /// @param kubernetesNodes how many nodes run pods for Kubernetes' controllers, instead of those
 ///     clients
 /// @param redisClients how many clients use Redis' locks and counters
+/// @param taskHosts how many machines have a node and a driver with actors
 public record SimConditions(
         int members,
         int clients,
@@ -59,7 +60,8 @@ public record SimConditions(
         int limitedClients,
         int kubernetesClients,
         int kubernetesNodes,
-        int redisClients) {
+        int redisClients,
+        int taskHosts) {
     private static final long MILLI = 1_000_000;
 
     /// @param isLate whether the seed may have clients of the Kubernetes API and of Redis
@@ -100,7 +102,8 @@ public record SimConditions(
                 0,
                 isLate && random.nextInt(8) == 0 ? 3 : 0,
                 isLate && random.nextInt(10) == 5 ? 3 : 0,
-                isLate && random.nextInt(5) == 0 ? 3 : 0);
+                isLate && random.nextInt(5) == 0 ? 3 : 0,
+                isLate && random.nextInt(6) == 0 ? 3 : 0);
     }
 
     private static double some(RandomGenerator random, double max) {

@@ -56,6 +56,13 @@ public final class ServerProgram {
         return javaCommand("ctl", List.of());
     }
 
+    /// The class path that `althing classpath tasks` prints.
+    public String tasksClassPath() throws IOException {
+        return Files.readString(folder.resolve("tasks.classpath"))
+                .strip()
+                .replace("lib/", folder.toAbsolutePath().resolve("lib") + "/");
+    }
+
     /// @param name of the jar and its ahead-of-time cache
     private List<String> javaCommand(String name, List<String> more) throws IOException {
         List<String> command = new ArrayList<>();

@@ -14,6 +14,8 @@ import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessagingModule;
 import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingRequest;
+import io.althing.feature.tasks.state.TaskModule;
+import io.althing.feature.tasks.state.TaskOperation;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.grpc.ByteStrings;
@@ -58,6 +60,11 @@ final class CommitCall {
         }
         if (commands.isEmpty()) {
             throw new IllegalArgumentException("the request has no messages, no keys and no lock: add some");
+        }
+        if (request.hasIncarnation()) {
+            var fence = request.getIncarnation();
+            commands.addFirst(TaskModule.MACHINE.command(
+                    new TaskOperation.CheckIncarnation(fence.getActor(), fence.getIncarnation())));
         }
         var response = new CompletableFuture<CommitResponse>();
         member.write(new Command.Batch(commands).onBehalfOf(caller), outcome -> {

@@ -1,0 +1,5 @@
+/// Commands for tasks and actors.
+@NullMarked
+package io.althing.cli.tasks;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,69 @@
+package io.althing.client.tasks;
+
+import io.althing.api.v1.ListTaskReportsResponse;
+import io.althing.api.v1.TaskCall;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+
+/// A sample of what drivers and workers have reported to one member. Processes are named by their
+/// addresses, and absent texts are empty.
+///
+/// @param calls the one that was reported last comes first
+public record TaskActivity(List<TaskActivity.ReportedCall> calls, List<TaskActivity.ReportedObject> objects) {
+    /// A call of a task or an actor.
+    ///
+    /// @param actor the id of the actor
+    /// @param state `PENDING`, `RUNNING`, `FINISHED`, `FAILED`, or `LOST` if its caller has stopped
+    ///     reporting
+    /// @param duration zero until it ends
+    public record ReportedCall(
+            int job,
+            String name,
+            String actor,
+            String state,
+            String caller,
+            String worker,
+            Instant start,
+            Duration duration,
+            int attempt,
+            String callSite,
+            String error) {
+        private static ReportedCall of(TaskCall call) {
+            return new ReportedCall(
+                    call.getJob(),
+                    call.getName(),
+                    call.getActor(),
+                    call.getState(),
+                    call.getCaller(),
+                    call.getWorker(),
+                    Instant.EPOCH.plus(call.getStartMicros(), ChronoUnit.MICROS),
+                    Duration.of(call.getDurationMicros(), ChronoUnit.MICROS),
+                    call.getAttempt(),
+                    call.getCallSite(),
+                    call.getError());
+        }
+    }
+
+    /// @param node where it is in shared memory; empty if its owner stores it
+    /// @param holders the processes that keep it alive
+    public record ReportedObject(
+            int job, String id, long sizeBytes, String owner, String node, String callSite, List<String> holders) {}
+
+    static TaskActivity of(ListTaskReportsResponse response) {
+        return new TaskActivity(
+                response.getCallsList().stream().map(ReportedCall::of).toList(),
+                response.getProcessesList().stream()
+                        .flatMap(process -> process.getObjectsList().stream()
+                                .map(object -> new ReportedObject(
+                                        process.getJob(),
+                                        object.getId(),
+                                        object.getSizeBytes(),
+                                        process.getProcess(),
+                                        object.getNode(),
+                                        object.getCallSite(),
+                                        List.copyOf(object.getHoldersList()))))
+                        .toList());
+    }
+}

@@ -1,0 +1,96 @@
+package io.althing.client.tasks;
+
+import io.althing.api.v1.TaskActor;
+import io.althing.api.v1.TaskPlacementGroup;
+import io.althing.api.v1.TaskView;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The replicated state of tasks and actors at one revision. Absent texts are empty.
+///
+/// @param actors with those that have died last
+/// @param groups with those that were removed last
+public record TaskState(List<Node> nodes, List<Job> jobs, List<Actor> actors, List<Group> groups) {
+    /// A machine that offers workers.
+    public record Node(String id, String name, String address, Map<String, Double> resources) {}
+
+    /// One run of a driver. After its end it is listed while it has actors.
+    public record Job(int id, String namespace, List<String> codePath, boolean isEnded) {}
+
+    /// @param phase `PENDING`, `STARTING`, `ALIVE` or `DEAD`
+    /// @param incarnation the fencing token of its last placement; 0 before the first
+    /// @param node the id of its node while it is starting or alive
+    /// @param reason why its last incarnation has ended
+    public record Actor(
+            String id,
+            int job,
+            String namespace,
+            String name,
+            String className,
+            boolean isDetached,
+            Map<String, Double> resources,
+            String phase,
+            long incarnation,
+            int restarts,
+            String node,
+            String reason) {
+        private static Actor of(TaskActor actor) {
+            var definition = actor.getDefinition();
+            return new Actor(
+                    definition.getId(),
+                    definition.getJob(),
+                    definition.getNamespace(),
+                    definition.getName(),
+                    definition.getClassName(),
+                    definition.getDetached(),
+                    new TreeMap<>(definition.getResourcesMap()),
+                    actor.getPhase().name(),
+                    actor.getIncarnation(),
+                    actor.getRestarts(),
+                    actor.getNode(),
+                    actor.getReason());
+        }
+    }
+
+    /// A placement group.
+    ///
+    /// @param nodes the id of each bundle's node; none while it waits, and after its removal
+    public record Group(
+            String id, int job, String name, String strategy, int bundles, List<String> nodes, boolean isRemoved) {
+        private static Group of(TaskPlacementGroup group) {
+            var definition = group.getDefinition();
+            return new Group(
+                    definition.getId(),
+                    definition.getJob(),
+                    definition.getName(),
+                    definition.getStrategy().name(),
+                    definition.getBundlesCount(),
+                    List.copyOf(group.getNodesList()),
+                    group.getRemoved());
+        }
+    }
+
+    static TaskState of(TaskView view) {
+        return new TaskState(
+                view.getNodesList().stream()
+                        .map(node -> new Node(
+                                node.getId(), node.getName(), node.getAddress(), new TreeMap<>(node.getResourcesMap())))
+                        .toList(),
+                view.getJobsList().stream()
+                        .map(job -> new Job(
+                                job.getId(), job.getNamespace(), List.copyOf(job.getCodePathList()), job.getEnded()))
+                        .toList(),
+                view.getActorsList().stream().map(Actor::of).toList(),
+                view.getGroupsList().stream().map(Group::of).toList());
+    }
+
+    /// Returns the name of a node; empty if it is not listed.
+    public String nameOfNode(String id) {
+        return nodes.stream()
+                .filter(node -> node.id.equals(id))
+                .map(Node::name)
+                .findFirst()
+                .orElse("");
+    }
+}

@@ -1,0 +1,50 @@
+package io.althing.tasks.cluster;
+
+import io.althing.client.AlthingOptions;
+import io.althing.client.Tls;
+import io.althing.tasks.control.ControlStore;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/// Connects to the members in `ray.address`, with the credentials in the variables
+/// `ALTHING_TASKS_USER` (`NAME:PASSWORD`), `ALTHING_TASKS_CACERT`, `ALTHING_TASKS_CERT` and
+/// `ALTHING_TASKS_KEY`.
+public final class ClusterConnector implements ControlStore.Connector {
+    static final String LEASE_PROPERTY = "althing.tasks.lease-seconds";
+    static final int LEASE_SECONDS = 10;
+
+    /// Long enough for an election after a member has failed, and for the start of a new cluster.
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private static final Duration REFUSED_TIMEOUT = Duration.ofSeconds(3);
+
+    @Override
+    public ControlStore connect(String address) {
+        return new ClusterControlStore(
+                List.of(address.strip().split("\\s*,\\s*", -1)),
+                options(System.getenv()),
+                Duration.ofSeconds(Integer.getInteger(LEASE_PROPERTY, LEASE_SECONDS)));
+    }
+
+    private static AlthingOptions options(Map<String, String> environment) {
+        String authorities = environment.getOrDefault("ALTHING_TASKS_CACERT", "");
+        String certificate = environment.getOrDefault("ALTHING_TASKS_CERT", "");
+        Tls tls = authorities.isEmpty() ? Tls.system() : Tls.trusting(Path.of(authorities));
+        if (!certificate.isEmpty()) {
+            tls = tls.withCertificate(
+                    Path.of(certificate), Path.of(environment.getOrDefault("ALTHING_TASKS_KEY", certificate)));
+        }
+        AlthingOptions options = AlthingOptions.defaults()
+                .tls(tls)
+                .timeout(TIMEOUT)
+                .refusedTimeout(REFUSED_TIMEOUT)
+                .lazily();
+        String[] user = environment.getOrDefault("ALTHING_TASKS_USER", "").split(":", 2);
+        if (user.length < 2 && !user[0].isEmpty()) {
+            throw new IllegalArgumentException("ALTHING_TASKS_USER must be NAME:PASSWORD");
+        }
+        return user.length == 2 ? options.login(user[0], user[1]) : options;
+    }
+}

@@ -1,0 +1,222 @@
+package io.althing.tasks.cluster;
+
+import com.google.protobuf.ByteString;
+import io.althing.api.v1.CloseTaskSessionRequest;
+import io.althing.api.v1.CreateActorRequest;
+import io.althing.api.v1.CreatePlacementGroupRequest;
+import io.althing.api.v1.GetCreationRequest;
+import io.althing.api.v1.OpenTaskSessionRequest;
+import io.althing.api.v1.RegisterTaskNodeRequest;
+import io.althing.api.v1.RemovePlacementGroupRequest;
+import io.althing.api.v1.StartActorRequest;
+import io.althing.api.v1.StartJobRequest;
+import io.althing.api.v1.StopActorRequest;
+import io.althing.api.v1.TaskReport;
+import io.althing.api.v1.TaskView;
+import io.althing.api.v1.TasksGrpc;
+import io.althing.api.v1.ViewTasksRequest;
+import io.althing.client.Althing;
+import io.althing.client.AlthingOptions;
+import io.althing.client.error.AccessDeniedException;
+import io.althing.client.error.AlthingException;
+import io.althing.client.error.AuthenticationException;
+import io.althing.client.error.InvalidRequestException;
+import io.althing.client.error.NotFoundException;
+import io.althing.client.error.OverloadedException;
+import io.althing.client.error.RefusedException;
+import io.althing.client.rpc.RetryMode;
+import io.althing.client.rpc.Rpc;
+import io.althing.tasks.control.ControlStore;
+import io.althing.tasks.control.ControlView;
+import io.althing.tasks.control.ProcessReport;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+
+/// A session with the control state in a cluster's log.
+final class ClusterControlStore implements ControlStore {
+    /// A member that stops responding in a longer wait would delay a view for as long.
+    private static final long WAIT_MILLIS_MAX = 4_000;
+
+    /// For what is not worth a long wait: a report, the end of the session, a response after a wait.
+    private static final Duration BRIEF = Duration.ofSeconds(3);
+
+    private final Althing client;
+    private final Rpc rpc;
+    private final SessionLease lease;
+    private final String secret;
+
+    /// Each member keeps reports for its own console, so each gets them.
+    private final List<Althing> members;
+
+    private final AtomicReference<ControlView> known =
+            new AtomicReference<>(new ControlView(0, List.of(), List.of(), List.of(), List.of()));
+
+    ClusterControlStore(List<String> endpoints, AlthingOptions options, Duration ttl) {
+        this.client = Althing.connect(endpoints, options);
+        this.rpc = client.taskAdmin().rpc();
+        try {
+            this.lease = new SessionLease(rpc, ttl);
+            var open = OpenTaskSessionRequest.newBuilder()
+                    .setSession(lease.id())
+                    .setTtlMillis(lease.ttl().toMillis());
+            this.secret = rpc.ask(
+                            TasksGrpc.getOpenMethod(), open.build(), RetryMode.DEDUPLICATED, each -> each.getSecret())
+                    .await();
+        } catch (AlthingException e) {
+            client.close();
+            boolean isDenied = e instanceof AccessDeniedException || e instanceof AuthenticationException;
+            throw new IllegalStateException(
+                    "cannot join the cluster at " + String.join(",", endpoints) + ": " + e.getMessage()
+                            + (isDenied
+                                    ? "; set ALTHING_TASKS_USER=NAME:PASSWORD to a user with readwrite for the key task-workers"
+                                    : ""),
+                    e);
+        }
+        this.members = endpoints.size() == 1
+                ? List.of(client)
+                : endpoints.stream()
+                        .map(each -> Althing.connect(List.of(each), options))
+                        .toList();
+    }
+
+    private <Q, A> A ask(MethodDescriptor<Q, A> method, Q request) {
+        try {
+            return rpc.<Q, A, A>ask(method, request, RetryMode.DEDUPLICATED, response -> response)
+                    .await();
+        } catch (RefusedException | InvalidRequestException | NotFoundException | OverloadedException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public String secret() {
+        return secret;
+    }
+
+    @Override
+    public void registerNode(ControlView.Node node) {
+        var request =
+                RegisterTaskNodeRequest.newBuilder().setSession(lease.id()).setNode(ControlMessages.of(node));
+        ask(TasksGrpc.getRegisterNodeMethod(), request.build());
+    }
+
+    @Override
+    public ControlView.Job startJob(String namespace, List<String> codePath, Map<String, String> settings) {
+        var request = StartJobRequest.newBuilder()
+                .setSession(lease.id())
+                .setNamespace(namespace)
+                .addAllCodePath(codePath)
+                .putAllSettings(settings);
+        return ControlMessages.job(ask(TasksGrpc.getStartJobMethod(), request.build()));
+    }
+
+    @Override
+    public void createActor(ControlView.ActorSpec spec, byte[] creation) {
+        var request = CreateActorRequest.newBuilder()
+                .setDefinition(ControlMessages.of(spec))
+                .setCreation(ByteString.copyFrom(creation));
+        ask(TasksGrpc.getCreateActorMethod(), request.build());
+    }
+
+    @Override
+    public byte[] creation(String actor) {
+        var request = GetCreationRequest.newBuilder().setActor(actor);
+        return ask(TasksGrpc.getGetCreationMethod(), request.build())
+                .getCreation()
+                .toByteArray();
+    }
+
+    @Override
+    public void actorStarted(String actor, long incarnation, String address) {
+        var request = StartActorRequest.newBuilder()
+                .setActor(actor)
+                .setIncarnation(incarnation)
+                .setAddress(address);
+        ask(TasksGrpc.getStartActorMethod(), request.build());
+    }
+
+    @Override
+    public void actorStopped(String actor, long incarnation, boolean restart, String reason) {
+        var request = StopActorRequest.newBuilder()
+                .setActor(actor)
+                .setIncarnation(incarnation)
+                .setRestart(restart)
+                .setReason(ControlMessages.cut(reason, 1_000));
+        ask(TasksGrpc.getStopActorMethod(), request.build());
+    }
+
+    @Override
+    public void createGroup(ControlView.GroupSpec spec) {
+        var request = CreatePlacementGroupRequest.newBuilder().setDefinition(ControlMessages.of(spec));
+        ask(TasksGrpc.getCreateGroupMethod(), request.build());
+    }
+
+    @Override
+    public void removeGroup(String group) {
+        ask(
+                TasksGrpc.getRemoveGroupMethod(),
+                RemovePlacementGroupRequest.newBuilder().setGroup(group).build());
+    }
+
+    @Override
+    public ControlView view(long afterRevision, long waitMillis) {
+        ControlView last = latest();
+        long millis = last.revision() > afterRevision ? 0 : Math.min(waitMillis, WAIT_MILLIS_MAX);
+        var request =
+                ViewTasksRequest.newBuilder().setKnownRevision(last.revision()).setWaitMillis(millis);
+        TaskView view = (millis == 0 ? rpc : rpc.waiting(BRIEF.plusMillis(millis)))
+                .<ViewTasksRequest, TaskView, TaskView>ask(
+                        TasksGrpc.getViewMethod(), request.build(), RetryMode.READ, response -> response)
+                .await();
+        if (view.getRevision() > last.revision()) {
+            known.accumulateAndGet(
+                    ControlMessages.view(view), (one, other) -> one.revision() > other.revision() ? one : other);
+        }
+        return latest();
+    }
+
+    private ControlView latest() {
+        return Objects.requireNonNull(known.get());
+    }
+
+    @Override
+    public long sessionLeftMillis() {
+        return lease.leftMillis();
+    }
+
+    @Override
+    public void report(ProcessReport report) {
+        TaskReport message = ControlMessages.of(report);
+        for (Althing member : members) {
+            // A report that fails is lost: the next one has the totals again.
+            member.taskAdmin()
+                    .rpc()
+                    .withTimeout(BRIEF)
+                    .ask(TasksGrpc.getReportMethod(), message, RetryMode.WRITE, response -> true);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (rpc.isClosed()) {
+            return;
+        }
+        lease.abandon();
+        try {
+            var request =
+                    CloseTaskSessionRequest.newBuilder().setSession(lease.id()).build();
+            rpc.withTimeout(BRIEF)
+                    .ask(TasksGrpc.getCloseMethod(), request, RetryMode.DEDUPLICATED, response -> true)
+                    .await();
+            lease.revoke();
+        } catch (AlthingException e) {
+            // The lease expires.
+        }
+        members.forEach(Althing::close);
+        client.close();
+    }
+}

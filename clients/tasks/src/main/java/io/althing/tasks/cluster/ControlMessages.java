@@ -1,0 +1,162 @@
+package io.althing.tasks.cluster;
+
+import io.althing.api.v1.ActorDefinition;
+import io.althing.api.v1.PlacementDefinition;
+import io.althing.api.v1.ResourceBundle;
+import io.althing.api.v1.TaskActor;
+import io.althing.api.v1.TaskCall;
+import io.althing.api.v1.TaskJob;
+import io.althing.api.v1.TaskNode;
+import io.althing.api.v1.TaskObject;
+import io.althing.api.v1.TaskPlacementGroup;
+import io.althing.api.v1.TaskReport;
+import io.althing.api.v1.TaskView;
+import io.althing.tasks.control.ControlView;
+import io.althing.tasks.control.ProcessReport;
+
+/// Converts between the runtime's records and the messages of `tasks.proto`.
+final class ControlMessages {
+    /// Three such texts with three bytes for each character fit into a reported call.
+    private static final int TEXT_CHARS_MAX = 300;
+
+    private static final int HOLDERS_MAX = 20;
+
+    private ControlMessages() {}
+
+    static String cut(String text, int charsMax) {
+        return text.length() <= charsMax ? text : text.substring(0, charsMax - 3) + "...";
+    }
+
+    static TaskNode of(ControlView.Node node) {
+        return TaskNode.newBuilder()
+                .setId(node.id())
+                .setName(node.name())
+                .setAddress(node.address())
+                .setDirectory(node.directory())
+                .putAllResources(node.resources())
+                .build();
+    }
+
+    static ActorDefinition of(ControlView.ActorSpec spec) {
+        return ActorDefinition.newBuilder()
+                .setId(spec.id())
+                .setJob(spec.job())
+                .setNamespace(spec.namespace())
+                .setName(spec.name())
+                .setClassName(spec.className())
+                .setDetached(spec.detached())
+                .setOwner(spec.owner())
+                .setPreferredNode(spec.preferredNode())
+                .putAllResources(spec.demand().resources())
+                .setGroup(spec.demand().group())
+                .setBundle(spec.demand().bundle())
+                .setMaxRestarts(spec.maxRestarts())
+                .setMaxTaskRetries(spec.maxTaskRetries())
+                .setMaxPendingCalls(spec.maxPendingCalls())
+                .build();
+    }
+
+    static PlacementDefinition of(ControlView.GroupSpec spec) {
+        var group = PlacementDefinition.newBuilder()
+                .setId(spec.id())
+                .setJob(spec.job())
+                .setNamespace(spec.namespace())
+                .setName(spec.name())
+                .setStrategy(PlacementDefinition.Strategy.valueOf(spec.strategy()));
+        spec.bundles()
+                .forEach(bundle -> group.addBundles(ResourceBundle.newBuilder().putAllResources(bundle)));
+        return group.build();
+    }
+
+    static TaskReport of(ProcessReport report) {
+        var message = TaskReport.newBuilder()
+                .setJob(report.job())
+                .setProcess(report.process())
+                .setFinished(report.finished())
+                .setFailed(report.failed())
+                .setPending(report.pending())
+                .setObjectCount(report.objectCount())
+                .setObjectBytes(report.objectBytes());
+        for (ProcessReport.TaskEvent call : report.tasks()) {
+            message.addCalls(TaskCall.newBuilder()
+                    .setId(call.id())
+                    .setName(cut(call.name(), TEXT_CHARS_MAX))
+                    .setActor(call.actor())
+                    .setState(call.state())
+                    .setWorker(call.worker())
+                    .setStartMicros(call.startMicros())
+                    .setDurationMicros(call.durationMicros())
+                    .setAttempt(call.attempt())
+                    .setCallSite(cut(call.callSite(), TEXT_CHARS_MAX))
+                    .setError(cut(call.error(), TEXT_CHARS_MAX)));
+        }
+        for (ProcessReport.OwnedObject object : report.objects()) {
+            message.addObjects(TaskObject.newBuilder()
+                    .setId(object.id())
+                    .setSizeBytes(object.sizeBytes())
+                    .setNode(object.node())
+                    .setCallSite(cut(object.callSite(), TEXT_CHARS_MAX))
+                    .addAllHolders(object.holders().stream().limit(HOLDERS_MAX).toList()));
+        }
+        return message.build();
+    }
+
+    static ControlView view(TaskView view) {
+        return new ControlView(
+                view.getRevision(),
+                view.getNodesList().stream().map(ControlMessages::node).toList(),
+                view.getJobsList().stream().map(ControlMessages::job).toList(),
+                view.getActorsList().stream().map(ControlMessages::actor).toList(),
+                view.getGroupsList().stream().map(ControlMessages::group).toList());
+    }
+
+    private static ControlView.Node node(TaskNode node) {
+        return new ControlView.Node(
+                node.getId(), node.getName(), node.getAddress(), node.getDirectory(), node.getResourcesMap());
+    }
+
+    static ControlView.Job job(TaskJob job) {
+        return new ControlView.Job(
+                job.getId(), job.getNamespace(), job.getCodePathList(), job.getSettingsMap(), job.getEnded());
+    }
+
+    private static ControlView.Actor actor(TaskActor actor) {
+        ActorDefinition wanted = actor.getDefinition();
+        var spec = new ControlView.ActorSpec(
+                wanted.getId(),
+                wanted.getJob(),
+                wanted.getNamespace(),
+                wanted.getName(),
+                wanted.getClassName(),
+                wanted.getDetached(),
+                wanted.getOwner(),
+                wanted.getPreferredNode(),
+                new ControlView.Demand(wanted.getResourcesMap(), wanted.getGroup(), wanted.getBundle()),
+                wanted.getMaxRestarts(),
+                wanted.getMaxTaskRetries(),
+                wanted.getMaxPendingCalls());
+        return new ControlView.Actor(
+                spec,
+                ControlView.Phase.valueOf(actor.getPhase().name()),
+                actor.getIncarnation(),
+                actor.getRestarts(),
+                actor.getNode(),
+                actor.getBundle(),
+                actor.getAddress(),
+                actor.getReason());
+    }
+
+    private static ControlView.Group group(TaskPlacementGroup group) {
+        PlacementDefinition wanted = group.getDefinition();
+        var spec = new ControlView.GroupSpec(
+                wanted.getId(),
+                wanted.getJob(),
+                wanted.getNamespace(),
+                wanted.getName(),
+                wanted.getStrategy().name(),
+                wanted.getBundlesList().stream()
+                        .map(ResourceBundle::getResourcesMap)
+                        .toList());
+        return new ControlView.Group(spec, group.getNodesList(), group.getRemoved());
+    }
+}

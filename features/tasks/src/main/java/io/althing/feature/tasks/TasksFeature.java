@@ -1,0 +1,67 @@
+package io.althing.feature.tasks;
+
+import io.althing.feature.tasks.service.ProcessReports;
+import io.althing.feature.tasks.service.TasksService;
+import io.althing.feature.tasks.state.TaskModule;
+import io.althing.feature.tasks.state.TaskOperation;
+import io.althing.feature.tasks.state.TaskTables;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.controller.ControllerSpec;
+import io.althing.platform.feature.Feature;
+import io.althing.platform.feature.RunningFeature;
+import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.read.StateAccess;
+import io.althing.platform.settings.ProtocolSettings;
+import io.althing.store.module.StateMachineModule;
+import io.grpc.BindableService;
+import java.util.List;
+import java.util.Locale;
+
+/// The control state of tasks and actors.
+public final class TasksFeature implements Feature {
+    @Override
+    public String name() {
+        return "tasks";
+    }
+
+    @Override
+    public List<StateMachineModule> stateMachines() {
+        return List.of(TaskModule.MACHINE);
+    }
+
+    @Override
+    public List<ControllerSpec> controllers() {
+        return List.of(ControllerSpec.whenDue(
+                "actor-placement", TaskModule.MACHINE, TaskTables.DUE, new TaskOperation.Place()));
+    }
+
+    @Override
+    public RunningFeature start(ProtocolContext context, ProtocolSettings settings) {
+        StateAccess<TaskOperation> state = context.access(TaskModule.MACHINE);
+        var reports = new ProcessReports(System::nanoTime);
+        return new RunningFeature() {
+            @Override
+            public List<BindableService> nativeServices() {
+                return List.of(new TasksService(state, reports, context.timers()));
+            }
+
+            @Override
+            public void writeMetrics(PrometheusText out) {
+                out.gauge("althing_tasks_nodes", "Nodes that offer workers.")
+                        .sample(state.readNow(TaskTables.NODES.all()::count));
+                out.gauge("althing_tasks_jobs", "Jobs that run or still have actors.")
+                        .sample(state.readNow(TaskTables.JOBS.all()::count));
+                List<TaskTables.Actor> actors =
+                        state.readNow(keys -> TaskTables.ACTORS.all().values(keys, Integer.MAX_VALUE));
+                out.gauge("althing_tasks_actors", "Actors by phase. Pending ones wait for resources.");
+                for (var phase : List.of(TaskTables.Phase.PENDING, TaskTables.Phase.STARTING, TaskTables.Phase.ALIVE)) {
+                    long count = actors.stream()
+                            .filter(actor -> actor.phase() == phase)
+                            .count();
+                    out.sample(count, "phase", phase.name().toLowerCase(Locale.ROOT));
+                }
+                reports.writeMetrics(out);
+            }
+        };
+    }
+}

@@ -1,0 +1,144 @@
+package io.althing.feature.tasks.service;
+
+import io.althing.api.v1.ListTaskReportsResponse;
+import io.althing.api.v1.TaskCall;
+import io.althing.api.v1.TaskReport;
+import io.althing.platform.metrics.PrometheusText;
+import io.althing.store.data.Limit;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
+
+/// What drivers and workers have told this member, for operators. It is a sample, kept in memory
+/// only. Thread-safe: this object's lock guards all fields.
+public final class ProcessReports {
+    @Limit(of = "calls of tasks and actors that a member lists", beyond = "the oldest is forgotten")
+    private static final int CALLS_MAX = 1_000;
+
+    @Limit(of = "drivers and workers whose objects a member lists", beyond = "the longest silent one is forgotten")
+    private static final int PROCESSES_MAX = 500;
+
+    private static final int CALL_BYTES_MAX = 4 << 10;
+    private static final int REPORT_CALLS_MAX = 200;
+
+    /// Of a report without its calls. Further objects are left out.
+    private static final int REPORT_BYTES_MAX = 16 << 10;
+
+    private static final int ADDRESS_CHARS_MAX = 256;
+    private static final Duration SILENCE = Duration.ofSeconds(15);
+
+    private record Received(TaskReport report, long atNanos) {}
+
+    private final LongSupplier clockNanos;
+    private final SequencedMap<String, Received> processes = new LinkedHashMap<>();
+    private final SequencedMap<List<String>, TaskCall> calls = new LinkedHashMap<>();
+    private long finished;
+    private long failed;
+
+    public ProcessReports(LongSupplier clockNanos) {
+        this.clockNanos = clockNanos;
+    }
+
+    synchronized void add(TaskReport report) {
+        if (report.getProcess().length() > ADDRESS_CHARS_MAX
+                || report.getCallsCount() > REPORT_CALLS_MAX
+                || report.getCallsList().stream().anyMatch(call -> call.getSerializedSize() > CALL_BYTES_MAX)) {
+            throw new IllegalArgumentException("a report has an address of at most 256 characters, and at most "
+                    + REPORT_CALLS_MAX + " calls of 4 KiB each");
+        }
+        Received earlier = processes.remove(report.getProcess());
+        TaskReport before = earlier == null ? TaskReport.getDefaultInstance() : earlier.report;
+        finished += Math.max(0, report.getFinished() - before.getFinished());
+        failed += Math.max(0, report.getFailed() - before.getFailed());
+        processes.put(
+                report.getProcess(), new Received(withObjects(report, Integer.MAX_VALUE), clockNanos.getAsLong()));
+        for (TaskCall call : report.getCallsList()) {
+            calls.putLast(
+                    List.of(report.getProcess(), call.getId()),
+                    call.toBuilder()
+                            .setJob(report.getJob())
+                            .setCaller(report.getProcess())
+                            .build());
+        }
+        while (calls.size() > CALLS_MAX) {
+            calls.pollFirstEntry();
+        }
+        if (processes.size() > PROCESSES_MAX) {
+            processes.pollFirstEntry();
+        }
+    }
+
+    /// Returns a copy without calls, and without fields that this version does not know.
+    private static TaskReport withObjects(TaskReport report, int objectsMax) {
+        var copy = TaskReport.newBuilder()
+                .setJob(report.getJob())
+                .setProcess(report.getProcess())
+                .setFinished(report.getFinished())
+                .setFailed(report.getFailed())
+                .setPending(report.getPending())
+                .setObjectCount(report.getObjectCount())
+                .setObjectBytes(report.getObjectBytes());
+        long bytes = 0;
+        for (var object : report.getObjectsList()) {
+            // An empty object takes memory too.
+            bytes += Math.max(64, object.getSerializedSize());
+            if (bytes > REPORT_BYTES_MAX || copy.getObjectsCount() == objectsMax) {
+                break;
+            }
+            copy.addObjects(object);
+        }
+        return copy.build();
+    }
+
+    /// @param job 0 for all
+    synchronized ListTaskReportsResponse list(int job, int limit) {
+        var response = ListTaskReportsResponse.newBuilder();
+        int objectsLeft = limit;
+        for (TaskReport report : current()) {
+            if (job == 0 || report.getJob() == job) {
+                TaskReport listed = withObjects(report, objectsLeft);
+                objectsLeft -= listed.getObjectsCount();
+                response.addProcesses(listed);
+            }
+        }
+        calls.reversed().values().stream()
+                .filter(call -> job == 0 || call.getJob() == job)
+                .limit(limit)
+                .forEach(call -> response.addCalls(
+                        isLost(call) ? call.toBuilder().setState("LOST").build() : call));
+        return response.build();
+    }
+
+    private boolean isLost(TaskCall call) {
+        return (call.getState().equals("PENDING") || call.getState().equals("RUNNING"))
+                && !(processes.get(call.getCaller()) instanceof Received last && isCurrent(last));
+    }
+
+    private boolean isCurrent(Received received) {
+        return clockNanos.getAsLong() - received.atNanos < SILENCE.toNanos();
+    }
+
+    private List<TaskReport> current() {
+        return processes.values().stream()
+                .filter(this::isCurrent)
+                .map(Received::report)
+                .toList();
+    }
+
+    private long sum(ToLongFunction<TaskReport> figure) {
+        return current().stream().mapToLong(figure).sum();
+    }
+
+    public synchronized void writeMetrics(PrometheusText out) {
+        out.counter("althing_tasks_calls_total", "Calls of tasks and actors that have ended, as callers report them.");
+        out.sample(finished, "outcome", "finished");
+        out.sample(failed, "outcome", "failed");
+        out.gauge("althing_tasks_pending_calls", "Calls of tasks and actors that have not ended.")
+                .sample(sum(TaskReport::getPending));
+        out.gauge("althing_tasks_object_bytes", "Size of the objects that drivers and workers own.")
+                .sample(sum(TaskReport::getObjectBytes));
+    }
+}

@@ -1,0 +1,164 @@
+package io.althing.feature.tasks.service;
+
+import io.althing.api.v1.ActorDefinition;
+import io.althing.api.v1.PlacementDefinition;
+import io.althing.api.v1.ResourceBundle;
+import io.althing.api.v1.TaskActor;
+import io.althing.api.v1.TaskJob;
+import io.althing.api.v1.TaskNode;
+import io.althing.api.v1.TaskPlacementGroup;
+import io.althing.api.v1.TaskView;
+import io.althing.feature.tasks.state.TaskLimits;
+import io.althing.feature.tasks.state.TaskTables;
+import io.althing.feature.tasks.state.TaskTables.Actor;
+import io.althing.feature.tasks.state.TaskTables.ActorSpec;
+import io.althing.feature.tasks.state.TaskTables.Group;
+import io.althing.feature.tasks.state.TaskTables.GroupSpec;
+import io.althing.feature.tasks.state.TaskTables.Job;
+import io.althing.feature.tasks.state.TaskTables.Offer;
+import io.althing.store.module.KeyspaceView;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Converts between the messages of `tasks.proto` and the rows.
+final class TaskMessages {
+    private TaskMessages() {}
+
+    private static SortedMap<String, Long> parts(Map<String, Double> amounts) {
+        SortedMap<String, Long> parts = new TreeMap<>();
+        // Validation refuses what is negative.
+        amounts.forEach(
+                (name, amount) -> parts.put(name, amount >= 0 ? Math.round(amount * TaskLimits.PARTS_PER_UNIT) : -1));
+        return parts;
+    }
+
+    private static Map<String, Double> amounts(Map<String, Long> parts) {
+        Map<String, Double> amounts = new TreeMap<>();
+        parts.forEach((name, count) -> amounts.put(name, (double) count / TaskLimits.PARTS_PER_UNIT));
+        return amounts;
+    }
+
+    static Offer offer(TaskNode node) {
+        return new Offer(node.getName(), node.getAddress(), node.getDirectory(), parts(node.getResourcesMap()));
+    }
+
+    static ActorSpec spec(ActorDefinition actor) {
+        return new ActorSpec(
+                actor.getJob(),
+                actor.getNamespace(),
+                actor.getName(),
+                actor.getClassName(),
+                actor.getDetached(),
+                actor.getOwner(),
+                actor.getPreferredNode(),
+                parts(actor.getResourcesMap()),
+                actor.getGroup(),
+                actor.getBundle(),
+                actor.getMaxRestarts(),
+                actor.getMaxTaskRetries(),
+                actor.getMaxPendingCalls());
+    }
+
+    static GroupSpec spec(PlacementDefinition group) {
+        if (group.getStrategy() == PlacementDefinition.Strategy.UNRECOGNIZED) {
+            throw new IllegalArgumentException("the strategy must be PACK, SPREAD, STRICT_PACK or STRICT_SPREAD");
+        }
+        return new GroupSpec(
+                group.getJob(),
+                group.getNamespace(),
+                group.getName(),
+                TaskTables.Strategy.valueOf(group.getStrategy().name()),
+                group.getBundlesList().stream()
+                        .map(bundle -> new TaskTables.Bundle(parts(bundle.getResourcesMap())))
+                        .toList());
+    }
+
+    static TaskView view(KeyspaceView keys, long knownRevision) {
+        var changed = TaskTables.CHANGED.row(keys, TaskTables.ONLY);
+        var view = TaskView.newBuilder().setRevision(changed == null ? 0 : changed.modRevision());
+        if (view.getRevision() <= knownRevision) {
+            return view.build();
+        }
+        TaskTables.NODES
+                .all()
+                .scan(keys)
+                .filter(row -> !row.value().isLost())
+                .forEach(row -> view.addNodes(node(row.key(), row.value().offer())));
+        TaskTables.JOBS
+                .all()
+                .scan(keys)
+                .forEach(row -> view.addJobs(job(row.key().intValue(), row.value())));
+        TaskTables.ACTORS.all().scan(keys).forEach(row -> view.addActors(actor(row.key(), row.value())));
+        TaskTables.GROUPS.all().scan(keys).forEach(row -> view.addGroups(group(row.key(), row.value())));
+        return view.build();
+    }
+
+    private static TaskNode node(String id, Offer offer) {
+        return TaskNode.newBuilder()
+                .setId(id)
+                .setName(offer.name())
+                .setAddress(offer.address())
+                .setDirectory(offer.directory())
+                .putAllResources(amounts(offer.resources()))
+                .build();
+    }
+
+    static TaskJob job(int id, Job job) {
+        return TaskJob.newBuilder()
+                .setId(id)
+                .setNamespace(job.program().namespace())
+                .addAllCodePath(job.program().codePath())
+                .putAllSettings(job.program().settings())
+                .setEnded(job.endedRevision() != 0)
+                .build();
+    }
+
+    private static TaskActor actor(String id, Actor actor) {
+        ActorSpec spec = actor.spec();
+        return TaskActor.newBuilder()
+                .setDefinition(ActorDefinition.newBuilder()
+                        .setId(id)
+                        .setJob(spec.job())
+                        .setNamespace(spec.namespace())
+                        .setName(spec.name())
+                        .setClassName(spec.className())
+                        .setDetached(spec.isDetached())
+                        .setOwner(spec.owner())
+                        .setPreferredNode(spec.preferredNode())
+                        .putAllResources(amounts(spec.resources()))
+                        .setGroup(spec.group())
+                        .setBundle(spec.bundle())
+                        .setMaxRestarts(spec.maxRestarts())
+                        .setMaxTaskRetries(spec.maxTaskRetries())
+                        .setMaxPendingCalls(spec.maxPendingCalls()))
+                .setPhase(TaskActor.Phase.valueOf(actor.phase().name()))
+                .setIncarnation(actor.incarnation())
+                .setRestarts(actor.restarts())
+                .setNode(actor.node())
+                .setBundle(actor.bundle())
+                .setAddress(actor.address())
+                .setReason(actor.reason())
+                .build();
+    }
+
+    private static TaskPlacementGroup group(String id, Group group) {
+        GroupSpec spec = group.spec();
+        var definition = PlacementDefinition.newBuilder()
+                .setId(id)
+                .setJob(spec.job())
+                .setNamespace(spec.namespace())
+                .setName(spec.name())
+                .setStrategy(
+                        PlacementDefinition.Strategy.valueOf(spec.strategy().name()));
+        spec.bundles()
+                .forEach(bundle -> definition.addBundles(
+                        ResourceBundle.newBuilder().putAllResources(amounts(bundle.resources()))));
+        return TaskPlacementGroup.newBuilder()
+                .setDefinition(definition)
+                .addAllNodes(group.isPlaced() ? group.nodes() : List.of())
+                .setRemoved(group.endedRevision() != 0)
+                .build();
+    }
+}

@@ -1,0 +1,224 @@
+package io.althing.feature.tasks.service;
+
+import static io.althing.platform.authentication.AuthenticationInterceptor.currentCaller;
+import static io.althing.platform.grpc.UnaryResponses.respond;
+
+import com.google.protobuf.ByteString;
+import io.althing.api.v1.ActorCreation;
+import io.althing.api.v1.CloseTaskSessionRequest;
+import io.althing.api.v1.CreateActorRequest;
+import io.althing.api.v1.CreatePlacementGroupRequest;
+import io.althing.api.v1.GetCreationRequest;
+import io.althing.api.v1.ListTaskReportsRequest;
+import io.althing.api.v1.ListTaskReportsResponse;
+import io.althing.api.v1.OpenTaskSessionRequest;
+import io.althing.api.v1.OpenTaskSessionResponse;
+import io.althing.api.v1.RegisterTaskNodeRequest;
+import io.althing.api.v1.RemovePlacementGroupRequest;
+import io.althing.api.v1.StartActorRequest;
+import io.althing.api.v1.StartJobRequest;
+import io.althing.api.v1.StopActorRequest;
+import io.althing.api.v1.TaskChange;
+import io.althing.api.v1.TaskJob;
+import io.althing.api.v1.TaskReport;
+import io.althing.api.v1.TaskView;
+import io.althing.api.v1.TasksGrpc;
+import io.althing.api.v1.ViewTasksRequest;
+import io.althing.feature.tasks.state.TaskModule;
+import io.althing.feature.tasks.state.TaskOperation;
+import io.althing.feature.tasks.state.TaskTables;
+import io.althing.platform.grpc.ByteStrings;
+import io.althing.platform.grpc.PageLimit;
+import io.althing.platform.read.Consistency;
+import io.althing.platform.read.Observed;
+import io.althing.platform.read.Observer;
+import io.althing.platform.read.ReadPermission;
+import io.althing.platform.read.StateAccess;
+import io.althing.platform.read.Subscription;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/// althing.v1.Tasks.
+public final class TasksService extends TasksGrpc.TasksImplBase {
+    private static final ReadPermission TO_SEE = ReadPermission.of(TaskModule.PERMISSION_KEY);
+    private static final ReadPermission TO_RUN = ReadPermission.toWrite(TaskModule.PERMISSION_KEY);
+    private static final long WAIT_MILLIS_MAX = 30_000;
+    private static final int SECRET_BYTES = 32;
+
+    private final StateAccess<TaskOperation> state;
+    private final ProcessReports reports;
+    private final ScheduledExecutorService timers;
+
+    public TasksService(StateAccess<TaskOperation> state, ProcessReports reports, ScheduledExecutorService timers) {
+        this.state = state;
+        this.reports = reports;
+        this.timers = timers;
+    }
+
+    private void change(StreamObserver<TaskChange> call, Supplier<TaskOperation> operation) {
+        respond(
+                call,
+                () -> state.write(currentCaller(), operation.get(), TaskModule.Accepted.class)
+                        .thenApply(_ -> TaskChange.getDefaultInstance()));
+    }
+
+    @Override
+    public void open(OpenTaskSessionRequest request, StreamObserver<OpenTaskSessionResponse> call) {
+        byte[] secret = new byte[SECRET_BYTES];
+        new SecureRandom().nextBytes(secret);
+        var open = new TaskOperation.Open(
+                request.getSession(), request.getTtlMillis(), HexFormat.of().formatHex(secret));
+        respond(
+                call,
+                () -> state.write(currentCaller(), open, TaskModule.Opened.class)
+                        .thenApply(opened -> OpenTaskSessionResponse.newBuilder()
+                                .setSecret(opened.secret())
+                                .build()));
+    }
+
+    @Override
+    public void startJob(StartJobRequest request, StreamObserver<TaskJob> call) {
+        var program = new TaskTables.Program(
+                request.getNamespace(), request.getCodePathList(), new TreeMap<>(request.getSettingsMap()));
+        var start = new TaskOperation.StartJob(request.getSession(), program);
+        respond(
+                call,
+                () -> state.write(currentCaller(), start, TaskModule.JobStarted.class)
+                        .thenApply(started -> TaskMessages.job(started.id(), started.job())));
+    }
+
+    @Override
+    public void close(CloseTaskSessionRequest request, StreamObserver<TaskChange> call) {
+        change(call, () -> new TaskOperation.Close(request.getSession()));
+    }
+
+    @Override
+    public void registerNode(RegisterTaskNodeRequest request, StreamObserver<TaskChange> call) {
+        change(
+                call,
+                () -> new TaskOperation.RegisterNode(
+                        request.getSession(), request.getNode().getId(), TaskMessages.offer(request.getNode())));
+    }
+
+    @Override
+    public void createActor(CreateActorRequest request, StreamObserver<TaskChange> call) {
+        change(
+                call,
+                () -> new TaskOperation.CreateActor(
+                        request.getDefinition().getId(),
+                        TaskMessages.spec(request.getDefinition()),
+                        ByteStrings.toBytes(request.getCreation())));
+    }
+
+    @Override
+    public void startActor(StartActorRequest request, StreamObserver<TaskChange> call) {
+        change(
+                call,
+                () -> new TaskOperation.StartActor(request.getActor(), request.getIncarnation(), request.getAddress()));
+    }
+
+    @Override
+    public void stopActor(StopActorRequest request, StreamObserver<TaskChange> call) {
+        change(
+                call,
+                () -> new TaskOperation.StopActor(
+                        request.getActor(), request.getIncarnation(), request.getRestart(), request.getReason()));
+    }
+
+    @Override
+    public void createGroup(CreatePlacementGroupRequest request, StreamObserver<TaskChange> call) {
+        change(
+                call,
+                () -> new TaskOperation.CreateGroup(
+                        request.getDefinition().getId(), TaskMessages.spec(request.getDefinition())));
+    }
+
+    @Override
+    public void removeGroup(RemovePlacementGroupRequest request, StreamObserver<TaskChange> call) {
+        change(call, () -> new TaskOperation.RemoveGroup(request.getGroup()));
+    }
+
+    @Override
+    public void getCreation(GetCreationRequest request, StreamObserver<ActorCreation> call) {
+        respond(
+                call,
+                () -> state.read(currentCaller(), TO_RUN, keys -> {
+                    var found = TaskTables.CREATIONS.get(keys, request.getActor());
+                    return ActorCreation.newBuilder()
+                            .setCreation(
+                                    found == null
+                                            ? ByteString.EMPTY
+                                            : ByteString.copyFrom(
+                                                    found.creation().array()))
+                            .build();
+                }));
+    }
+
+    @Override
+    public void view(ViewTasksRequest request, StreamObserver<TaskView> call) {
+        long known = request.getKnownRevision();
+        respond(call, () -> {
+            if (request.getWaitMillis() < 0 || request.getWaitMillis() > WAIT_MILLIS_MAX) {
+                throw new IllegalArgumentException("wait_millis must be from 0 to " + WAIT_MILLIS_MAX);
+            }
+            return request.getWaitMillis() == 0
+                    ? state.read(currentCaller(), TO_SEE, keys -> TaskMessages.view(keys, known))
+                    : awaitChange(known, request.getWaitMillis());
+        });
+    }
+
+    private CompletableFuture<TaskView> awaitChange(long known, long waitMillis) {
+        var result = new CompletableFuture<TaskView>();
+        var first = new CompletableFuture<TaskView>();
+        Subscription subscription = state.observe(
+                currentCaller(),
+                TO_SEE,
+                Consistency.LINEARIZABLE,
+                keys -> Observed.of(
+                        TaskMessages.view(keys, known), TaskTables.CHANGED.all().range()),
+                new Observer<>() {
+                    @Override
+                    public void next(TaskView view) {
+                        (view.getRevision() > known ? result : first).complete(view);
+                    }
+
+                    @Override
+                    public void ended(StatusRuntimeException error) {
+                        result.completeExceptionally(error);
+                    }
+                });
+        var timeout = timers.schedule(() -> first.thenAccept(result::complete), waitMillis, TimeUnit.MILLISECONDS);
+        result.whenComplete((_, _) -> {
+            timeout.cancel(false);
+            subscription.close();
+        });
+        return result;
+    }
+
+    @Override
+    public void report(TaskReport request, StreamObserver<TaskChange> call) {
+        respond(call, () -> {
+            state.require(currentCaller(), TO_RUN);
+            reports.add(request);
+            return CompletableFuture.completedFuture(TaskChange.getDefaultInstance());
+        });
+    }
+
+    @Override
+    public void listReports(ListTaskReportsRequest request, StreamObserver<ListTaskReportsResponse> call) {
+        respond(
+                call,
+                () -> state.read(
+                        currentCaller(),
+                        TO_SEE,
+                        Consistency.SERIALIZABLE,
+                        _ -> reports.list(request.getJob(), PageLimit.of(request.getLimit()))));
+    }
+}

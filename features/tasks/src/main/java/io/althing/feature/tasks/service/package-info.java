@@ -1,0 +1,5 @@
+/// The native API of tasks and actors, and what processes report for operators.
+@NullMarked
+package io.althing.feature.tasks.service;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,194 @@
+package io.althing.feature.tasks.state;
+
+import io.althing.feature.tasks.state.TaskTables.Actor;
+import io.althing.feature.tasks.state.TaskTables.ActorSpec;
+import io.althing.feature.tasks.state.TaskTables.Group;
+import io.althing.feature.tasks.state.TaskTables.Node;
+import io.althing.feature.tasks.state.TaskTables.Strategy;
+import io.althing.platform.state.Table;
+import io.althing.store.module.KeyspaceView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// What actors and bundles leave of the nodes that are not lost, and the choice among these nodes.
+final class FreeResources {
+    /// @param bundle -1 outside of a group
+    record Spot(String node, int bundle) {}
+
+    /// A node or a bundle.
+    private static final class Pool {
+        final String node;
+        final SortedMap<String, Long> free;
+        int occupants;
+
+        Pool(String node, Map<String, Long> resources) {
+            this.node = node;
+            this.free = new TreeMap<>(resources);
+        }
+
+        boolean fits(Map<String, Long> demand) {
+            return demand.entrySet().stream().allMatch(each -> each.getValue() <= free.getOrDefault(each.getKey(), 0L));
+        }
+
+        /// @param sign 1 to take, -1 to give back
+        void book(Map<String, Long> demand, int sign) {
+            demand.forEach((name, parts) -> free.merge(name, -sign * parts, Long::sum));
+            occupants += sign;
+        }
+    }
+
+    private final SortedMap<String, Pool> nodes = new TreeMap<>();
+    private final SortedMap<String, List<Pool>> bundles = new TreeMap<>();
+    private final KeyspaceView keys;
+
+    FreeResources(KeyspaceView keys, Map<String, Node> allNodes, Map<String, Group> groups, Map<String, Actor> actors) {
+        this.keys = keys;
+        allNodes.forEach((id, node) -> {
+            if (!node.isLost()) {
+                nodes.put(id, new Pool(id, node.offer().resources()));
+            }
+        });
+        groups.forEach(this::book);
+        actors.values().stream()
+                .filter(Actor::isPlaced)
+                .forEach(actor -> book(actor.spec(), new Spot(actor.node(), actor.bundle())));
+    }
+
+    static FreeResources of(KeyspaceView keys) {
+        return new FreeResources(
+                keys, all(TaskTables.NODES, keys), all(TaskTables.GROUPS, keys), all(TaskTables.ACTORS, keys));
+    }
+
+    static <K, V> SortedMap<K, V> all(Table<K, V> table, KeyspaceView keys) {
+        SortedMap<K, V> all = new TreeMap<>();
+        table.all().rows(keys, Integer.MAX_VALUE).forEach(row -> all.put(row.key(), row.value()));
+        return all;
+    }
+
+    private void book(String id, Group group) {
+        List<Pool> pools = new ArrayList<>();
+        for (int i = 0; i < group.nodes().size(); i++) {
+            var resources = group.spec().bundles().get(i).resources();
+            pools.add(new Pool(group.nodes().get(i), resources));
+            if (nodes.get(group.nodes().get(i)) instanceof Pool node) {
+                node.book(resources, 1);
+            }
+        }
+        bundles.put(id, pools);
+    }
+
+    private void book(ActorSpec actor, Spot spot) {
+        List<Pool> ofGroup = bundles.getOrDefault(actor.group(), List.of());
+        if (spot.bundle >= 0 && spot.bundle < ofGroup.size()) {
+            ofGroup.get(spot.bundle).book(actor.resources(), 1);
+        } else if (spot.bundle < 0 && nodes.get(spot.node) instanceof Pool node) {
+            node.book(actor.resources(), 1);
+        }
+    }
+
+    /// Takes an actor's resources from the node, or the bundle, that has the fewest occupants.
+    ///
+    /// @return null if none has them
+    @Nullable
+    Spot take(ActorSpec actor) {
+        boolean isInGroup = !actor.group().isEmpty();
+        List<Pool> pools = isInGroup ? bundles.getOrDefault(actor.group(), List.of()) : List.copyOf(nodes.values());
+        keys.budget().step(pools.size());
+        Spot spot = IntStream.range(0, pools.size())
+                .filter(i -> !isInGroup || actor.bundle() < 0 || actor.bundle() == i)
+                .filter(i ->
+                        nodes.containsKey(pools.get(i).node) && pools.get(i).fits(actor.resources()))
+                .boxed()
+                .min(Comparator.<Integer>comparingInt(i -> pools.get(i).occupants)
+                        .thenComparing(i -> !pools.get(i).node.equals(actor.preferredNode())))
+                .map(i -> new Spot(pools.get(i).node, isInGroup ? i : -1))
+                .orElse(null);
+        if (spot != null) {
+            book(actor, spot);
+        }
+        return spot;
+    }
+
+    /// Takes the resources of all bundles of a group that have no node, or of none.
+    ///
+    /// @return the node of each bundle; null if they do not fit
+    @Nullable
+    List<String> take(String id, Group group) {
+        List<Pool> all = List.copyOf(nodes.values());
+        // Only one node can have a strictly packed group, so it has lost all its bundles or none.
+        List<List<Pool>> choices = group.spec().strategy() == Strategy.STRICT_PACK
+                ? all.stream().map(List::of).toList()
+                : List.of(all);
+        for (List<Pool> candidates : choices) {
+            List<String> chosen = takeFrom(candidates, group);
+            if (chosen != null) {
+                List<Pool> pools = bundles.getOrDefault(id, List.of());
+                for (int i = 0; i < pools.size(); i++) {
+                    if (pools.get(i).node.isEmpty()) {
+                        pools.set(i, new Pool(chosen.get(i), pools.get(i).free));
+                    }
+                }
+                return chosen;
+            }
+        }
+        return null;
+    }
+
+    /// Takes the first fit for each bundle, the bundle with the fewest candidates first.
+    private @Nullable List<String> takeFrom(List<Pool> candidates, Group group) {
+        Strategy strategy = group.spec().strategy();
+        boolean isSpread = strategy == Strategy.SPREAD || strategy == Strategy.STRICT_SPREAD;
+        List<String> chosen = new ArrayList<>(group.nodes());
+        List<Runnable> undo = new ArrayList<>();
+        SortedMap<String, Integer> shares = new TreeMap<>();
+        chosen.forEach(node -> shares.merge(node, 1, Integer::sum));
+        keys.budget().step(2L * candidates.size() * chosen.size());
+        for (int i : scarcestFirst(candidates, group)) {
+            var demand = group.spec().bundles().get(i).resources();
+            Pool pool = candidates.stream()
+                    .filter(each -> each.fits(demand))
+                    .filter(each -> strategy != Strategy.STRICT_SPREAD || !shares.containsKey(each.node))
+                    .min(Comparator.<Pool>comparingInt(each -> (isSpread ? 1 : -1) * shares.getOrDefault(each.node, 0))
+                            .thenComparingInt(each -> each.occupants))
+                    .orElse(null);
+            if (pool == null) {
+                undo.forEach(Runnable::run);
+                return null;
+            }
+            pool.book(demand, 1);
+            undo.add(() -> pool.book(demand, -1));
+            shares.merge(pool.node, 1, Integer::sum);
+            chosen.set(i, pool.node);
+        }
+        return chosen;
+    }
+
+    private static List<Integer> scarcestFirst(List<Pool> candidates, Group group) {
+        long[] fitting = group.spec().bundles().stream()
+                .mapToLong(bundle -> candidates.stream()
+                        .filter(pool -> pool.fits(bundle.resources()))
+                        .count())
+                .toArray();
+        return IntStream.range(0, fitting.length)
+                .filter(i -> group.nodes().get(i).isEmpty())
+                .boxed()
+                .sorted(Comparator.comparingLong(i -> fitting[i]))
+                .toList();
+    }
+
+    void checkNotOverbooked() {
+        List<Pool> all = new ArrayList<>(nodes.values());
+        bundles.values().forEach(all::addAll);
+        for (Pool pool : all) {
+            if (pool.free.values().stream().anyMatch(parts -> parts < 0)) {
+                throw new IllegalStateException("the node " + pool.node + " is overbooked: " + pool.free);
+            }
+        }
+    }
+}

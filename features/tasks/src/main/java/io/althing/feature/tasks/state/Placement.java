@@ -1,0 +1,181 @@
+package io.althing.feature.tasks.state;
+
+import static io.althing.feature.tasks.state.TaskTables.ACTORS;
+import static io.althing.feature.tasks.state.TaskTables.CHANGED;
+import static io.althing.feature.tasks.state.TaskTables.DUE;
+import static io.althing.feature.tasks.state.TaskTables.ENDED;
+import static io.althing.feature.tasks.state.TaskTables.GROUPS;
+import static io.althing.feature.tasks.state.TaskTables.JOBS;
+import static io.althing.feature.tasks.state.TaskTables.NODES;
+
+import io.althing.feature.tasks.state.TaskTables.Actor;
+import io.althing.feature.tasks.state.TaskTables.Due;
+import io.althing.feature.tasks.state.TaskTables.Group;
+import io.althing.feature.tasks.state.TaskTables.Job;
+import io.althing.feature.tasks.state.TaskTables.Node;
+import io.althing.feature.tasks.state.TaskTables.Phase;
+import io.althing.platform.state.Row;
+import io.althing.store.module.Workspace;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/// One pass that compares the control state with what should be. It ends what has lost its node, its
+/// job or its group, and then places what waits, the oldest first.
+final class Placement {
+    /// The next pass does the rest.
+    private static final int CHANGES_MAX = 200;
+
+    private final Workspace keys;
+    private final SortedMap<String, Node> nodes;
+    private final SortedMap<Long, Job> jobs;
+    private final List<Row<String, Group>> groupRows;
+    private final List<Row<String, Actor>> actorRows;
+    private final SortedMap<String, Group> groups = new TreeMap<>();
+    private final SortedMap<String, Actor> actors = new TreeMap<>();
+    private int changes;
+
+    Placement(Workspace keys) {
+        this.keys = keys;
+        this.nodes = FreeResources.all(NODES, keys);
+        this.jobs = FreeResources.all(JOBS, keys);
+        this.groupRows = oldestFirst(GROUPS.all().rows(keys, Integer.MAX_VALUE));
+        this.actorRows = oldestFirst(ACTORS.all().rows(keys, Integer.MAX_VALUE));
+        groupRows.forEach(row -> groups.put(row.key(), row.value()));
+        actorRows.forEach(row -> actors.put(row.key(), row.value()));
+    }
+
+    private static <V> List<Row<String, V>> oldestFirst(List<Row<String, V>> rows) {
+        return rows.stream()
+                .sorted(Comparator.comparingLong(Row::createRevision))
+                .toList();
+    }
+
+    void run() {
+        each(groupRows, this::review);
+        each(actorRows, this::reviewActor);
+        if (!isSpent()) {
+            removeUnused();
+            var free = new FreeResources(keys, nodes, groups, actors);
+            each(groupRows, row -> placeGroup(row.key(), free));
+            each(actorRows, row -> placeActor(row.key(), free));
+        }
+        if (!isSpent()) {
+            DUE.all().through(keys.timeMillis()).delete(keys, Integer.MAX_VALUE);
+        }
+        if (changes > 0) {
+            CHANGED.add(keys, TaskTables.ONLY);
+        }
+    }
+
+    /// Each pass makes at least one change if there is one to make.
+    private boolean isSpent() {
+        return changes >= CHANGES_MAX || (changes > 0 && keys.budget().isSpent());
+    }
+
+    private <T> void each(List<T> all, Consumer<T> work) {
+        for (int i = 0; i < all.size() && !isSpent(); i++) {
+            work.accept(all.get(i));
+        }
+    }
+
+    private boolean isGone(String id) {
+        return nodes.get(id) instanceof Node node && node.isLost() && node.silentFromMillis() <= keys.timeMillis();
+    }
+
+    /// What a detached actor creates after the end of its job stays.
+    private boolean endsWithJob(int id, Row<?, ?> row) {
+        return !(jobs.get((long) id) instanceof Job job) || job.endedRevision() > row.createRevision();
+    }
+
+    private void review(Row<String, Group> row) {
+        Group group = row.value();
+        if (group.endedRevision() == 0 && endsWithJob(group.spec().job(), row)) {
+            put(row.key(), new Group(group.spec(), List.of(), keys.nextRevision()));
+        } else if (group.nodes().stream().anyMatch(this::isGone)) {
+            var left =
+                    group.nodes().stream().map(node -> isGone(node) ? "" : node).toList();
+            put(row.key(), new Group(group.spec(), left, 0));
+        }
+    }
+
+    private void reviewActor(Row<String, Actor> row) {
+        Actor actor = row.value();
+        var spec = actor.spec();
+        long revision = keys.nextRevision();
+        if (actor.phase() == Phase.DEAD) {
+            return;
+        }
+        if (!spec.isDetached() && endsWithJob(spec.job(), row)) {
+            put(row.key(), actor.dead(revision, "its job has ended"));
+        } else if (!spec.group().isEmpty()
+                && !(groups.get(spec.group()) instanceof Group group && group.endedRevision() == 0)) {
+            put(row.key(), actor.dead(revision, "its placement group was removed"));
+        } else if (isGone(actor.node()) && nodes.get(actor.node()) instanceof Node node) {
+            String why = "its node " + node.offer().name() + " has stopped or lost its session";
+            // An actor that has never served a call uses up no restart.
+            boolean hasServed = actor.phase() == Phase.ALIVE;
+            put(row.key(), hasServed ? actor.restartedOrDead(revision, why) : actor.pending(actor.restarts(), why));
+        }
+    }
+
+    private void removeUnused() {
+        nodes.keySet().stream().filter(this::isGone).forEach(id -> NODES.delete(keys, id));
+        var used = actors.values().stream()
+                .filter(actor -> actor.phase() != Phase.DEAD)
+                .map(actor -> (long) actor.spec().job())
+                .collect(Collectors.toCollection(TreeSet::new));
+        jobs.forEach((id, job) -> {
+            if (job.endedRevision() != 0 && !used.contains(id)) {
+                JOBS.delete(keys, id);
+                changes++;
+            }
+        });
+        int excess = ENDED.all().count(keys) - TaskLimits.ENDED_MAX;
+        each(excess > 0 ? ENDED.all().keys(keys, excess) : List.of(), ended -> {
+            (ended.isGroup() ? GROUPS : ACTORS).delete(keys, ended.id());
+            changes++;
+        });
+        // A group that a detached actor has created ends with the last actor of its job.
+        each(groupRows, row -> {
+            if (groups.get(row.key()) instanceof Group group
+                    && group.endedRevision() == 0
+                    && !JOBS.contains(keys, (long) group.spec().job())) {
+                put(row.key(), new Group(group.spec(), List.of(), keys.nextRevision()));
+                DUE.add(keys, new Due(keys.timeMillis() + 1));
+            }
+        });
+    }
+
+    private void placeGroup(String id, FreeResources free) {
+        if (groups.get(id) instanceof Group group
+                && group.nodes().contains("")
+                && free.take(id, group) instanceof List<String> chosen) {
+            put(id, new Group(group.spec(), chosen, 0));
+        }
+    }
+
+    private void placeActor(String id, FreeResources free) {
+        if (actors.get(id) instanceof Actor actor
+                && actor.phase() == Phase.PENDING
+                && free.take(actor.spec()) instanceof FreeResources.Spot spot) {
+            put(id, actor.placed(keys.nextRevision(), spot.node(), spot.bundle()));
+        }
+    }
+
+    private void put(String id, Actor actor) {
+        actors.put(id, actor);
+        TaskModule.put(keys, id, actor);
+        changes++;
+    }
+
+    private void put(String id, Group group) {
+        groups.put(id, group);
+        GROUPS.put(keys, id, group);
+        changes++;
+    }
+}

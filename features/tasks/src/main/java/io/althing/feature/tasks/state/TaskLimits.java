@@ -1,0 +1,82 @@
+package io.althing.feature.tasks.state;
+
+import io.althing.platform.state.Refusal;
+import io.althing.store.data.Limit;
+import java.util.Map;
+
+/// The limits of the control state. They are low because each driver and node gets all of it after
+/// each change, and because a placement reads all of it.
+public final class TaskLimits {
+    @Limit(of = "nodes that offer workers")
+    static final int NODES_MAX = 200;
+
+    @Limit(of = "jobs of tasks and actors")
+    static final int JOBS_MAX = 100;
+
+    @Limit(of = "actors that are not dead")
+    static final int ACTORS_MAX = 2_000;
+
+    @Limit(of = "placement groups")
+    static final int GROUPS_MAX = 100;
+
+    @Limit(of = "bundles of a placement group")
+    static final int BUNDLES_MAX = 64;
+
+    @Limit(of = "kinds of resources of a node, an actor or a bundle")
+    static final int RESOURCES_MAX = 8;
+
+    @Limit(of = "arguments of an actor's constructor", unit = Limit.Unit.BYTES)
+    static final int CREATION_BYTES_MAX = 64 << 10;
+
+    @Limit(of = "code path and settings of a job", unit = Limit.Unit.CHARACTERS)
+    static final int JOB_CHARS_MAX = 64 << 10;
+
+    @Limit(of = "name of a node, an actor, a placement group or their namespace", unit = Limit.Unit.CHARACTERS)
+    static final int NAME_CHARS_MAX = 256;
+
+    @Limit(of = "dead actors and removed placement groups that are listed", beyond = "the oldest is forgotten")
+    static final int ENDED_MAX = 200;
+
+    /// Amounts of resources are stored as multiples of the inverse of this, as in Ray.
+    public static final int PARTS_PER_UNIT = 10_000;
+
+    static final int ID_CHARS_MAX = 64;
+    static final int REASON_CHARS_MAX = 1_000;
+    static final long TTL_MILLIS_MAX = 3_600_000;
+    private static final long PARTS_MAX = 1_000_000_000_000_000_000L;
+
+    private TaskLimits() {}
+
+    static void require(boolean condition, String otherwise) {
+        if (!condition) {
+            throw new IllegalArgumentException(otherwise);
+        }
+    }
+
+    static void checkId(String id) {
+        require(!id.isEmpty() && id.length() <= ID_CHARS_MAX, "an id needs 1 to " + ID_CHARS_MAX + " characters");
+    }
+
+    static void checkNames(String... names) {
+        for (String name : names) {
+            require(
+                    name.length() <= NAME_CHARS_MAX,
+                    "a name or an address has more than " + NAME_CHARS_MAX + " characters: shorten it");
+        }
+    }
+
+    static void checkResources(Map<String, Long> resources) {
+        require(resources.size() <= RESOURCES_MAX, "name at most " + RESOURCES_MAX + " kinds of resources");
+        resources.forEach((name, parts) -> {
+            require(name.length() <= ID_CHARS_MAX, "a resource's name has at most " + ID_CHARS_MAX + " characters");
+            require(parts >= 0 && parts <= PARTS_MAX, "the amount of " + name + " must be from 0 to 10^14");
+        });
+    }
+
+    static void requireBelow(int count, int max, String what) {
+        if (count >= max) {
+            throw Refusal.Kind.RESOURCE_EXHAUSTED.because(
+                    "the cluster has " + max + " " + what + ", which is its limit: end some of them");
+        }
+    }
+}

@@ -1,0 +1,314 @@
+package io.althing.feature.tasks.state;
+
+import static io.althing.feature.tasks.state.TaskTables.ACTORS;
+import static io.althing.feature.tasks.state.TaskTables.CHANGED;
+import static io.althing.feature.tasks.state.TaskTables.COMMON;
+import static io.althing.feature.tasks.state.TaskTables.CREATIONS;
+import static io.althing.feature.tasks.state.TaskTables.DUE;
+import static io.althing.feature.tasks.state.TaskTables.GROUPS;
+import static io.althing.feature.tasks.state.TaskTables.JOBS;
+import static io.althing.feature.tasks.state.TaskTables.NAMES;
+import static io.althing.feature.tasks.state.TaskTables.NODES;
+import static io.althing.feature.tasks.state.TaskTables.ONLY;
+import static io.althing.feature.tasks.state.TaskTables.SESSIONS;
+import static java.util.Objects.requireNonNull;
+
+import io.althing.feature.tasks.state.TaskTables.Actor;
+import io.althing.feature.tasks.state.TaskTables.Common;
+import io.althing.feature.tasks.state.TaskTables.Due;
+import io.althing.feature.tasks.state.TaskTables.Group;
+import io.althing.feature.tasks.state.TaskTables.Job;
+import io.althing.feature.tasks.state.TaskTables.Name;
+import io.althing.feature.tasks.state.TaskTables.Node;
+import io.althing.feature.tasks.state.TaskTables.Phase;
+import io.althing.feature.tasks.state.TaskTables.Session;
+import io.althing.platform.state.Refusal;
+import io.althing.platform.state.TypedStateMachine;
+import io.althing.store.auth.RangePermission;
+import io.althing.store.command.ModuleResponse;
+import io.althing.store.data.Bytes;
+import io.althing.store.module.KeyspaceOptions;
+import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.Workspace;
+import java.util.Collections;
+import java.util.List;
+
+/// Nodes, jobs, actors and placement groups. Operations only record facts; [Placement] draws the
+/// consequences.
+public final class TaskModule extends TypedStateMachine<TaskOperation> {
+    public static final int NUMBER = 12;
+    public static final TaskModule MACHINE = new TaskModule();
+
+    /// The key in roles. There is only one, because all workers trust each other.
+    public static final Bytes PERMISSION_KEY = Bytes.utf8("task-workers");
+
+    /// The cluster corrects its time by less than this without moving deadlines.
+    private static final long CLOCK_STEP_MILLIS = 1_000;
+
+    /// The response to most operations.
+    public record Accepted() implements ModuleResponse {}
+
+    public record Opened(String secret) implements ModuleResponse {
+        @Override
+        public String toString() {
+            return "Opened[]";
+        }
+    }
+
+    public record JobStarted(int id, Job job) implements ModuleResponse {}
+
+    /// Why a fenced write is refused.
+    public enum Fencing implements Refusal.Reason {
+        STALE_INCARNATION;
+
+        @Override
+        public Refusal.Kind kind() {
+            return Refusal.Kind.FAILED_PRECONDITION;
+        }
+    }
+
+    private TaskModule() {
+        super(NUMBER, "tasks", TaskOperation.class, TaskTables.ALL);
+    }
+
+    @Override
+    public KeyspaceOptions keyspaceOptions() {
+        return KeyspaceOptions.RESIDENT;
+    }
+
+    @Override
+    protected ModuleResponse execute(TaskOperation operation, Workspace keys) {
+        switch (operation) {
+            case TaskOperation.Open open -> {
+                return open(open, keys);
+            }
+            case TaskOperation.StartJob start -> {
+                return startJob(start, keys);
+            }
+            case TaskOperation.Close(var session) -> end(session, false, keys);
+            case TaskOperation.RegisterNode register -> registerNode(register, keys);
+            case TaskOperation.CreateActor create -> createActor(create, keys);
+            case TaskOperation.StartActor start -> startActor(start, keys);
+            case TaskOperation.StopActor stop -> stopActor(stop, keys);
+            case TaskOperation.CreateGroup create -> createGroup(create, keys);
+            case TaskOperation.RemoveGroup(var id) -> removeGroup(id, keys);
+            case TaskOperation.CheckIncarnation check -> checkIncarnation(check, keys);
+            case TaskOperation.Place _ -> new Placement(keys).run();
+        }
+        return new Accepted();
+    }
+
+    private static void changed(Workspace keys) {
+        CHANGED.add(keys, ONLY);
+        DUE.add(keys, new Due(0));
+    }
+
+    private static Opened open(TaskOperation.Open open, Workspace keys) {
+        if (!keys.hasClientLease(open.session())) {
+            throw sessionEnded();
+        }
+        if (SESSIONS.all().isEmpty(keys)) {
+            Common old = COMMON.get(keys, ONLY);
+            COMMON.put(keys, ONLY, new Common(open.secret(), old == null ? 0 : old.lastJob()));
+        }
+        if (!SESSIONS.contains(keys, open.session())) {
+            SESSIONS.put(keys, open.session(), new Session(open.ttlMillis(), "", 0), open.session());
+        }
+        return new Opened(requireNonNull(COMMON.get(keys, ONLY)).secret());
+    }
+
+    private static RuntimeException sessionEnded() {
+        return Refusal.Kind.NOT_FOUND.because("the session has ended or belongs to another user: open a new one");
+    }
+
+    private static Session session(long id, Workspace keys) {
+        if (keys.hasClientLease(id) && SESSIONS.get(keys, id) instanceof Session session) {
+            return session;
+        }
+        throw sessionEnded();
+    }
+
+    @Override
+    public void leaseEnded(long lease, boolean isExpiry, Workspace keys) {
+        // The node counts the time to live from its last renewal, and knows nothing of a revocation.
+        end(lease, !isExpiry, keys);
+    }
+
+    private static void end(long id, boolean mayStillServe, Workspace keys) {
+        Session session = SESSIONS.get(keys, id);
+        if (session == null) {
+            return;
+        }
+        SESSIONS.delete(keys, id);
+        if (NODES.get(keys, session.node()) instanceof Node node) {
+            long silentFromMillis = mayStillServe ? keys.timeAfter(session.ttlMillis() + CLOCK_STEP_MILLIS) : 0;
+            NODES.put(keys, session.node(), new Node(node.offer(), true, silentFromMillis));
+            DUE.add(keys, new Due(silentFromMillis));
+        }
+        if (JOBS.get(keys, (long) session.job()) instanceof Job job) {
+            JOBS.put(keys, (long) session.job(), new Job(job.program(), keys.nextRevision()));
+        }
+        changed(keys);
+    }
+
+    @Override
+    public List<Bytes> namesOf(long lease, KeyspaceView keys) {
+        return SESSIONS.contains(keys, lease) ? List.of(PERMISSION_KEY) : List.of();
+    }
+
+    private static void registerNode(TaskOperation.RegisterNode register, Workspace keys) {
+        Session session = session(register.session(), keys);
+        if (session.node().equals(register.id())) {
+            return;
+        }
+        if (!session.node().isEmpty() || NODES.contains(keys, register.id())) {
+            throw Refusal.Kind.ALREADY_EXISTS.because("each node needs a new id and a session of its own");
+        }
+        TaskLimits.requireBelow(NODES.all().count(keys), TaskLimits.NODES_MAX, "nodes");
+        NODES.put(keys, register.id(), new Node(register.offer(), false, 0));
+        var withNode = new Session(session.ttlMillis(), register.id(), session.job());
+        SESSIONS.put(keys, register.session(), withNode, register.session());
+        changed(keys);
+    }
+
+    private static JobStarted startJob(TaskOperation.StartJob start, Workspace keys) {
+        Session session = session(start.session(), keys);
+        if (JOBS.get(keys, (long) session.job()) instanceof Job job) {
+            return new JobStarted(session.job(), job);
+        }
+        TaskLimits.requireBelow(JOBS.all().count(keys), TaskLimits.JOBS_MAX, "jobs that run or have actors");
+        Common common = requireNonNull(COMMON.get(keys, ONLY));
+        int id = Math.incrementExact(common.lastJob());
+        var job = new Job(start.program(), 0);
+        COMMON.put(keys, ONLY, new Common(common.secret(), id));
+        JOBS.put(keys, (long) id, job);
+        SESSIONS.put(keys, start.session(), new Session(session.ttlMillis(), session.node(), id), start.session());
+        CHANGED.add(keys, ONLY);
+        return new JobStarted(id, job);
+    }
+
+    private static void requireJobAndFreeName(int job, Name name, Workspace keys) {
+        if (!JOBS.contains(keys, (long) job)) {
+            throw Refusal.Kind.NOT_FOUND.because("job " + job + " has ended: start the program again");
+        }
+        if (NAMES.contains(keys, name)) {
+            throw Refusal.Kind.ALREADY_EXISTS.because((name.isGroup() ? "a placement group" : "an actor") + " named '"
+                    + name.name() + "' exists in the namespace '" + name.namespace() + "': use it, or another name");
+        }
+    }
+
+    private static void createActor(TaskOperation.CreateActor create, Workspace keys) {
+        if (ACTORS.contains(keys, create.id())) {
+            return;
+        }
+        var spec = create.spec();
+        requireJobAndFreeName(spec.job(), new Name(false, spec.namespace(), spec.name()), keys);
+        TaskLimits.requireBelow(CREATIONS.all().count(keys), TaskLimits.ACTORS_MAX, "actors");
+        ACTORS.put(keys, create.id(), new Actor(spec, Phase.PENDING, 0, 0, "", -1, "", "", 0));
+        CREATIONS.put(keys, create.id(), new TaskTables.Creation(create.creation()));
+        changed(keys);
+    }
+
+    private static void startActor(TaskOperation.StartActor start, Workspace keys) {
+        if (ACTORS.get(keys, start.actor()) instanceof Actor actor
+                && actor.phase() == Phase.STARTING
+                && actor.incarnation() == start.incarnation()) {
+            ACTORS.put(keys, start.actor(), actor.started(start.address()));
+            CHANGED.add(keys, ONLY);
+        }
+    }
+
+    private static void stopActor(TaskOperation.StopActor stop, Workspace keys) {
+        Actor actor = ACTORS.get(keys, stop.actor());
+        if (actor == null || actor.phase() == Phase.DEAD) {
+            return;
+        }
+        if (stop.incarnation() == 0 || isCurrent(actor, stop.incarnation())) {
+            long revision = keys.nextRevision();
+            Actor next = stop.restart()
+                    ? actor.restartedOrDead(revision, stop.reason())
+                    : actor.dead(revision, stop.reason());
+            put(keys, stop.actor(), next);
+            changed(keys);
+        }
+    }
+
+    private static boolean isCurrent(Actor actor, long incarnation) {
+        return actor.isPlaced() && actor.incarnation() == incarnation;
+    }
+
+    static void put(Workspace keys, String id, Actor actor) {
+        ACTORS.put(keys, id, actor);
+        if (actor.phase() == Phase.DEAD) {
+            CREATIONS.delete(keys, id);
+        }
+    }
+
+    private static void createGroup(TaskOperation.CreateGroup create, Workspace keys) {
+        if (GROUPS.contains(keys, create.id())) {
+            return;
+        }
+        var spec = create.spec();
+        requireJobAndFreeName(spec.job(), new Name(true, spec.namespace(), spec.name()), keys);
+        long removed = TaskTables.ENDED
+                .all()
+                .scan(keys)
+                .filter(row -> row.key().isGroup())
+                .count();
+        TaskLimits.requireBelow(GROUPS.all().count(keys) - (int) removed, TaskLimits.GROUPS_MAX, "placement groups");
+        GROUPS.put(
+                keys,
+                create.id(),
+                new Group(spec, Collections.nCopies(spec.bundles().size(), ""), 0));
+        changed(keys);
+    }
+
+    private static void removeGroup(String id, Workspace keys) {
+        if (GROUPS.get(keys, id) instanceof Group group && group.endedRevision() == 0) {
+            GROUPS.put(keys, id, new Group(group.spec(), List.of(), keys.nextRevision()));
+            changed(keys);
+        }
+    }
+
+    private static void checkIncarnation(TaskOperation.CheckIncarnation check, Workspace keys) {
+        if (!(ACTORS.get(keys, check.actor()) instanceof Actor actor && isCurrent(actor, check.incarnation()))) {
+            throw Fencing.STALE_INCARNATION.because("incarnation " + check.incarnation()
+                    + " of the actor has ended, so nothing is written: the actor is dead or runs elsewhere");
+        }
+    }
+
+    @Override
+    protected List<RangePermission> permissionsOf(TaskOperation operation, KeyspaceView keys) {
+        return switch (operation) {
+            case TaskOperation.Place _ -> ONLY_CONTROLLERS;
+            // An actor writes as a user of its own, who needs permissions only for what it writes.
+            case TaskOperation.CheckIncarnation _ -> List.of();
+            default -> RangePermission.writing(List.of(PERMISSION_KEY));
+        };
+    }
+
+    @Override
+    protected boolean takesSpace(TaskOperation operation) {
+        return operation instanceof TaskOperation.CreateActor
+                || operation instanceof TaskOperation.CreateGroup
+                || operation instanceof TaskOperation.StartJob;
+    }
+
+    @Override
+    protected void check(KeyspaceView keys) {
+        int living = 0;
+        for (var row : ACTORS.all().rows(keys, Integer.MAX_VALUE)) {
+            Actor actor = row.value();
+            boolean isLiving = actor.phase() != Phase.DEAD;
+            living += isLiving ? 1 : 0;
+            if (actor.isPlaced() != NODES.contains(keys, actor.node())
+                    || (isLiving && !JOBS.contains(keys, (long) actor.spec().job()))) {
+                throw new IllegalStateException("the node or the job of " + actor + " is missing");
+            }
+        }
+        if (living != CREATIONS.all().count(keys)) {
+            throw new IllegalStateException("the creations are not those of the actors that are not dead");
+        }
+        FreeResources.of(keys).checkNotOverbooked();
+    }
+}

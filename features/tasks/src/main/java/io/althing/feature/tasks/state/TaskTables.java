@@ -1,0 +1,196 @@
+package io.althing.feature.tasks.state;
+
+import static io.althing.feature.tasks.state.TaskLimits.require;
+import static io.althing.store.cluster.FeatureLevel.STACKS_AND_TASKS;
+
+import io.althing.platform.encoding.Validated;
+import io.althing.platform.state.Empty;
+import io.althing.platform.state.Table;
+import io.althing.platform.state.Timer;
+import io.althing.store.data.Bytes;
+import java.util.List;
+import java.util.SortedMap;
+
+/// The rows of tasks and actors. `tasks.proto` describes their fields. Amounts of resources are in
+/// [TaskLimits#PARTS_PER_UNIT], and absent texts are empty.
+public final class TaskTables {
+    /// What all sessions share.
+    public record Common(String secret, int lastJob) {}
+
+    /// @param job 0 for none
+    public record Session(long ttlMillis, String node, int job) {}
+
+    public record Offer(String name, String address, String directory, SortedMap<String, Long> resources)
+            implements Validated {
+        @Override
+        public void validate() {
+            TaskLimits.checkNames(name, address, directory);
+            TaskLimits.checkResources(resources);
+        }
+    }
+
+    /// @param isLost whether its session has ended
+    /// @param silentFromMillis from then on, the workers of a lost node acknowledge no call
+    public record Node(Offer offer, boolean isLost, long silentFromMillis) {}
+
+    public record Program(String namespace, List<String> codePath, SortedMap<String, String> settings)
+            implements Validated {
+        @Override
+        public void validate() {
+            TaskLimits.checkNames(namespace);
+            require(
+                    codePath.toString().length() + settings.toString().length() <= TaskLimits.JOB_CHARS_MAX,
+                    "the code path and the settings have more than " + TaskLimits.JOB_CHARS_MAX
+                            + " characters: set ray.job.code-search-path to a folder with the jars");
+        }
+    }
+
+    /// @param endedRevision 0 while it runs
+    public record Job(Program program, long endedRevision) {}
+
+    public record ActorSpec(
+            int job,
+            String namespace,
+            String name,
+            String className,
+            boolean isDetached,
+            String owner,
+            String preferredNode,
+            SortedMap<String, Long> resources,
+            String group,
+            int bundle,
+            int maxRestarts,
+            int maxTaskRetries,
+            int maxPendingCalls)
+            implements Validated {
+        @Override
+        public void validate() {
+            TaskLimits.checkNames(namespace, name, className, owner, preferredNode, group);
+            TaskLimits.checkResources(resources);
+        }
+    }
+
+    public enum Phase {
+        PENDING,
+        STARTING,
+        ALIVE,
+        DEAD
+    }
+
+    /// @param endedRevision 0 unless it is dead
+    public record Actor(
+            ActorSpec spec,
+            Phase phase,
+            long incarnation,
+            int restarts,
+            String node,
+            int bundle,
+            String address,
+            String reason,
+            long endedRevision) {
+        public boolean isPlaced() {
+            return phase == Phase.STARTING || phase == Phase.ALIVE;
+        }
+
+        Actor placed(long revision, String onNode, int inBundle) {
+            return new Actor(spec, Phase.STARTING, revision, restarts, onNode, inBundle, "", reason, 0);
+        }
+
+        Actor started(String atAddress) {
+            return new Actor(spec, Phase.ALIVE, incarnation, restarts, node, bundle, atAddress, reason, 0);
+        }
+
+        Actor pending(int restartsSoFar, String why) {
+            return new Actor(spec, Phase.PENDING, incarnation, restartsSoFar, "", -1, "", why, 0);
+        }
+
+        Actor dead(long revision, String why) {
+            return new Actor(spec, Phase.DEAD, incarnation, restarts, "", -1, "", why, revision);
+        }
+
+        Actor restartedOrDead(long revision, String why) {
+            return spec.maxRestarts < 0 || restarts < spec.maxRestarts
+                    ? pending(restarts + 1, why)
+                    : dead(revision, why);
+        }
+    }
+
+    public record Creation(Bytes creation) {}
+
+    public enum Strategy {
+        PACK,
+        SPREAD,
+        STRICT_PACK,
+        STRICT_SPREAD
+    }
+
+    public record Bundle(SortedMap<String, Long> resources) {}
+
+    public record GroupSpec(int job, String namespace, String name, Strategy strategy, List<Bundle> bundles)
+            implements Validated {
+        @Override
+        public void validate() {
+            TaskLimits.checkNames(namespace, name);
+            require(
+                    !bundles.isEmpty() && bundles.size() <= TaskLimits.BUNDLES_MAX,
+                    "a placement group needs 1 to " + TaskLimits.BUNDLES_MAX + " bundles");
+            bundles.forEach(bundle -> TaskLimits.checkResources(bundle.resources));
+        }
+    }
+
+    /// @param nodes one for each bundle. After the loss of a node, the other bundles stay where they are
+    /// @param endedRevision 0 unless it is removed
+    public record Group(GroupSpec spec, List<String> nodes, long endedRevision) {
+        public boolean isPlaced() {
+            return endedRevision == 0 && !nodes.contains("");
+        }
+    }
+
+    record Name(boolean isGroup, String namespace, String name) {}
+
+    record Ended(long revision, boolean isGroup, String id) {}
+
+    /// When actors and groups must be placed again.
+    public record Due(long dueMillis) implements Timer {}
+
+    /// The key of the tables that have one row.
+    public static final long ONLY = 0;
+
+    public static final Table<Long, Common> COMMON = table(1, "common", Long.class, Common.class);
+
+    /// Its row is put with each change, so its revision is that of the control state.
+    public static final Table<Long, Empty> CHANGED = table(2, "changed", Long.class, Empty.class);
+
+    /// By lease, and attached to it.
+    public static final Table<Long, Session> SESSIONS = table(3, "sessions", Long.class, Session.class);
+
+    public static final Table<String, Node> NODES = table(4, "nodes", String.class, Node.class);
+    public static final Table<Long, Job> JOBS = table(5, "jobs", Long.class, Job.class);
+    static final Table<Name, Empty> NAMES = table(6, "names", Name.class, Empty.class);
+    static final Table<Ended, Empty> ENDED = table(7, "ended", Ended.class, Empty.class);
+    public static final Table<String, Actor> ACTORS = table(8, "actors", String.class, Actor.class)
+            .indexedBy(NAMES, (_, actor) -> names(false, actor.spec.namespace, actor.spec.name, actor.endedRevision))
+            .indexedBy(ENDED, (id, actor) -> ended(false, id, actor.endedRevision));
+    public static final Table<String, Creation> CREATIONS = table(9, "creations", String.class, Creation.class);
+    public static final Table<String, Group> GROUPS = table(10, "groups", String.class, Group.class)
+            .indexedBy(NAMES, (_, group) -> names(true, group.spec.namespace, group.spec.name, group.endedRevision))
+            .indexedBy(ENDED, (id, group) -> ended(true, id, group.endedRevision));
+    public static final Table<Due, Empty> DUE = table(11, "due", Due.class, Empty.class);
+
+    static final List<Table<?, ?>> ALL =
+            List.of(COMMON, CHANGED, SESSIONS, NODES, JOBS, ACTORS, CREATIONS, GROUPS, DUE);
+
+    private TaskTables() {}
+
+    private static <K, V> Table<K, V> table(int number, String name, Class<K> key, Class<V> value) {
+        return Table.of(number, name, key, value).since(STACKS_AND_TASKS);
+    }
+
+    private static List<Name> names(boolean isGroup, String namespace, String name, long endedRevision) {
+        return name.isEmpty() || endedRevision != 0 ? List.of() : List.of(new Name(isGroup, namespace, name));
+    }
+
+    private static List<Ended> ended(boolean isGroup, String id, long revision) {
+        return revision == 0 ? List.of() : List.of(new Ended(revision, isGroup, id));
+    }
+}

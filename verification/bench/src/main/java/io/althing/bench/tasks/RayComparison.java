@@ -1,0 +1,104 @@
+package io.althing.bench.tasks;
+
+import io.althing.testkit.MemberProcesses;
+import io.althing.testkit.process.FileTrees;
+import io.althing.testkit.process.ServerProgram;
+import io.althing.testkit.tasks.RayHead;
+import io.althing.testkit.tasks.TaskProcesses;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/// `./althing bench tasks`: runs [TaskDriver] on a cluster of one member with one agent, and then on
+/// Ray, both with all processors of this machine.
+public final class RayComparison {
+    private static final String FROM_NOTHING = "the same with nothing running before, ms";
+    private static final String ROW = "%-44s %10s %10s %8s";
+
+    private final Path folder;
+    private final Path code;
+    private final String millis;
+    private final int cpus = Runtime.getRuntime().availableProcessors();
+
+    private RayComparison(Path folder, String millis) throws IOException {
+        this.folder = folder;
+        this.code = folder.resolve("code");
+        this.millis = millis;
+        String name = TaskDriver.class.getName().replace('.', '/') + ".class";
+        Files.createDirectories(code.resolve(name).getParent());
+        try (InputStream in = Objects.requireNonNull(TaskDriver.class.getResourceAsStream("/" + name))) {
+            Files.copy(in, code.resolve(name));
+        }
+    }
+
+    /// @param arguments none, or `--millis N` for the time of each measurement
+    public static void run(List<String> arguments, Consumer<String> out) throws IOException {
+        if (!String.join(" ", arguments).matches("(--millis [1-9]\\d{0,6})?")) {
+            throw new IllegalArgumentException("tasks takes only --millis N");
+        }
+        Path folder = Files.createTempDirectory("althing-bench");
+        var comparison = new RayComparison(folder, arguments.isEmpty() ? "2500" : arguments.getLast());
+        Map<String, Long> ours = comparison.onAlthing();
+        Map<String, Long> theirs = RayHead.isInstalled() ? comparison.onRay() : Map.of();
+        out.accept(ROW.formatted("", "Althing", "Ray", "ratio"));
+        ours.forEach((name, value) -> {
+            Long other = theirs.get(name);
+            String ratio = other == null ? "-" : String.format(Locale.ROOT, "%.2f", (double) value / other);
+            out.accept(ROW.formatted(name, value, other == null ? "-" : other, ratio));
+        });
+        if (theirs.isEmpty()) {
+            out.accept("Ray is not measured, because python3 cannot import it: pip install ray");
+        }
+        FileTrees.delete(folder);
+    }
+
+    private Map<String, Long> onAlthing() throws IOException {
+        String classPath = ServerProgram.ofProperty().tasksClassPath();
+        Map<String, Long> figures;
+        try (var members = new MemberProcesses(folder, 1, _ -> List.of());
+                var processes = new TaskProcesses(folder, classPath, List.of())) {
+            processes.startAgent("agent", List.of(), List.of("--server=" + members.endpoint(0), "--cpus=" + cpus));
+            processes.awaitAgent("agent");
+            figures = measure(processes.driver(members.endpoint(0), code, TaskDriver.class.getName(), millis));
+        }
+        try (var processes = new TaskProcesses(folder, classPath, List.of())) {
+            figures.put(FROM_NOTHING, first(measure(processes.driver("", code, TaskDriver.class.getName(), "0"))));
+        }
+        return figures;
+    }
+
+    /// A driver that starts Ray itself ends by killing processes by their names. So the time from
+    /// nothing is the head's start plus the driver's.
+    private Map<String, Long> onRay() throws IOException {
+        long begun = System.nanoTime();
+        try (var head = new RayHead(folder, cpus)) {
+            long headMillis = (System.nanoTime() - begun) / 1_000_000;
+            Map<String, Long> figures = measure(head.driver(code, TaskDriver.class.getName(), millis));
+            figures.put(FROM_NOTHING, headMillis + first(figures));
+            return figures;
+        }
+    }
+
+    private static long first(Map<String, Long> figures) {
+        return Objects.requireNonNull(figures.get(TaskDriver.FIRST_RESULT));
+    }
+
+    private Map<String, Long> measure(ProcessBuilder driver) throws IOException {
+        Map<String, Long> figures = new LinkedHashMap<>();
+        TaskProcesses.outputOf(driver, folder)
+                .lines()
+                .filter(line -> line.startsWith(TaskDriver.MARK))
+                .map(line -> line.split("\t", -1))
+                .forEach(parts -> figures.put(parts[1], Long.parseLong(parts[2])));
+        // Last, so that the figure from nothing follows it.
+        figures.put(TaskDriver.FIRST_RESULT, figures.remove(TaskDriver.FIRST_RESULT));
+        return figures;
+    }
+}

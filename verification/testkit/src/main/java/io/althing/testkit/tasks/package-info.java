@@ -1,0 +1,5 @@
+/// Processes for programs with Ray's API: Althing's agents, and Ray itself.
+@NullMarked
+package io.althing.testkit.tasks;
+
+import org.jspecify.annotations.NullMarked;
