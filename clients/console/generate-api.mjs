@@ -22,6 +22,7 @@ const SCALARS = {
   string: { type: 'string', read: (json) => `${json} ?? ''` },
   bool: { type: 'boolean', read: (json) => `${json} ?? false` },
   bytes: { type: 'Uint8Array', read: (json) => `fromBase64(${json})` },
+  double: NUMBER,
   int32: NUMBER,
   int64: { type: 'number', read: (json) => `Number(${json} ?? 0)` },
   sint64: DECIMAL,

@@ -28,6 +28,7 @@ export const COMMANDS = {
     '{ctl} kubeconfig > kubeconfig.yaml',
     'kubectl --kubeconfig kubeconfig.yaml create configmap shop --from-literal=greeting=hello',
   ],
+  tasks: ['./althing agent --workers --server {origin}'],
   topics: ['{ctl} topic create orders'],
   messages: ['{ctl} topic publish {name} hello'],
   groups: ['{ctl} group create billing'],

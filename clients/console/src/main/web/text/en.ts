@@ -7,6 +7,7 @@ import { kubernetesEn } from './kubernetes';
 import { limitsEn } from './limits';
 import { overviewEn } from './overview';
 import { servicesEn } from './services';
+import { tasksEn } from './tasks';
 import { topicsEn } from './topics';
 import { transactionsEn } from './transactions';
 
@@ -21,6 +22,7 @@ export const en = {
   ...spacesEn,
   ...emptyEn,
   ...overviewEn,
+  ...tasksEn,
   ...topicsEn,
   'nav.label': 'Pages',
   'nav.cluster': 'Cluster',

@@ -8,6 +8,7 @@ import { kubernetesZh } from './kubernetes';
 import { limitsZh } from './limits';
 import { overviewZh } from './overview';
 import { servicesZh } from './services';
+import { tasksZh } from './tasks';
 import { topicsZh } from './topics';
 import { transactionsZh } from './transactions';
 
@@ -22,6 +23,7 @@ export const zh: Record<keyof typeof en, string> = {
   ...spacesZh,
   ...emptyZh,
   ...overviewZh,
+  ...tasksZh,
   ...topicsZh,
   'nav.label': '页面',
   'nav.cluster': '集群',

@@ -63,12 +63,24 @@ class ModuleMutantsTest {
     }
 
     @Test
+    void nodesWithActorsNoticeEachBug() throws ReflectiveOperationException {
+        assertThat(unnoticed("actor-", 5, TasksWorkloadTest.class, "noActorLivesTwice"))
+                .isEmpty();
+    }
+
+    @Test
+    void processesWithReferencesNoticeEachBug() throws ReflectiveOperationException {
+        assertThat(unnoticed("reference-", 4, TasksWorkloadTest.class, "noObjectIsFreedEarlyOrLeftBehind"))
+                .isEmpty();
+    }
+
+    @Test
     void eachBugThatIsLeftToATestIsRunHere() {
         assertThat(PatchFile.of(Patch.Kind.MUTANT))
                 .filteredOn(mutant -> !mutant.test().isEmpty())
                 .isEqualTo(MUTANTS)
-                .allMatch(mutant ->
-                        mutant.name().matches("(configuration|transaction|messaging|consul|kubernetes|redis)-.*"));
+                .allMatch(mutant -> mutant.name()
+                        .matches("(actor|reference|configuration|transaction|messaging|consul|kubernetes|redis)-.*"));
     }
 
     private static List<String> unnoticed(String prefix, int mutantsMin, Class<?> test, String method)

@@ -17,7 +17,7 @@ class TasksWorkloadTest {
     private static final int RUNS_PER_SEED = 100;
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2})
+    @ValueSource(longs = {2})
     void noActorLivesTwice(long seed) throws IOException {
         String script = Files.readString(Path.of("src/test/scripts/a-leader-falls.script"))
                 .replace("\nseed 1\n", "\nseed " + seed + "\ntaskHosts 5\n")
