@@ -1,0 +1,111 @@
+package io.althing.stacks.provider;
+
+import static java.util.Objects.requireNonNull;
+
+import io.grpc.CallOptions;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.ClientCalls;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
+import java.net.UnixDomainSocketAddress;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import tfplugin6.ProviderGrpc;
+import tfplugin6.Tfplugin6.StopProvider;
+
+/// Calls to a provider's process. Protocols 5 and 6 differ only in the names of their methods.
+final class PluginChannel implements AutoCloseable {
+    private static final int MAX_MESSAGE_BYTES = 256 << 20;
+    private static final Map<String, String> NAMES_IN_5 = Map.of(
+            "GetProviderSchema",
+            "GetSchema",
+            "ValidateProviderConfig",
+            "PrepareProviderConfig",
+            "ValidateResourceConfig",
+            "ValidateResourceTypeConfig",
+            "ValidateDataResourceConfig",
+            "ValidateDataSourceConfig",
+            "ConfigureProvider",
+            "Configure",
+            "StopProvider",
+            "Stop");
+
+    private final String name;
+    private final PluginProcess process;
+    private final int protocol;
+    private final EventLoopGroup loop;
+    private final ManagedChannel channel;
+
+    PluginChannel(String name, PluginProcess process, PluginProcess.Handshake handshake) {
+        this.name = name;
+        this.process = process;
+        protocol = handshake.protocol();
+        loop = new MultiThreadIoEventLoopGroup(
+                1, Thread.ofPlatform().daemon().name("provider-socket").factory(), NioIoHandler.newFactory());
+        channel = NettyChannelBuilder.forAddress(
+                        UnixDomainSocketAddress.of(handshake.socket()), InsecureChannelCredentials.create())
+                .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
+                .eventLoopGroup(loop)
+                .withOption(ChannelOption.SO_KEEPALIVE, null)
+                .overrideAuthority("localhost")
+                .maxInboundMessageSize(MAX_MESSAGE_BYTES)
+                .disableRetry()
+                .directExecutor()
+                .build();
+    }
+
+    <Q, A> A call(MethodDescriptor<Q, A> method, Q request, Duration limit) {
+        String bare = requireNonNull(method.getBareMethodName());
+        try {
+            return send(
+                    method,
+                    "tfplugin" + protocol + ".Provider/" + (protocol == 5 ? NAMES_IN_5.getOrDefault(bare, bare) : bare),
+                    request,
+                    limit);
+        } catch (StatusRuntimeException e) {
+            Status.Code code = e.getStatus().getCode();
+            if (code == Status.Code.DEADLINE_EXCEEDED) {
+                throw new ProviderException(
+                        "the provider " + name + " did not answer " + bare + " within " + limit.toSeconds() + " s");
+            }
+            throw new ProviderException(
+                    process.ending().orElse("the provider " + name + " failed with " + code) + " during " + bare);
+        }
+    }
+
+    private <Q, A> A send(MethodDescriptor<Q, A> method, String fullName, Q request, Duration limit) {
+        return ClientCalls.blockingUnaryCall(
+                channel,
+                method.toBuilder().setFullMethodName(fullName).build(),
+                CallOptions.DEFAULT.withDeadlineAfter(limit),
+                request);
+    }
+
+    @Override
+    public void close() {
+        try {
+            // The request is empty, like that of StopProvider.
+            send(
+                    ProviderGrpc.getStopProviderMethod(),
+                    "plugin.GRPCController/Shutdown",
+                    StopProvider.Request.getDefaultInstance(),
+                    Duration.ofSeconds(1));
+        } catch (StatusRuntimeException _) {
+            // Most providers close the connection instead of answering.
+        }
+        channel.shutdownNow();
+        process.awaitEnd(Duration.ofSeconds(1));
+        process.close();
+        // The quiet period lets the channel finish on its event loop.
+        loop.shutdownGracefully(1, 5, TimeUnit.SECONDS);
+    }
+}
