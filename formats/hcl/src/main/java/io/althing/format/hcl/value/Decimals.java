@@ -53,7 +53,7 @@ public final class Decimals {
     /// @throws ValueException if `right` is zero
     public static BigDecimal divide(BigDecimal left, BigDecimal right) {
         if (right.signum() == 0) {
-            throw new ValueException("division by zero");
+            throw new ValueException("division by zero is not supported");
         }
         return shortest(quotient(binary(left), binary(right)));
     }

@@ -1,0 +1,30 @@
+package io.althing.stacks.plugin;
+
+import io.althing.format.hcl.value.Type;
+import io.althing.format.hcl.value.Value;
+import io.althing.stacks.provider.BlockSchema.Field;
+import io.althing.stacks.provider.BlockSchema.Flag;
+
+/// An argument of a resource.
+///
+/// @param fallback the value if the configuration has none; a null value if there is no default
+/// @param fixed whether a change needs a new resource
+record Argument(String name, Field field, Value fallback, boolean fixed) {
+    /// A required string that cannot change.
+    static Argument identity(String name, String description) {
+        return required(name, Type.STRING, description).asFixed();
+    }
+
+    static Argument required(String name, Type type, String description) {
+        return new Argument(name, Field.of(type, description, Flag.REQUIRED), Value.nullOf(type), false);
+    }
+
+    static Argument optional(String name, Value fallback, String description) {
+        return new Argument(
+                name, Field.of(fallback.type(), description, Flag.OPTIONAL, Flag.COMPUTED), fallback, false);
+    }
+
+    Argument asFixed() {
+        return new Argument(name, field, fallback, true);
+    }
+}

@@ -1,0 +1,129 @@
+package io.althing.stacks.plugin;
+
+import static io.althing.stacks.plugin.ManagedKind.text;
+
+import io.althing.client.Althing;
+import io.althing.client.admin.Permission;
+import io.althing.client.kv.Bytes;
+import io.althing.client.kv.Keys;
+import io.althing.format.hcl.value.Type;
+import io.althing.format.hcl.value.Value;
+import io.althing.stacks.provider.BlockSchema;
+import io.althing.stacks.provider.BlockSchema.Field;
+import io.althing.stacks.provider.BlockSchema.Flag;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/// `althing_role`.
+final class RoleKind implements ManagedKind {
+    private static final BlockSchema PERMISSION = new BlockSchema(
+            0,
+            Map.of(
+                    "access", Field.of(Type.STRING, "read, write or readwrite.", Flag.REQUIRED),
+                    "key", Field.of(Type.STRING, "One key, or the first of a range.", Flag.OPTIONAL),
+                    "range_end",
+                            Field.of(Type.STRING, "The end of the range that starts at key, exclusive.", Flag.OPTIONAL),
+                    "prefix", Field.of(Type.STRING, "All keys that begin with it; empty for all keys.", Flag.OPTIONAL)),
+            Map.of());
+    private static final Value NONE = Value.set(PERMISSION.type(), List.of());
+
+    @Override
+    public List<Argument> arguments() {
+        var permissions = new Field(
+                NONE.type(),
+                Set.of(Flag.OPTIONAL, Flag.COMPUTED),
+                new BlockSchema.Nested(BlockSchema.Nesting.SET, PERMISSION, 0, 0),
+                "All permissions of the role.");
+        return List.of(
+                Argument.identity("name", "The role's name."), new Argument("permissions", permissions, NONE, false));
+    }
+
+    @Override
+    public void validate(Value wanted) {
+        List<Permission> permissions = permissions(wanted);
+        if (permissions.stream().map(Permission::keys).distinct().count() < permissions.size()) {
+            throw new IllegalArgumentException(
+                    "two permissions name the same keys; use one with access = \"readwrite\"");
+        }
+    }
+
+    @Override
+    public Optional<Value> read(Althing althing, Value known) {
+        String name = text(known, "name");
+        // A range has several spellings. Keeping the known one avoids a difference that is none.
+        Function<Permission, Value> spelling = permission -> known.get("permissions").parts().stream()
+                .filter(each -> permission(each).equals(permission))
+                .findFirst()
+                .orElseGet(() -> value(permission));
+        return Optional.of(name)
+                .filter(althing.access().roles().await()::contains)
+                .map(_ -> known.with(
+                        "permissions",
+                        NONE.withElements(althing.access().permissionsOf(name).await().stream()
+                                .map(spelling)
+                                .toList())));
+    }
+
+    @Override
+    public Value create(Althing althing, Value wanted) {
+        althing.access().addRole(text(wanted, "name")).await();
+        return wanted.with("permissions", NONE);
+    }
+
+    @Override
+    public void update(Althing althing, Value current, Value wanted) {
+        String name = text(wanted, "name");
+        List<Permission> before = permissions(current);
+        List<Permission> after = permissions(wanted);
+        // Granting first leaves no moment without access. A grant replaces one for the same keys.
+        after.stream()
+                .filter(permission -> !before.contains(permission))
+                .forEach(permission -> althing.access().grant(name, permission).await());
+        before.stream()
+                .map(Permission::keys)
+                .filter(keys -> after.stream().map(Permission::keys).noneMatch(keys::equals))
+                .forEach(keys -> althing.access().revoke(name, keys).await());
+    }
+
+    @Override
+    public void delete(Althing althing, Value current) {
+        althing.access().deleteRole(text(current, "name")).await();
+    }
+
+    private static List<Permission> permissions(Value role) {
+        return role.get("permissions").elements().stream()
+                .map(RoleKind::permission)
+                .toList();
+    }
+
+    private static Permission permission(Value value) {
+        boolean prefix = !value.get("prefix").isNull();
+        boolean range = !value.get("range_end").isNull();
+        if (prefix != value.get("key").isNull() || (prefix && range)) {
+            throw new IllegalArgumentException("a permission has either prefix, or key with or without range_end");
+        }
+        Keys keys = prefix
+                ? Keys.prefix(text(value, "prefix"))
+                : new Keys(Bytes.of(text(value, "key")), Bytes.of(range ? text(value, "range_end") : ""));
+        return new Permission(ManagedKind.choice(value, "access", Permission.Kind.values()), keys);
+    }
+
+    private static Value value(Permission permission) {
+        Keys keys = permission.keys();
+        String from = keys.equals(Keys.all()) ? "" : keys.from().utf8();
+        boolean prefix = keys.equals(Keys.prefix(from));
+        Value absent = Value.nullOf(Type.STRING);
+        return Value.object(Map.of(
+                "access",
+                ManagedKind.word(permission.kind()),
+                "prefix",
+                prefix ? Value.of(from) : absent,
+                "key",
+                prefix ? absent : Value.of(from),
+                "range_end",
+                prefix || keys.end().isEmpty() ? absent : Value.of(keys.end().utf8())));
+    }
+}
