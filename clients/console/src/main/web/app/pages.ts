@@ -12,6 +12,7 @@ import { Lab } from '../lab/Lab';
 import { Overview } from '../overview/Overview';
 import { Services } from '../services/Services';
 import { Tasks } from '../tasks/Tasks';
+import { Stacks } from '../stacks/Stacks';
 import { Topics } from '../topics/Topics';
 import { Transactions } from '../transactions/Transactions';
 import type { Page } from './route';
@@ -41,6 +42,7 @@ export const VIEWS: Record<Page, PageEntry> = {
   transactions: { view: Transactions, group: 'applications', icon: 'M2 5h12l-3-3M14 11H2l3 3' },
   kubernetes: { view: Kubernetes, group: 'applications', icon: 'M8 1.5 14 5v6l-6 3.5L2 11V5zM2 5l6 3 6-3M8 8v6.5' },
   tasks: { view: Tasks, group: 'applications', icon: 'M2 2.5h7v3H2zM5 6.5h9v3H5zM3.5 10.5h6v3h-6z' },
+  stacks: { view: Stacks, group: 'applications', icon: 'M8 2l6 3-6 3-6-3zM2 8l6 3 6-3M2 11l6 3 6-3' },
   cluster: { view: Cluster, group: 'operations', icon: ring(8, 4, 2.2) + ring(3.7, 12, 2.2) + ring(12.3, 12, 2.2) },
   health: { view: Health, group: 'operations', icon: 'M1.5 8h3l2-5 3 10 2-5h3' },
   access: { view: Access, group: 'operations', icon: `${ring(8, 5, 3)}M2.5 14.5a5.5 4 0 0 1 11 0` },

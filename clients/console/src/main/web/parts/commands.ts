@@ -29,6 +29,10 @@ export const COMMANDS = {
     'kubectl --kubeconfig kubeconfig.yaml create configmap shop --from-literal=greeting=hello',
   ],
   tasks: ['./althing agent --workers --server {origin}'],
+  stacks: [
+    `mkdir -p hello && echo 'resource "terraform_data" "greeting" {}' > hello/main.tf`,
+    '{ctl} stack apply --auto-approve hello',
+  ],
   topics: ['{ctl} topic create orders'],
   messages: ['{ctl} topic publish {name} hello'],
   groups: ['{ctl} group create billing'],

@@ -25,6 +25,7 @@ const LINKS = {
     const name = rest.pop() ?? '';
     return address('kubernetes', { namespace: rest[0] ?? '', resource, name });
   },
+  stack: (name: string) => address('stacks', { name }),
   user: () => address('access'),
   role: () => address('access'),
 };

@@ -8,6 +8,7 @@ import { limitsEn } from './limits';
 import { overviewEn } from './overview';
 import { servicesEn } from './services';
 import { tasksEn } from './tasks';
+import { stacksEn } from './stacks';
 import { topicsEn } from './topics';
 import { transactionsEn } from './transactions';
 
@@ -23,6 +24,7 @@ export const en = {
   ...emptyEn,
   ...overviewEn,
   ...tasksEn,
+  ...stacksEn,
   ...topicsEn,
   'nav.label': 'Pages',
   'nav.cluster': 'Cluster',

@@ -9,6 +9,7 @@ import { limitsZh } from './limits';
 import { overviewZh } from './overview';
 import { servicesZh } from './services';
 import { tasksZh } from './tasks';
+import { stacksZh } from './stacks';
 import { topicsZh } from './topics';
 import { transactionsZh } from './transactions';
 
@@ -24,6 +25,7 @@ export const zh: Record<keyof typeof en, string> = {
   ...emptyZh,
   ...overviewZh,
   ...tasksZh,
+  ...stacksZh,
   ...topicsZh,
   'nav.label': '页面',
   'nav.cluster': '集群',

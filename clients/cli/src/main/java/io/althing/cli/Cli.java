@@ -38,6 +38,7 @@ import io.althing.cli.services.DatacentersCommand;
 import io.althing.cli.services.ServiceCommands;
 import io.althing.cli.tasks.ActorCommands;
 import io.althing.cli.tasks.TaskCommands;
+import io.althing.cli.state.StateCommands;
 import io.althing.cli.terminal.Terminal;
 import io.althing.cli.transaction.TransactionCommands;
 import io.althing.cli.zookeeper.ZooKeeperCommands;
@@ -258,6 +259,10 @@ public final class Cli {
                 Subcommand.of(
                         "actors", () -> ActorCommands.of(terminal), "Actors with their nodes and incarnations; kill."),
                 Subcommand.of("object", () -> ObjectCommands.of(terminal), "Objects of Kubernetes: history, restore."),
+                Subcommand.of(
+                        "state",
+                        () -> StateCommands.of(terminal),
+                        "States of Terraform: list, show, history, diff, restore, unlock, drift, approve, and more."),
                 Subcommand.of(
                         "tx",
                         () -> TransactionCommands.of(terminal),

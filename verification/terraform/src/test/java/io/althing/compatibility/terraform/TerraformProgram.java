@@ -18,8 +18,17 @@ import java.util.Map;
 public final class TerraformProgram {
     private final Path program;
     private final Path folder;
-    private final Map<String, String> environment = new HashMap<>(
-            Map.of("TF_IN_AUTOMATION", "1", "TF_INPUT", "0", "CHECKPOINT_DISABLE", "1", "TF_DISABLE_PLUGIN_TLS", "1"));
+    private final Map<String, String> environment = new HashMap<>(Map.of(
+            "TF_IN_AUTOMATION",
+            "1",
+            "TF_INPUT",
+            "0",
+            "CHECKPOINT_DISABLE",
+            "1",
+            "TF_DISABLE_PLUGIN_TLS",
+            "1",
+            "TF_CLI_CONFIG_FILE",
+            "/dev/null"));
 
     /// @param name `tofu` or `terraform`
     /// @param folder is created
