@@ -14,7 +14,7 @@ x-settings: &settings
   ALTHING_ENDPOINTS: http${TLS_DIR:+s}://m1:2379,http${TLS_DIR:+s}://m2:2379,http${TLS_DIR:+s}://m3:2379
 
   ALTHING_PROTOCOLS: "${ZOOKEEPER_PORT:+zookeeper,}${CONSUL_PORT:+consul,}${DNS_PORT:+dns,}${NACOS_PORT:+nacos,}\
-    ${KUBERNETES_PORT:+kubernetes,}${REDIS_PORT:+redis,}\
+    ${KUBERNETES_PORT:+kubernetes,}${REDIS_PORT:+redis,}${TERRAFORM_PORT:+terraform,}\
     ${APOLLO_PORT:+apollo,}${SEATA_PORT:+seata,}${ROCKETMQ_PORT:+rocketmq,}"
   ALTHING_ZOOKEEPER_LISTEN_URLS: ${ZOOKEEPER_PORT:+${ZOOKEEPER_TRANSPORT:-tcp}://0.0.0.0:2181}
   ALTHING_CONSUL_LISTEN_URLS: ${CONSUL_PORT:+${CONSUL_TRANSPORT:-tcp}://0.0.0.0:8500}

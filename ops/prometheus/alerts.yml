@@ -175,6 +175,26 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: no consumer of {{ $labels.group }} could process {{ $value }} message(s)"
           runbook: "`ctl topic read {{ $labels.group }}.dead-letters` shows them, and `ctl group replay` delivers them again."
+      - alert: AlthingStateLockOld
+        expr: max by (job) (althing_stack_oldest_lock_seconds{job=~"althing.*"}) > 7200
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: a state of Terraform has been locked for {{ $value | humanizeDuration }}"
+          runbook: "`ctl state list --locked` shows the holder, and `ctl state unlock NAME` releases the lock."
+      - alert: AlthingApplyInterrupted
+        expr: max by (job) (althing_stacks_interrupted{job=~"althing.*"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} stack(s) have an interrupted apply"
+          runbook: "`ctl state list` names them. Run `ctl stack recover` in the folder of each."
+      - alert: AlthingStackDrifted
+        expr: max by (job, stack) (althing_stack_drifted_resources{job=~"althing.*"} + althing_stack_drift_check_failed{job=~"althing.*"}) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: the stack {{ $labels.stack }} has drifted, or its check fails"
+          runbook: "`ctl state drift {{ $labels.stack }}` shows the difference or the error."
   - name: althing-access
     rules:
       - alert: AlthingCertificateEnds

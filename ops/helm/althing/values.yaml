@@ -31,6 +31,8 @@ protocols:
   seata: {enabled: false, requireTls: false}
   redis: {enabled: false, requireTls: false}
   rocketmq: {enabled: false, requireTls: false}
+  # The http backend is on port 2379, which tls.enabled encrypts.
+  terraform: {enabled: false, requireTls: false}
 
 tls:
   # Encrypts port 2379 and the connections between members. It cannot be changed after the installation.

@@ -30,6 +30,9 @@
 {{- if .Values.protocols.dns.requireTls }}
 - --dns-listen-udp=
 {{- end }}
+{{- if .Values.protocols.terraform.enabled }}
+{{- $protocols = append $protocols "terraform" }}
+{{- end }}
 - --protocols={{ uniq $protocols | join "," }}
 {{- if .Values.tls.enabled }}
 - --cert-file=/tls/client/tls.crt

@@ -97,6 +97,9 @@ APOLLO_META: {{ include "althing.forEachMember" (list . (printf "%s://%s:8080" (
 {{- if $protocols.kubernetes.enabled }}
 KUBERNETES_SERVER: https://{{ $any }}:6443
 {{- end }}
+{{- if $protocols.terraform.enabled }}
+TERRAFORM_STATES_URL: {{ include "althing.scheme" . }}://{{ $any }}:2379/terraform/state
+{{- end }}
 {{- if $protocols.seata.enabled }}
 SEATA_GROUPLIST: {{ include "althing.forEachMember" (list . (printf "%s:8091" $member) ";") }}
 {{- end }}

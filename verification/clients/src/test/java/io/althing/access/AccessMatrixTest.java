@@ -51,6 +51,7 @@ class AccessMatrixTest {
             "nacos",
             "rocketmq",
             "seata",
+            "terraform",
             "redis",
             "zookeeper");
 
@@ -250,7 +251,7 @@ class AccessMatrixTest {
     }
 
     private Wire wire(String protocol, String request) {
-        if (request.matches("(GET|PUT|POST|PATCH|DELETE) /(?!hidden).*")) {
+        if (request.matches("(GET|PUT|POST|PATCH|DELETE|LOCK|UNLOCK) /(?!hidden).*")) {
             boolean hasOwnPort =
                     Set.of("consul", "apollo", "nacos", "kubernetes").contains(protocol)
                             && !request.contains(" /kubernetes/");

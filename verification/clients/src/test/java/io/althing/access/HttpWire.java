@@ -36,18 +36,18 @@ record HttpWire(SecuredCluster cluster, int port) implements Wire {
     @Override
     public Reply send(String request, Client client) throws IOException {
         String[] parts = request.split(" ", 3);
-        if (parts[0].equals("PATCH")) {
-            return patch(parts[1], parts[2], client);
+        if (List.of("PATCH", "LOCK", "UNLOCK").contains(parts[0])) {
+            return sendUncommon(parts[0], parts[1], parts[2], client);
         }
         return SecuredCluster.http(
                 port, parts[0], parts[1], credentials(parts[1], client), parts.length < 3 ? "" : parts[2]);
     }
 
-    /// `HttpURLConnection` does not know this method.
-    private Reply patch(String target, String body, Client client) throws IOException {
+    /// `HttpURLConnection` does not know these methods.
+    private Reply sendUncommon(String method, String target, String body, Client client) throws IOException {
         var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + target))
                 .header("Content-Type", "application/merge-patch+json")
-                .method("PATCH", HttpRequest.BodyPublishers.ofString(body));
+                .method(method, HttpRequest.BodyPublishers.ofString(body));
         credentials(target, client).forEach(request::header);
         try (var http =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {

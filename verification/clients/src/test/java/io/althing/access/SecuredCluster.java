@@ -44,6 +44,9 @@ final class SecuredCluster implements AutoCloseable {
             "kubernetes/",
             "redis/keys/",
             "redis/channels/",
+            "stacks/state/",
+            "stacks/admin/",
+            "stacks/approve/",
             "topic/",
             "topic-settings/",
             "consumer-group/",
@@ -62,7 +65,7 @@ final class SecuredCluster implements AutoCloseable {
                 .map(protocol -> "--" + protocol + "-listen-urls=tcp://127.0.0.1:0");
         var flags = Stream.of(
                 "--bcrypt-cost=4",
-                "--protocols=zookeeper,consul,dns,kubernetes,apollo,nacos,seata,redis,rocketmq",
+                "--protocols=zookeeper,consul,dns,kubernetes,apollo,nacos,seata,redis,rocketmq,terraform",
                 "--zookeeper-four-letter-words=*",
                 // Their writes would look like those of a refused request.
                 "--kubernetes-controllers=none",

@@ -43,6 +43,7 @@ final class Recording {
             new MessagingScenario(recording).run();
             new RedisScenario(recording).run();
             new RegistryScenario(recording).run();
+            new StacksScenario(recording).run();
             new TasksScenario(recording).run();
             new TransactionsScenario(recording).run();
             new ZooKeeperScenario(recording).run();

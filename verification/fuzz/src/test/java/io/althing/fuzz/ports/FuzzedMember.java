@@ -47,6 +47,7 @@ final class FuzzedMember implements AutoCloseable {
     private static final String KINDS = " / service/ service/public@@DEFAULT_GROUP@@ node/ node/sdk- key/ session/"
             + " event/ query/ config/default/ config-draft/default/ config-review/default/ config-settings/default/"
             + " kubernetes/ kubernetes/_cluster/namespaces/"
+            + " stacks/state/ stacks/admin/ stacks/approve/"
             + " topic/ topic-settings/ consumer-group/ transaction/ transaction-worker/";
 
     /// The anonymous clients of these protocols have the same rights, and those of the others have none.

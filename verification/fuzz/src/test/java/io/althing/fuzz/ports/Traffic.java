@@ -123,7 +123,7 @@ final class Traffic implements Closeable {
 
     private Request request(Example example, boolean isDamaged, String token) throws Exception {
         String text = example.expand(seed, variables);
-        if (text.matches("(GET|PUT|POST|PATCH|DELETE) /(?!hidden).*")) {
+        if (text.matches("(GET|PUT|POST|PATCH|DELETE|LOCK|UNLOCK) /(?!hidden).*")) {
             return new HttpRequests(member, values).of(example.protocol(), text, isDamaged, token);
         }
         var binary = new BinaryRequests(member, values);

@@ -3,6 +3,7 @@ package io.althing.platform.nativeapi;
 import static io.althing.protocol.etcd.GrpcFixture.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import io.althing.api.v1.AcquireRequest;
@@ -119,6 +120,7 @@ import io.althing.api.v1.SetLimitsRequest;
 import io.althing.api.v1.SetZnode;
 import io.althing.api.v1.SettleRequest;
 import io.althing.api.v1.Settlement;
+import io.althing.api.v1.StackRequest;
 import io.althing.api.v1.StartCanaryRequest;
 import io.althing.api.v1.SubscribeRequest;
 import io.althing.api.v1.TakePermitsRequest;
@@ -425,6 +427,7 @@ class RbacMatrixTest {
         counterRules(rules, claimant);
         transactionRules(rules);
         messagingRules(rules);
+        stackRules(rules);
         taskRules(rules);
         znodeRules(rules);
         consulRules(rules);
@@ -447,6 +450,27 @@ class RbacMatrixTest {
     }
 
     /// All calls are authorised like the key `task-workers`.
+    private static void stackRules(Map<String, Rule> rules) {
+        Set<String> reads = Set.of("Describe", "Read", "Compare", "ReadJournal", "GetRun", "GetPlan", "GetDrift");
+        for (var method : StackRequest.getDescriptor()
+                .getFile()
+                .findServiceByName("Stacks")
+                .getMethods()) {
+            var request = DynamicMessage.newBuilder(method.getInputType());
+            for (var field : method.getInputType().getFields()) {
+                if (Set.of("name", "lock_id").contains(field.getName())) {
+                    request.setField(field, "k");
+                }
+            }
+            Needs needs = switch (method.getName()) {
+                case "List" -> Needs.LOGIN;
+                case "Restore" -> Needs.READ_AND_WRITE;
+                default -> reads.contains(method.getName()) ? Needs.READ : Needs.WRITE;
+            };
+            rules.put("althing.v1.Stacks/" + method.getName(), new Rule(needs, request.build()));
+        }
+    }
+
     private static void taskRules(Map<String, Rule> rules) {
         var group = PlacementDefinition.newBuilder().setId("k").addBundles(ResourceBundle.getDefaultInstance());
         Map<String, Message> requests = Map.of(
@@ -970,6 +994,9 @@ class RbacMatrixTest {
                 "config-draft/default/",
                 "config-review/default/",
                 "config-settings/default/",
+                "stacks/state/",
+                "stacks/admin/",
+                "stacks/approve/",
                 "topic/",
                 "topic-settings/",
                 "consumer-group/",

@@ -17,6 +17,7 @@ public final class ScriptText {
     /// Scripts may be older than these conditions, which are 0 then.
     private static final Set<String> LATEST = Set.of(
             "claimants",
+            "stackClients",
             "taskHosts",
             "zooKeeperClients",
             "registryClients",

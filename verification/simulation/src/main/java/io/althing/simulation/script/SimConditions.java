@@ -31,6 +31,7 @@ import java.util.random.RandomGenerator;
 ///     clients
 /// @param redisClients how many clients use Redis' locks and counters
 /// @param taskHosts how many machines have a node and a driver with actors
+/// @param stackClients how many clients apply one stack
 public record SimConditions(
         int members,
         int clients,
@@ -61,7 +62,8 @@ public record SimConditions(
         int kubernetesClients,
         int kubernetesNodes,
         int redisClients,
-        int taskHosts) {
+        int taskHosts,
+        int stackClients) {
     private static final long MILLI = 1_000_000;
 
     /// @param isLate whether the seed may have clients of the Kubernetes API and of Redis
@@ -103,6 +105,7 @@ public record SimConditions(
                 isLate && random.nextInt(8) == 0 ? 3 : 0,
                 isLate && random.nextInt(10) == 5 ? 3 : 0,
                 isLate && random.nextInt(5) == 0 ? 3 : 0,
+                isLate && random.nextInt(6) == 0 ? 3 : 0,
                 isLate && random.nextInt(6) == 0 ? 3 : 0);
     }
 

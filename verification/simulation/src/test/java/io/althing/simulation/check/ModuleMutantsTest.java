@@ -57,6 +57,12 @@ class ModuleMutantsTest {
     }
 
     @Test
+    void theCheckOfStacksNoticesEachBug() throws ReflectiveOperationException {
+        assertThat(unnoticed("stack-", 5, StacksWorkloadTest.class, "onlyHoldersWriteAndNoResourceIsForgotten"))
+                .isEmpty();
+    }
+
+    @Test
     void theModelOfRedisNoticesEachBug() throws ReflectiveOperationException {
         assertThat(unnoticed("redis-", 6, RedisWorkloadTest.class, "locksAndCountersDoWhatTheModelSays"))
                 .isEmpty();
@@ -80,7 +86,7 @@ class ModuleMutantsTest {
                 .filteredOn(mutant -> !mutant.test().isEmpty())
                 .isEqualTo(MUTANTS)
                 .allMatch(mutant -> mutant.name()
-                        .matches("(actor|reference|configuration|transaction|messaging|consul|kubernetes|redis)-.*"));
+                        .matches("(actor|reference|configuration|transaction|messaging|consul|kubernetes|redis|stack)-.*"));
     }
 
     private static List<String> unnoticed(String prefix, int mutantsMin, Class<?> test, String method)
