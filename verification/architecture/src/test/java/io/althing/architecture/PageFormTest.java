@@ -89,6 +89,8 @@ class PageFormTest {
                     .toList();
             assertThat(replacedSystems())
                     .map(page -> String.valueOf(page.getFileName()))
+                    // Ray's API is a library, and no protocol.
+                    .filteredOn(page -> !page.equals("ray.md"))
                     .containsExactlyInAnyOrderElementsOf(expected);
         }
     }

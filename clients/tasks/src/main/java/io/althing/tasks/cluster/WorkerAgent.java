@@ -56,7 +56,7 @@ public final class WorkerAgent {
             return;
         }
         try {
-            var agent = new WorkerAgent(nodeCommand(List.of(arguments)));
+            var agent = new WorkerAgent(parse(List.of(arguments)));
             Runtime.getRuntime().addShutdownHook(new Thread(agent::stop, "stop"));
             agent.supervise();
         } catch (IllegalArgumentException e) {
@@ -65,8 +65,10 @@ public final class WorkerAgent {
         }
     }
 
+    /// Returns the command line of the node.
+    ///
     /// @throws IllegalArgumentException if the arguments are wrong; the message names the flag
-    static List<String> nodeCommand(List<String> arguments) {
+    static List<String> parse(List<String> arguments) {
         Map<String, String> flags = new LinkedHashMap<>();
         for (Iterator<String> each = arguments.iterator(); each.hasNext(); ) {
             String[] flag = each.next().split("=", 2);

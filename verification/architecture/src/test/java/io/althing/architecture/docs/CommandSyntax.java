@@ -80,6 +80,8 @@ final class CommandSyntax {
                 parseCtl(words, isPartial);
             } else if (command.equals("serve")) {
                 parseServe(words, isMention);
+            } else if (command.equals("agent") && !isPartial && words.contains("--workers")) {
+                parse("io.althing.tasks.cluster.WorkerAgent", words);
             } else if (command.equals("agent") && !isPartial) {
                 parse(
                         NodeOptions.isSelected(words) ? NodeOptions.class.getName() : "io.althing.agent.AgentOptions",
