@@ -147,6 +147,8 @@ class ArchitectureRulesTest {
         }
         // Consul's sessions end with health checks.
         uses.merge("feature.consul.simulation", " feature.registry", String::concat);
+        // It runs the reference counting of the runtime.
+        uses.merge("feature.tasks.simulation", " tasks", String::concat);
         Map<String, String> modules = new HashMap<>();
         Set<String> findings = new TreeSet<>();
         for (JavaClass each : CLASSES) {
@@ -267,6 +269,7 @@ class ArchitectureRulesTest {
         usesOnly(
                 "examples",
                 "users copy their code",
+                "io.ray.api..",
                 "java..",
                 "com.sun.net.httpserver..",
                 "org.jspecify.annotations..");
@@ -498,6 +501,8 @@ class ArchitectureRulesTest {
                         "io.althing.suite..")
                 .and()
                 .doNotHaveFullyQualifiedName("io.althing.server.StandardStreams")
+                .and()
+                .doNotHaveFullyQualifiedName("io.althing.tasks.cluster.WorkerAgent")
                 .and()
                 .doNotHaveFullyQualifiedName("io.althing.simulation.Main")
                 .and()

@@ -34,6 +34,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /// A session with the control state in a cluster's log.
@@ -43,6 +45,9 @@ final class ClusterControlStore implements ControlStore {
 
     /// For what is not worth a long wait: a report, the end of the session, a response after a wait.
     private static final Duration BRIEF = Duration.ofSeconds(3);
+
+    private static final String LOGIN_HINT =
+            "; set ALTHING_TASKS_USER=NAME:PASSWORD to a user with readwrite for the key task-workers";
 
     private final Althing client;
     private final Rpc rpc;
@@ -54,6 +59,8 @@ final class ClusterControlStore implements ControlStore {
 
     private final AtomicReference<ControlView> known =
             new AtomicReference<>(new ControlView(0, List.of(), List.of(), List.of(), List.of()));
+
+    private volatile CompletableFuture<?> lastReport = CompletableFuture.completedFuture(true);
 
     ClusterControlStore(List<String> endpoints, AlthingOptions options, Duration ttl) {
         this.client = Althing.connect(endpoints, options);
@@ -71,9 +78,7 @@ final class ClusterControlStore implements ControlStore {
             boolean isDenied = e instanceof AccessDeniedException || e instanceof AuthenticationException;
             throw new IllegalStateException(
                     "cannot join the cluster at " + String.join(",", endpoints) + ": " + e.getMessage()
-                            + (isDenied
-                                    ? "; set ALTHING_TASKS_USER=NAME:PASSWORD to a user with readwrite for the key task-workers"
-                                    : ""),
+                            + (isDenied ? LOGIN_HINT : ""),
                     e);
         }
         this.members = endpoints.size() == 1
@@ -191,13 +196,14 @@ final class ClusterControlStore implements ControlStore {
     @Override
     public void report(ProcessReport report) {
         TaskReport message = ControlMessages.of(report);
-        for (Althing member : members) {
-            // A report that fails is lost: the next one has the totals again.
-            member.taskAdmin()
-                    .rpc()
-                    .withTimeout(BRIEF)
-                    .ask(TasksGrpc.getReportMethod(), message, RetryMode.WRITE, response -> true);
-        }
+        // A report that fails is lost: the next one has the totals again.
+        lastReport = CompletableFuture.allOf(members.stream()
+                .map(member -> member.taskAdmin()
+                        .rpc()
+                        .withTimeout(BRIEF)
+                        .ask(TasksGrpc.getReportMethod(), message, RetryMode.WRITE, response -> true)
+                        .future())
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     @Override
@@ -216,6 +222,11 @@ final class ClusterControlStore implements ControlStore {
         } catch (AlthingException e) {
             // The lease expires.
         }
+        // The last report of a short job is its only one.
+        lastReport
+                .handle((done, failure) -> true)
+                .completeOnTimeout(false, 1, TimeUnit.SECONDS)
+                .join();
         members.forEach(Althing::close);
         client.close();
     }

@@ -1,7 +1,7 @@
 package io.althing.feature.tasks;
 
-import io.althing.feature.tasks.service.ProcessReports;
-import io.althing.feature.tasks.service.TasksService;
+import io.althing.feature.tasks.service.nativeapi.ProcessReports;
+import io.althing.feature.tasks.service.nativeapi.TasksService;
 import io.althing.feature.tasks.state.TaskModule;
 import io.althing.feature.tasks.state.TaskOperation;
 import io.althing.feature.tasks.state.TaskTables;
@@ -42,7 +42,7 @@ public final class TasksFeature implements Feature {
         return new RunningFeature() {
             @Override
             public List<BindableService> nativeServices() {
-                return List.of(new TasksService(state, reports, context.timers()));
+                return List.of(new TasksService(context, reports));
             }
 
             @Override

@@ -33,7 +33,7 @@ import io.althing.store.module.Workspace;
 import java.util.Collections;
 import java.util.List;
 
-/// Nodes, jobs, actors and placement groups. Operations only record facts; [Placement] draws the
+/// Nodes, jobs, actors and placement groups. Operations only record facts; [PlacementPass] draws the
 /// consequences.
 public final class TaskModule extends TypedStateMachine<TaskOperation> {
     public static final int NUMBER = 12;
@@ -93,7 +93,7 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
             case TaskOperation.CreateGroup create -> createGroup(create, keys);
             case TaskOperation.RemoveGroup(var id) -> removeGroup(id, keys);
             case TaskOperation.CheckIncarnation check -> checkIncarnation(check, keys);
-            case TaskOperation.Place _ -> new Placement(keys).run();
+            case TaskOperation.Place _ -> new PlacementPass(keys).run();
         }
         return new Accepted();
     }

@@ -87,7 +87,7 @@ public sealed interface TaskOperation {
     @Since(STACKS_AND_TASKS)
     record CheckIncarnation(String actor, long incarnation) implements TaskOperation {}
 
-    /// One pass of [Placement].
+    /// Makes a [PlacementPass].
     @Since(STACKS_AND_TASKS)
     record Place() implements TaskOperation {}
 }

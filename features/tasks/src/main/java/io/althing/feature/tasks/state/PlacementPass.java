@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 
 /// One pass that compares the control state with what should be. It ends what has lost its node, its
 /// job or its group, and then places what waits, the oldest first.
-final class Placement {
+final class PlacementPass {
     /// The next pass does the rest.
     private static final int CHANGES_MAX = 200;
 
@@ -39,7 +39,7 @@ final class Placement {
     private final SortedMap<String, Actor> actors = new TreeMap<>();
     private int changes;
 
-    Placement(Workspace keys) {
+    PlacementPass(Workspace keys) {
         this.keys = keys;
         this.nodes = FreeResources.all(NODES, keys);
         this.jobs = FreeResources.all(JOBS, keys);
@@ -132,6 +132,8 @@ final class Placement {
         jobs.forEach((id, job) -> {
             if (job.endedRevision() != 0 && !used.contains(id)) {
                 JOBS.delete(keys, id);
+                // The next pass removes the groups that its detached actors have created.
+                DUE.add(keys, new Due(keys.timeAfter(1)));
                 changes++;
             }
         });
@@ -139,15 +141,6 @@ final class Placement {
         each(excess > 0 ? ENDED.all().keys(keys, excess) : List.of(), ended -> {
             (ended.isGroup() ? GROUPS : ACTORS).delete(keys, ended.id());
             changes++;
-        });
-        // A group that a detached actor has created ends with the last actor of its job.
-        each(groupRows, row -> {
-            if (groups.get(row.key()) instanceof Group group
-                    && group.endedRevision() == 0
-                    && !JOBS.contains(keys, (long) group.spec().job())) {
-                put(row.key(), new Group(group.spec(), List.of(), keys.nextRevision()));
-                DUE.add(keys, new Due(keys.timeMillis() + 1));
-            }
         });
     }
 

@@ -1,5 +1,5 @@
 /// The native API of tasks and actors, and what processes report for operators.
 @NullMarked
-package io.althing.feature.tasks.service;
+package io.althing.feature.tasks.service.nativeapi;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.althing.feature.tasks.service;
+package io.althing.feature.tasks.service.nativeapi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

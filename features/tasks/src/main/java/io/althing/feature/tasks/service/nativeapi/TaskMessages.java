@@ -1,4 +1,4 @@
-package io.althing.feature.tasks.service;
+package io.althing.feature.tasks.service.nativeapi;
 
 import io.althing.api.v1.ActorDefinition;
 import io.althing.api.v1.PlacementDefinition;

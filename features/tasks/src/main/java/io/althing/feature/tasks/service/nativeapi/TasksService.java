@@ -1,4 +1,4 @@
-package io.althing.feature.tasks.service;
+package io.althing.feature.tasks.service.nativeapi;
 
 import static io.althing.platform.authentication.AuthenticationInterceptor.currentCaller;
 import static io.althing.platform.grpc.UnaryResponses.respond;
@@ -27,6 +27,7 @@ import io.althing.api.v1.ViewTasksRequest;
 import io.althing.feature.tasks.state.TaskModule;
 import io.althing.feature.tasks.state.TaskOperation;
 import io.althing.feature.tasks.state.TaskTables;
+import io.althing.platform.ProtocolContext;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.grpc.PageLimit;
 import io.althing.platform.read.Consistency;
@@ -56,10 +57,10 @@ public final class TasksService extends TasksGrpc.TasksImplBase {
     private final ProcessReports reports;
     private final ScheduledExecutorService timers;
 
-    public TasksService(StateAccess<TaskOperation> state, ProcessReports reports, ScheduledExecutorService timers) {
-        this.state = state;
+    public TasksService(ProtocolContext context, ProcessReports reports) {
+        this.state = context.access(TaskModule.MACHINE);
         this.reports = reports;
-        this.timers = timers;
+        this.timers = context.timers();
     }
 
     private void change(StreamObserver<TaskChange> call, Supplier<TaskOperation> operation) {
