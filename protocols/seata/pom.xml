@@ -15,6 +15,15 @@
       <groupId>io.althing</groupId>
       <artifactId>althing-feature-transactions</artifactId>
     </dependency>
+    <!-- Members register themselves there for Seata's clients. -->
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-feature-registry</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-feature-zookeeper</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.apache.seata</groupId>
       <artifactId>seata-serializer-seata</artifactId>

@@ -51,6 +51,33 @@
   <build>
     <plugins>
       <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>apollo-1</id>
+            <phase>generate-test-resources</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/apollo-1</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>com.ctrip.framework.apollo</groupId>
+                  <artifactId>apollo-client</artifactId>
+                  <version>1.9.2</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.ctrip.framework.apollo</groupId>
+                  <artifactId>apollo-core</artifactId>
+                  <version>1.9.2</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>

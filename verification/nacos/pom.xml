@@ -55,6 +55,76 @@
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
+          <!-- Sentinel, with the client that it depends on. -->
+          <execution>
+            <id>nacos-1</id>
+            <phase>generate-test-resources</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/nacos-clients/1</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>com.alibaba.nacos</groupId>
+                  <artifactId>nacos-client</artifactId>
+                  <version>1.4.2</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.alibaba.nacos</groupId>
+                  <artifactId>nacos-common</artifactId>
+                  <version>1.4.2</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.alibaba.nacos</groupId>
+                  <artifactId>nacos-api</artifactId>
+                  <version>1.4.2</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.alibaba.csp</groupId>
+                  <artifactId>sentinel-core</artifactId>
+                  <version>1.8.8</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.alibaba.csp</groupId>
+                  <artifactId>sentinel-datasource-extension</artifactId>
+                  <version>1.8.8</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.alibaba.csp</groupId>
+                  <artifactId>sentinel-datasource-nacos</artifactId>
+                  <version>1.8.8</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
+            <id>nacos-2.1</id>
+            <phase>generate-test-resources</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/nacos-clients/2.1</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>com.alibaba.nacos</groupId>
+                  <artifactId>nacos-client</artifactId>
+                  <version>2.1.2</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.alibaba.nacos</groupId>
+                  <artifactId>nacos-auth-plugin</artifactId>
+                  <version>2.1.2</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.alibaba.nacos</groupId>
+                  <artifactId>nacos-encryption-plugin</artifactId>
+                  <version>2.1.2</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
           <execution>
             <id>nacos-2</id>
             <phase>generate-test-resources</phase>

@@ -39,6 +39,7 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -167,6 +168,13 @@ public final class ProtocolContext implements AutoCloseable {
                 shared.put(type, found);
             }
             return type.cast(found);
+        }
+    }
+
+    /// Returns what [#shared] would return, if it was created or provided already.
+    public <T> Optional<T> find(Class<T> type) {
+        synchronized (shared) {
+            return Optional.ofNullable(type.cast(shared.get(type)));
         }
     }
 

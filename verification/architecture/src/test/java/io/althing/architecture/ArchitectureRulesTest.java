@@ -108,8 +108,9 @@ class ArchitectureRulesTest {
                 Map.entry("protocol.consul", BELOW_FEATURES + " feature.registry feature.consul"),
                 Map.entry("protocol.dns", BELOW_FEATURES + " protocol.consul feature.registry feature.consul"),
                 Map.entry("protocol.apollo", BELOW_FEATURES + " feature.config"),
-                Map.entry("protocol.nacos", BELOW_FEATURES + " feature.config feature.registry"),
-                Map.entry("protocol.seata", BELOW_FEATURES + " feature.transactions"),
+                Map.entry("protocol.nacos", BELOW_FEATURES + " feature.config feature.registry client"),
+                Map.entry(
+                        "protocol.seata", BELOW_FEATURES + " feature.transactions feature.registry feature.zookeeper"),
                 Map.entry("protocol.rocketmq", BELOW_FEATURES + " feature.messaging"),
                 Map.entry("protocol.kubernetes", BELOW_FEATURES + " feature.kubernetes feature.coordination"),
                 Map.entry("protocol.redis", BELOW_FEATURES + " feature.redis"),

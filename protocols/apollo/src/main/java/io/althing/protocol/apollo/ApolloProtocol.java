@@ -36,7 +36,7 @@ final class ApolloProtocol implements Protocol {
                 settings.get(ApolloProtocolModule.LISTEN_URLS).stream().allMatch(ListenUrl::isEncrypted);
         var authentication = context.authentication("apollo");
         var accessKeys = new AccessKeys(
-                context.member(), authentication, context.member().majorityClock());
+                context.member(), authentication, context.member().majorityClock(), namespaces);
         var notifications = new NotificationRoutes(
                 context, access, accessKeys, namespaces, settings.get(ApolloProtocolModule.NOTIFICATION_TIMEOUT));
         var sentReleases = SentReleases.of(context);

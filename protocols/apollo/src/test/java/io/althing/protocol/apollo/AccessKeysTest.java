@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.ctrip.framework.apollo.core.signature.Signature;
 import io.althing.feature.config.state.ConfigPermission;
+import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.command.AuthChange;
+import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -124,5 +126,30 @@ class AccessKeysTest {
         assertThat(APOLLO.get(KEYS).statusCode()).isEqualTo(401);
         assertThat(APOLLO.get(KEYS, "Authorization", "root:2").statusCode()).isEqualTo(401);
         assertThat(APOLLO.get(KEYS, "Authorization", "orders:1").body()).contains(key("orders"));
+    }
+
+    @Test
+    void aKeyThatApolloHasIssuedIsValidInItsEnvironmentWhileItIsStored() throws Exception {
+        var name = Bytes.utf8("apollo-access-key/default/orders/1");
+        assertThat(signed(CONFIG, "orders", "issued").statusCode()).isEqualTo(401);
+        writeAsRoot(new Command.Put(name, Bytes.utf8("issued"), 0, false, false, false));
+        assertThat(signed(CONFIG, "orders", "issued").statusCode()).isEqualTo(200);
+        assertThat(signed("/prod" + CONFIG, "orders", "issued").statusCode()).isEqualTo(401);
+        assertThat(signed(CONFIG.replace("orders", "shop"), "shop", "issued").statusCode())
+                .isEqualTo(401);
+        assertThat(APOLLO.get(KEYS, "Authorization", "orders:1").body()).contains("issued");
+        writeAsRoot(new Command.DeleteRange(KeyRange.single(name), false));
+        assertThat(signed(CONFIG, "orders", "issued").statusCode()).isEqualTo(401);
+    }
+
+    private static void writeAsRoot(Command command) throws Exception {
+        var applied = new CompletableFuture<Object>();
+        APOLLO.member.write(command.onBehalfOf(Caller.of("root")), applied::complete);
+        applied.get(60, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void probesNeedNoKey() throws Exception {
+        assertThat(APOLLO.get("/health").body()).isEqualTo("{\"status\":\"UP\"}");
     }
 }

@@ -15,6 +15,7 @@ import io.althing.protocol.nacos.connection.GrpcServices;
 import io.althing.protocol.nacos.connection.NacosAuthenticator;
 import io.althing.protocol.nacos.connection.RequestHandler;
 import io.althing.protocol.nacos.http.HttpApi;
+import io.althing.protocol.nacos.naming.Naming;
 import io.althing.protocol.nacos.naming.NamingRequests;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ final class NacosProtocol implements Protocol {
         List<RequestHandler<?, ?>> handlers = new ArrayList<>(configRequests.handlers());
         handlers.addAll(namingRequests.handlers());
         this.services = new GrpcServices(context, authenticator, connections, handlers);
-        this.http = new HttpApi(context, authenticator, configs, namingRequests);
+        this.http = new HttpApi(context, authenticator, configs, new Naming(context, clock));
     }
 
     @Override

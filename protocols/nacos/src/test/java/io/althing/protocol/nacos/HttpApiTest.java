@@ -2,46 +2,20 @@ package io.althing.protocol.nacos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.platform.HttpPort;
-import io.althing.platform.Protocol;
-import io.althing.platform.ProtocolContext;
-import io.althing.platform.SoloMember;
-import io.althing.platform.TestOptions;
-import io.althing.platform.settings.ProtocolSettings;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /// What scripts do with Nacos' HTTP API. Its Java clients are tested in `verification/nacos`.
 class HttpApiTest {
-    private static final SoloMember MEMBER = new SoloMember();
-    private static final ProtocolContext CONTEXT = new ProtocolContext(MEMBER, TestOptions.DEFAULT);
-    private static final NacosProtocolModule MODULE = new NacosProtocolModule();
-    private static final Protocol PROTOCOL = MODULE.start(CONTEXT, new ProtocolSettings(MODULE.settings(), Map.of()));
-    private static final HttpPort PORT = new HttpPort(PROTOCOL.httpEndpoints().getFirst());
-    private static final HttpClient CLIENT = HttpClient.newHttpClient();
+    private static final HttpFixture NACOS = new HttpFixture();
 
     @AfterAll
     static void close() {
-        CLIENT.close();
-        PORT.close();
-        PROTOCOL.close();
-        CONTEXT.close();
-        MEMBER.close();
+        NACOS.close();
     }
 
-    private static String send(String method, String path, String form, String... headers) throws Exception {
-        var request = HttpRequest.newBuilder(PORT.uri("/nacos" + path))
-                .header("Content-Type", "application/x-www-form-urlencoded")
-                .method(method, HttpRequest.BodyPublishers.ofString(form));
-        if (headers.length > 0) {
-            request.headers(headers);
-        }
-        HttpResponse<String> response = CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofString());
-        return response.statusCode() + " " + response.body();
+    private static String send(String method, String path, String form, String... headers) {
+        return NACOS.send(method, path, form, headers);
     }
 
     @Test
@@ -112,8 +86,6 @@ class HttpApiTest {
                 .contains("grayName");
         assertThat(send("POST", file, "content=1&beta=true")).startsWith("400 ").contains("betaIps");
         assertThat(send("POST", file, "content=1&tag=a,b")).startsWith("400 ").contains("comma");
-        assertThat(send("GET", file + "&show=all", "")).startsWith("400 ").contains("show");
-        assertThat(send("GET", file + "&search=blur", "")).startsWith("400 ").contains("search");
         assertThat(send("GET", file, "")).startsWith("404 ");
     }
 

@@ -1,8 +1,10 @@
 package io.althing.protocol.seata;
 
+import io.althing.feature.registry.service.OwnServices;
 import io.althing.feature.transactions.service.ParticipantCallers;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.TcpEndpoint;
 import io.althing.platform.metrics.PrometheusText;
@@ -11,6 +13,8 @@ import io.althing.protocol.seata.connection.CallsForLeader;
 import io.althing.protocol.seata.connection.ClientConnectionHandler;
 import io.althing.protocol.seata.connection.SeataAuthenticator;
 import io.althing.protocol.seata.connection.SeataEnvironment;
+import io.althing.protocol.seata.discovery.Coordinator;
+import io.althing.protocol.seata.discovery.CoordinatorRegistration;
 import io.althing.protocol.seata.transaction.BranchTarget;
 import io.althing.protocol.seata.wire.PartialFrames;
 import io.althing.protocol.seata.wire.SeataFrameDecoder;
@@ -19,6 +23,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.handler.timeout.IdleStateHandler;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -31,11 +36,16 @@ final class SeataProtocol implements Protocol {
     private final SeataEnvironment environment;
     private final PartialFrames partialFrames = PartialFrames.ofThisMachine();
 
-    SeataProtocol(ProtocolContext context) {
+    SeataProtocol(ProtocolContext context, Coordinator coordinator) {
         this.environment = SeataEnvironment.start(context);
         var participants = environment.participants();
         ParticipantCallers.of(context).register(BranchTarget.SCHEME, participants);
-        context.controllers().start("seata", List.of(CallsForLeader.spec(participants)));
+        OwnServices.of(context).offer(Coordinator.SERVICE, coordinator.address());
+        List<ControllerSpec> controllers = new ArrayList<>(List.of(CallsForLeader.spec(participants)));
+        if (!coordinator.registries().isEmpty()) {
+            controllers.add(CoordinatorRegistration.spec(coordinator));
+        }
+        context.controllers().start("seata", controllers);
     }
 
     @Override

@@ -6,12 +6,37 @@ import io.althing.platform.ProtocolModule;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
+import io.althing.protocol.seata.discovery.Coordinator;
+import io.althing.protocol.seata.discovery.Registry;
+import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /// The name and the settings of the protocol.
 public final class SeataProtocolModule implements ProtocolModule {
     static final ProtocolSetting<List<ListenUrl>> LISTEN_URLS =
             ProtocolSetting.tcp("listen-urls", 8091, "where Seata's clients connect");
+    static final ProtocolSetting<Set<Registry>> REGISTRIES = new ProtocolSetting<>(
+            "registries",
+            "",
+            "where this member registers itself as a coordinator: nacos, consul, zk, etcd3, comma-separated",
+            Registry::parse);
+    static final ProtocolSetting<String> CLUSTER = new ProtocolSetting<>(
+            "cluster",
+            "default",
+            "cluster in those registries, to which clients map their transaction group",
+            Coordinator::parseCluster);
+    static final ProtocolSetting<List<String>> NACOS_SERVICES = new ProtocolSetting<>(
+            "nacos-services",
+            "public@@SEATA_GROUP@@seata-server,public@@DEFAULT_GROUP@@seata-server",
+            "services in Nacos' registry, as NAMESPACE@@GROUP@@NAME, comma-separated",
+            Coordinator::parseServices);
+    static final ProtocolSetting<Optional<InetSocketAddress>> ADVERTISE_ADDRESS = new ProtocolSetting<>(
+            "advertise-address",
+            "",
+            "host:port in the registries; by default the port that listens, at the host of the client URL",
+            Coordinator::parseAddress);
 
     @Override
     public String name() {
@@ -20,11 +45,16 @@ public final class SeataProtocolModule implements ProtocolModule {
 
     @Override
     public List<ProtocolSetting<?>> settings() {
-        return List.of(LISTEN_URLS);
+        return List.of(LISTEN_URLS, REGISTRIES, CLUSTER, NACOS_SERVICES, ADVERTISE_ADDRESS);
     }
 
     @Override
     public Protocol start(ProtocolContext context, ProtocolSettings settings) {
-        return new SeataProtocol(context);
+        var coordinator = new Coordinator(
+                settings.get(REGISTRIES),
+                settings.get(CLUSTER),
+                settings.get(NACOS_SERVICES),
+                () -> settings.get(ADVERTISE_ADDRESS).or(() -> Coordinator.listeningAddress(context)));
+        return new SeataProtocol(context, coordinator);
     }
 }

@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.seata.core.exception.TransactionExceptionCode;
 import org.apache.seata.core.model.BranchStatus;
 import org.apache.seata.core.model.BranchType;
@@ -174,6 +176,38 @@ class TransactionsTest {
         assertThat(isFree(other, "account:2")).isTrue();
         respond(call, new BranchCommitResponse(), BranchStatus.PhaseTwo_Committed);
         awaitStatus(xid, GlobalStatus.Committed);
+    }
+
+    @Test
+    void aBranchLocksTwentyThousandRowsOrNone() throws IOException {
+        String rows =
+                IntStream.range(0, 20_000).mapToObj(i -> "row-" + i).collect(Collectors.joining(",", "large:", ""));
+        String small = begin();
+        String large = begin();
+        branch(small, "large:row-19999");
+        assertThat(register(large, BranchType.AT, rows, KEEPS_ROWS).getTransactionExceptionCode())
+                .isEqualTo(TransactionExceptionCode.LockKeyConflict);
+        assertThat(isFree(small, "large:row-0")).isTrue();
+        manager.call(commit(small));
+        respond(resource.receive(), new BranchCommitResponse(), BranchStatus.PhaseTwo_Committed);
+        awaitStatus(small, GlobalStatus.Committed);
+
+        long branch = branch(large, rows);
+        for (int row : List.of(0, 999, 1_000, 19_999)) {
+            assertThat(isFree(small, "large:row-" + row)).isFalse();
+        }
+        decide(rollback(large));
+        var call = resource.receive();
+        assertThat(((BranchRollbackRequest) call.message()).getBranchId()).isEqualTo(branch);
+        assertThat(isFree(small, "large:row-0")).isFalse();
+        respond(call, new BranchRollbackResponse(), BranchStatus.PhaseTwo_Rollbacked);
+        awaitEnd(large, GlobalStatus.Rollbacked);
+        assertThat(isFree(small, rows)).isTrue();
+    }
+
+    private void awaitEnd(String xid, GlobalStatus status) throws IOException {
+        manager.receive();
+        awaitStatus(xid, status);
     }
 
     private boolean isFree(String xid, String rows) throws IOException {

@@ -16,6 +16,8 @@ import java.util.stream.Stream;
 /// A version of Nacos' client. Each has class loaders of its own: the versions have classes of the
 /// same names, and so has the server.
 enum ClientVersion {
+    NACOS_1("1"),
+    NACOS_2_1("2.1"),
     NACOS_2("2"),
     NACOS_3("3");
 

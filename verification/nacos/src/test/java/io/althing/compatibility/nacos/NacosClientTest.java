@@ -55,7 +55,7 @@ class NacosClientTest {
 
     @Order(1)
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"NACOS_2", "NACOS_3"})
     void configurationIsPublishedReadFollowedAndRemoved(ClientVersion version) throws Exception {
         version.run(ConfigProgram.class, cluster.addresses(), () -> {
             assertThat(send(request(FILE))).isEqualTo("200 a: 2");
@@ -74,14 +74,14 @@ class NacosClientTest {
 
     @Order(1)
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"NACOS_2", "NACOS_3"})
     void instancesAreRegisteredFollowedAndEndWithTheirConnection(ClientVersion version) throws Exception {
         version.run(NamingProgram.class, cluster.addresses(), () -> {});
     }
 
     @Order(2)
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"NACOS_2", "NACOS_3"})
     void aUserChangesOnlyWhatItsRoleAllows(ClientVersion version) throws Exception {
         cluster.turnAuthenticationOn(
                 LoginProgram.USER, LoginProgram.PASSWORD, "config/default/" + LoginProgram.GROUP + "/");

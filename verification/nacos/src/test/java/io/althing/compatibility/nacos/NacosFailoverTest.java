@@ -5,7 +5,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class NacosFailoverTest {
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"NACOS_2", "NACOS_3"})
     void clientsGoOnAtAnotherMember(ClientVersion version) throws Exception {
         try (var cluster = new NacosCluster(3)) {
             version.run(FailoverProgram.class, cluster.addresses(), cluster::stopLeader);

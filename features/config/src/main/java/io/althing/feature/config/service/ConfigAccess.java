@@ -150,6 +150,11 @@ public final class ConfigAccess {
         return state.mayRead(caller, ReadPermission.of(permission.key(namespace)));
     }
 
+    /// @throws StatusRuntimeException unless a caller has the permission to release a namespace now
+    public void requireRelease(Caller caller, NamespaceId namespace) {
+        state.require(caller, ReadPermission.toWrite(ConfigPermission.RELEASES.key(namespace)));
+    }
+
     /// Counts the entries in this member's own state. May block.
     public ConfigTotals totals() {
         return state.readNow(keys -> new ConfigReader(keys).totals());

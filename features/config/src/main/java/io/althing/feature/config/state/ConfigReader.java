@@ -61,6 +61,11 @@ public final class ConfigReader {
         return keys.revision();
     }
 
+    /// Charges what a caller computes with the results to the budget of this read.
+    public void charge(long steps) {
+        keys.budget().step(steps);
+    }
+
     /// What a client gets: from the cluster that it names, else from that of its zone, else from
     /// the default cluster. A canary counts before the release for all clients. Properties inherit
     /// single items from the parent of the namespace, or from a public namespace of the same name;

@@ -18,6 +18,11 @@ public final class SharedNodes {
 
     private SharedNodes() {}
 
+    /// Returns the shared node with this name.
+    public static Node node(String name) {
+        return new Node(name, "", NO_ADDRESS, Collections.emptySortedMap(), Collections.emptySortedMap());
+    }
+
     /// Executes a request, and creates the node first if the request is refused for the lack of it.
     public static CompletableFuture<RegistryResponse> write(
             StateAccess<RegistryRequest> registry, Caller caller, String node, RegistryRequest request) {
@@ -27,8 +32,7 @@ public final class SharedNodes {
             if (!response.isRefusedFor(RegistryResponse.Reason.NO_SUCH_NODE)) {
                 return CompletableFuture.completedFuture(response);
             }
-            var shared = new Node(node, "", NO_ADDRESS, Collections.emptySortedMap(), Collections.emptySortedMap());
-            var create = RegistryRequest.of(new RegistryOperation.PutNode(shared, RegistryOperation.ANY));
+            var create = RegistryRequest.of(new RegistryOperation.PutNode(node(node), RegistryOperation.ANY));
             return registry.write(ControllerContext.MEMBER, create, RegistryResponse.class)
                     .thenCompose(_ -> registry.write(caller, request, RegistryResponse.class));
         });

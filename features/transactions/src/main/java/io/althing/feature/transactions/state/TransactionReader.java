@@ -124,10 +124,17 @@ public final class TransactionReader {
     public void forEachBranch(String transaction, Consumer<Branch> each) {
         var entry = entry(transaction);
         if (entry != null) {
-            for (BranchId id : SPECS.where(transaction).keys(keys, TransactionsModule.BRANCHES_MAX)) {
+            for (BranchId id : SPECS.where(transaction).keys(keys, TransactionsModule.AT_BRANCHES_MAX)) {
                 each.accept(branch(entry, spec(entry, id.number()), branch(entry, id.number())));
             }
         }
+    }
+
+    /// Returns one branch; null if there is none with this name.
+    public @Nullable Branch branch(String transaction, String name) {
+        var entry = entry(transaction);
+        var branch = entry == null ? null : branch(entry, name);
+        return entry == null || branch == null ? null : branch(entry, spec(entry, branch.number), branch);
     }
 
     private Branch branch(TransactionEntry transaction, BranchSpec spec, BranchEntry branch) {
@@ -146,6 +153,20 @@ public final class TransactionReader {
                 branch.dueMillis,
                 branch.answer,
                 branch.times);
+    }
+
+    /// Returns the branches as they were added, and reads only as far as the stream is consumed.
+    public Stream<BranchSpec> specs(String transaction) {
+        return SPECS.where(transaction).scan(keys).map(Row::value);
+    }
+
+    /// Returns how often the call has failed that has failed most. Reads no inputs and row locks.
+    public int mostFailures(String transaction) {
+        return BRANCHES.where(transaction)
+                .scan(keys)
+                .mapToInt(row -> row.value().failures())
+                .max()
+                .orElse(0);
     }
 
     /// A part of a list.

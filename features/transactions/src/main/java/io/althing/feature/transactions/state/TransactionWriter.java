@@ -150,7 +150,10 @@ final class TransactionWriter {
             }
             return false;
         }
-        if (transaction.branches == TransactionsModule.BRANCHES_MAX) {
+        boolean mayHaveMore = transaction.stored().kind() == TransactionKind.AT
+                && keys.featureLevel() >= FeatureLevel.STACKS_AND_TASKS;
+        if (transaction.branches
+                >= (mayHaveMore ? TransactionsModule.AT_BRANCHES_MAX : TransactionsModule.BRANCHES_MAX)) {
             throw TransactionRefusal.TOO_MANY.of(transaction.id());
         }
         checkLocks(transaction, spec.locks());

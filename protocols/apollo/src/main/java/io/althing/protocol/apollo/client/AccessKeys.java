@@ -1,15 +1,22 @@
 package io.althing.protocol.apollo.client;
 
 import com.ctrip.framework.apollo.core.signature.Signature;
+import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.node.Member;
 import io.althing.platform.authentication.ClientAuthentication;
 import io.althing.platform.permission.RouteAccess;
+import io.althing.platform.read.OwnState;
 import io.althing.protocol.apollo.http.ApolloRequest;
 import io.althing.protocol.apollo.http.ApolloResponse;
 import io.althing.protocol.apollo.http.ApolloRoute;
+import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
+import io.althing.store.command.RangeQuery;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import io.althing.store.data.Limit;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +25,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.InstantSource;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -28,21 +37,42 @@ import org.jspecify.annotations.Nullable;
 /// Access keys, with which applications sign their requests. The user of an application has its
 /// appId as name, in any case.
 ///
-/// No key is stored: members compute it from the hash of the user's password, so it is another one
-/// as soon as the password is.
+/// Members compute one key from the hash of the user's password, so it is another one as soon as the
+/// password is. Keys that Apollo has issued are the values of `apollo-access-key/ENVIRONMENT/APP/NAME` in
+/// the key-value store, in lower case up to the name.
 public final class AccessKeys {
     private static final String ALGORITHM = "HmacSHA256";
     private static final int KEY_BYTES = 16;
     private static final long SKEW_MILLIS_MAX = 60_000;
 
+    @Limit(of = "stored access keys of an application", beyond = "further ones are ignored")
+    private static final int STORED_MAX = 16;
+
     private final Member member;
+    private final Namespaces namespaces;
     private final ClientAuthentication authentication;
     private final InstantSource clock;
 
-    public AccessKeys(Member member, ClientAuthentication authentication, InstantSource clock) {
+    public AccessKeys(Member member, ClientAuthentication authentication, InstantSource clock, Namespaces namespaces) {
+        this.namespaces = namespaces;
         this.authentication = authentication;
         this.member = member;
         this.clock = clock;
+    }
+
+    /// Returns the keys that were stored for an application, as this member knows them.
+    public static List<String> stored(Member member, String environment, String application) {
+        if (!NamespaceId.isName(environment) || !NamespaceId.isName(application)) {
+            return List.of();
+        }
+        String prefix = ("apollo-access-key/" + environment + "/" + application + "/").toLowerCase(Locale.ROOT);
+        var names = RangeQuery.withoutValues(KeyRange.prefix(Bytes.utf8(prefix)), STORED_MAX);
+        return OwnState.read(() -> member.store().rangeUnchecked(names).pairs().stream()
+                .flatMap(pair ->
+                        member.store().rangeUnchecked(RangeQuery.of(KeyRange.single(pair.key()))).pairs().stream())
+                .map(pair -> pair.value().toString().strip())
+                .filter(key -> !key.isEmpty())
+                .toList());
     }
 
     /// The key of an application.
@@ -98,11 +128,17 @@ public final class AccessKeys {
         checkTime(request.header(Signature.HTTP_HEADER_TIMESTAMP));
         var user = user(auth, application);
         String signature = authorization.substring(authorization.indexOf(':') + 1);
-        if (user == null || !user.hasPassword() || !isSigned(request, of(user), signature)) {
+        if (user == null || !isSignedBy(user, request, signature)) {
             throw unauthenticated("the signature is not valid: set apollo.access-key.secret of the application \""
                     + application + "\" to the access key of the user with this name");
         }
         return Caller.of(user.name());
+    }
+
+    private boolean isSignedBy(User user, ApolloRequest request, String signature) {
+        return user.hasPassword() && isSigned(request, of(user), signature)
+                || stored(member, namespaces.environmentOf(request.environment()), user.name()).stream()
+                        .anyMatch(key -> isSigned(request, key, signature));
     }
 
     /// Returns the user of an application; null if it has none. The same spelling is preferred.

@@ -10,6 +10,7 @@ import io.althing.protocol.apollo.http.ApolloRoute;
 import java.net.URI;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -37,11 +38,19 @@ public final class ServiceRoutes {
     }
 
     public List<ApolloRoute> all() {
-        return List.of(new ApolloRoute(
-                "GET",
-                "/services/config",
-                RouteAccess.PUBLIC,
-                request -> alive().thenApply(alive -> ApolloResponse.json(services(request, alive)))));
+        return List.of(
+                new ApolloRoute(
+                        "GET",
+                        "/services/config",
+                        RouteAccess.PUBLIC,
+                        request -> alive().thenApply(alive -> ApolloResponse.json(services(request, alive)))),
+                new ApolloRoute(
+                        "GET", "/health", RouteAccess.PUBLIC, _ -> CompletableFuture.completedFuture(health())));
+    }
+
+    private ApolloResponse health() {
+        boolean isUp = member.status().leaderId() != 0;
+        return ApolloResponse.json(isUp ? 200 : 503, Map.of("status", isUp ? "UP" : "DOWN"));
     }
 
     /// Returns the members that are alive, as Apollo lists only those; all if the leader is slow.

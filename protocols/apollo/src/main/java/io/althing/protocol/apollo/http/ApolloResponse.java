@@ -20,7 +20,7 @@ public record ApolloResponse(int status, String contentType, Bytes body) {
         return json(200, value);
     }
 
-    static ApolloResponse json(int status, Object value) {
+    public static ApolloResponse json(int status, Object value) {
         return new ApolloResponse(status, "application/json;charset=UTF-8", Bytes.utf8(GSON.toJson(value)));
     }
 

@@ -11,11 +11,13 @@ import io.althing.protocol.apollo.http.ApolloRoute;
 import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.store.auth.Caller;
 import io.grpc.Status;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -152,9 +154,16 @@ final class AppRoutes {
         if (user == null || !user.name().equals(caller.user())) {
             GrpcErrors.throwIfFailed(api.member().store().authorizer().checkRoot(caller));
         }
-        return CompletableFuture.completedFuture(ApolloResponse.json(
-                !auth.isEnabled() || user == null || !user.hasPassword()
-                        ? List.of()
-                        : List.of(new AccessKey(1, application, AccessKeys.of(user), 0, true))));
+        List<String> secrets = new ArrayList<>();
+        if (auth.isEnabled() && user != null) {
+            if (user.hasPassword()) {
+                secrets.add(AccessKeys.of(user));
+            }
+            secrets.addAll(
+                    AccessKeys.stored(api.member(), api.namespaces().environmentOf(request.part(1)), user.name()));
+        }
+        return CompletableFuture.completedFuture(ApolloResponse.json(IntStream.range(0, secrets.size())
+                .mapToObj(i -> new AccessKey(i + 1L, application, secrets.get(i), 0, true))
+                .toList()));
     }
 }

@@ -8,6 +8,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// A file as Nacos' clients get it.
 ///
@@ -21,15 +23,29 @@ public record NacosConfigFile(
         String text, String md5, String type, String dataKey, long lastModified, boolean isBeta, long revision) {
     static NacosConfigFile of(EffectiveConfig config) {
         NamespaceFile file = config.file();
-        String format = file.format().name().toLowerCase(Locale.ROOT);
         return new NacosConfigFile(
                 file.text(),
                 md5(file.text()),
-                file.labels().getOrDefault(Publication.TYPE, format),
+                type(file),
                 file.labels().getOrDefault(Publication.DATA_KEY, ""),
                 config.release().note().millis(),
                 config.release().kind() == ReleaseKind.CANARY,
                 config.revision());
+    }
+
+    /// Returns the type that Nacos' clients are told.
+    public static String type(NamespaceFile file) {
+        return file.labels().getOrDefault(Publication.TYPE, file.format().name().toLowerCase(Locale.ROOT));
+    }
+
+    /// Returns what lists have of a file, by the names of Nacos' API.
+    public static Map<String, String> fields(NamespaceFile file) {
+        return new TreeMap<>(Map.of(
+                "content", file.text(),
+                "md5", md5(file.text()),
+                "type", type(file),
+                "appName", file.labels().getOrDefault(Publication.APP, ""),
+                "encryptedDataKey", file.labels().getOrDefault(Publication.DATA_KEY, "")));
     }
 
     static String md5(String text) {

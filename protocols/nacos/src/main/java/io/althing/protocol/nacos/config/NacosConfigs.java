@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// The configuration in Nacos' terms, for its gRPC and its HTTP API. No method blocks; futures fail
 /// with a [StatusRuntimeException].
 public final class NacosConfigs {
-    private static final String PUBLIC_TENANT = "public";
+    public static final String PUBLIC_TENANT = "public";
 
     /// The environment of the tenant `default`, which in Nacos is a tenant like any other: the
     /// environment `default` is that of the public tenant. Nacos has no tenants with `@`.
@@ -55,8 +55,17 @@ public final class NacosConfigs {
     /// @param group null or empty for the default group
     /// @throws IllegalArgumentException if a name is not valid, such as an empty `dataId`
     public NamespaceId namespace(@Nullable String tenant, @Nullable String group, @Nullable String dataId) {
+        return NamespaceId.checked(
+                organisation,
+                group == null || group.isBlank() ? DEFAULT_GROUP : group,
+                environment(tenant),
+                NamespaceId.DEFAULT,
+                dataId == null ? "" : dataId);
+    }
+
+    static String environment(@Nullable String tenant) {
         String given = tenant == null ? "" : tenant.trim();
-        String environment = switch (given) {
+        return switch (given) {
             case "", PUBLIC_TENANT -> NamespaceId.DEFAULT;
             case NamespaceId.DEFAULT -> OF_DEFAULT_TENANT;
             case OF_DEFAULT_TENANT ->
@@ -64,12 +73,48 @@ public final class NacosConfigs {
                         OF_DEFAULT_TENANT + " is the environment of the tenant default: name that tenant");
             default -> given;
         };
-        return NamespaceId.checked(
-                organisation,
-                group == null || group.isBlank() ? DEFAULT_GROUP : group,
-                environment,
-                NamespaceId.DEFAULT,
-                dataId == null ? "" : dataId);
+    }
+
+    /// Returns the tenant of a file; empty for the public one.
+    public static String tenant(NamespaceId file) {
+        return switch (file.environment()) {
+            case NamespaceId.DEFAULT -> "";
+            case OF_DEFAULT_TENANT -> NamespaceId.DEFAULT;
+            default -> file.environment();
+        };
+    }
+
+    public ConfigAccess access() {
+        return access;
+    }
+
+    String organisation() {
+        return organisation;
+    }
+
+    boolean mayRead(Caller caller, NamespaceId namespace) {
+        return access.mayRead(caller, ConfigPermission.RELEASES, namespace);
+    }
+
+    void requireWatch(Caller caller) {
+        access.requireWatch(caller);
+    }
+
+    /// Throws what [#publish] would fail with for the lack of a permission, or for the form of the file.
+    public void check(Caller caller, NamespaceId namespace, Publication publication) {
+        access.requireRelease(caller, namespace);
+        try {
+            publication.file(namespace.name()).validate();
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(namespace.name() + ": " + e.getMessage(), e);
+        }
+    }
+
+    /// Reads a file from the state of this member, after a [#find] has brought that up to date.
+    CompletableFuture<Optional<NacosConfigFile>> findHere(Caller caller, NamespaceId namespace, ConfigClient client) {
+        return access.readChanged(caller, namespace, client)
+                .thenApply(config -> Optional.of(NacosConfigFile.of(config)))
+                .exceptionally(error -> valueIfMissing(error, Optional.empty()));
     }
 
     /// Reads a file, and notes that the client has it.

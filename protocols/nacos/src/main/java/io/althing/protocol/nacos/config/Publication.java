@@ -28,7 +28,7 @@ public record Publication(
     // Labels of the file.
     static final String TYPE = "type";
     static final String DATA_KEY = "encryptedDataKey";
-    private static final String APP = "appName";
+    public static final String APP = "appName";
 
     private static final String NO_TYPE = "text";
 

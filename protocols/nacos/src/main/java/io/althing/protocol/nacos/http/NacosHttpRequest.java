@@ -1,32 +1,43 @@
 package io.althing.protocol.nacos.http;
 
+import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.platform.authentication.TokenCallers;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.UrlEncoding;
+import io.althing.platform.expansion.Expansion;
+import io.althing.protocol.nacos.config.NacosConfigs;
 import io.althing.protocol.nacos.connection.NacosAuthenticator;
+import io.althing.protocol.nacos.naming.ServiceId;
+import io.althing.store.data.Bytes;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.QueryStringDecoder;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// A request of Nacos' HTTP API.
 ///
 /// @param parameters of the URL and, for a form, of the body
 /// @param headers a copy
+/// @param upload the part `file` of a form; empty for none
 record NacosHttpRequest(
         String method,
         String path,
         Map<String, List<String>> parameters,
         HttpHeaders headers,
+        Bytes upload,
         ClientConnection client) {
-    private static final String BEARER = "Bearer ";
-
     /// @throws IllegalArgumentException if the URL or the form is not valid
     static NacosHttpRequest of(FullHttpRequest request, ClientConnection client) {
         var url = new QueryStringDecoder(request.uri());
@@ -38,13 +49,82 @@ record NacosHttpRequest(
                             .computeIfAbsent(name, _ -> new ArrayList<>())
                             .addAll(values));
         }
+        Bytes upload = Bytes.EMPTY;
+        if (type.toLowerCase(Locale.ROOT).startsWith("multipart/form-data")) {
+            var parts = MultipartForm.parts(type, request.content().toString(StandardCharsets.ISO_8859_1));
+            upload = Bytes.wrap(Objects.requireNonNullElse(parts.remove("file"), new byte[0]));
+            parts.forEach((name, value) ->
+                    parameters.computeIfAbsent(name, _ -> new ArrayList<>()).add(text(value)));
+        }
         return new NacosHttpRequest(
                 request.method().name(),
                 // Clients before version 3 add a slash to some paths.
                 url.rawPath().replaceFirst("/$", ""),
                 parameters,
                 request.headers().copy(),
+                upload,
                 client);
+    }
+
+    private static String text(byte[] value) {
+        try {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(value))
+                    .toString();
+        } catch (CharacterCodingException e) {
+            throw new IllegalArgumentException("a part of the form is not UTF-8", e);
+        }
+    }
+
+    /// The version of the API, from 1 to 3.
+    int version() {
+        return path.startsWith("/nacos/v3/") ? 3 : path.startsWith("/nacos/v2/") ? 2 : 1;
+    }
+
+    /// Returns a result in the form of this version.
+    NacosHttpResponse respond(Object data) {
+        return version() == 1 ? NacosHttpResponse.json(data) : NacosHttpResponse.result(data);
+    }
+
+    /// The same for a word, which is plain text in version 1.
+    NacosHttpResponse done(Object word) {
+        return version() == 1 ? NacosHttpResponse.text(200, word.toString()) : NacosHttpResponse.result(word);
+    }
+
+    String tenant() {
+        return parameter("tenant", "namespaceId");
+    }
+
+    /// Returns a tenant as this version writes it: the public one is empty before version 3.
+    String spelling(String tenant) {
+        return tenant.isEmpty() && version() == 3 ? NacosConfigs.PUBLIC_TENANT : tenant;
+    }
+
+    NamespaceId file(NacosConfigs configs) {
+        return configs.namespace(tenant(), parameter("group", "groupName"), parameter("dataId"));
+    }
+
+    ServiceId service() {
+        return ServiceId.of(parameter("namespaceId"), parameter("groupName"), parameter("serviceName"));
+    }
+
+    /// The values of a parameter that separates them with commas.
+    Set<String> names(String... names) {
+        String all = parameter(names);
+        new Expansion().countJson(all);
+        return Stream.of(all.split(",", -1)).filter(each -> !each.isEmpty()).collect(Collectors.toSet());
+    }
+
+    /// @throws IllegalArgumentException if the parameter is missing, or no number in this range
+    long number(String name, long min, long max) {
+        String text = parameter(name);
+        long number = text.matches("[0-9]{1,18}") ? Long.parseLong(text) : -1;
+        if (number < min || number > max) {
+            throw new IllegalArgumentException(
+                    "the parameter " + name + " must be a number from " + min + " to " + max);
+        }
+        return number;
     }
 
     /// The value of a parameter, which has other names in other versions of the API; empty for none.
@@ -90,13 +170,17 @@ record NacosHttpRequest(
         return headers.get(name, "");
     }
 
-    /// The token that the client got when it logged in; empty for none.
+    /// The token that the client got when it logged in, or `user:password`; empty for none. The client for
+    /// Node.js never logs in, and sends its password with each request.
     String token() {
-        String authorization = header("Authorization");
-        if (authorization.startsWith(BEARER)) {
-            return authorization.substring(BEARER.length());
+        String ofHeader = TokenCallers.token(headers);
+        if (!ofHeader.isEmpty() && header("Authorization").matches("(Bearer|Basic) .*")) {
+            return ofHeader;
         }
         String token = parameter(NacosAuthenticator.TOKEN);
-        return token.isEmpty() ? header(NacosAuthenticator.TOKEN) : token;
+        token = token.isEmpty() ? header(NacosAuthenticator.TOKEN) : token;
+        return token.isEmpty() && !parameter("password").isEmpty()
+                ? parameter("username") + ":" + parameter("password")
+                : token;
     }
 }

@@ -5,6 +5,7 @@ import com.alibaba.nacos.api.model.v2.Result;
 import io.althing.platform.endpoint.ResponseBodies;
 import io.althing.platform.grpc.ResponseBudget;
 import io.althing.protocol.nacos.wire.Messages;
+import io.althing.protocol.nacos.wire.NacosError;
 import io.althing.store.command.MemoryBudget;
 import io.althing.store.data.Bytes;
 import io.grpc.StatusRuntimeException;
@@ -17,6 +18,8 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// A response to a request of Nacos' HTTP API.
 ///
@@ -36,8 +39,24 @@ record NacosHttpResponse(int status, String type, byte[] body, Map<String, Strin
         return json(Result.success(data));
     }
 
-    /// An error in that form, with the code that Nacos has for errors of this status.
-    static NacosHttpResponse failure(int status, String text) {
+    /// The form that some calls of version 1 have: its code is 200.
+    static NacosHttpResponse consoleResult(@Nullable Object data) {
+        Map<String, @Nullable Object> result = new TreeMap<>(Map.of("code", 200, "message", "success"));
+        result.put("data", data);
+        return json(result);
+    }
+
+    NacosHttpResponse withStatus(int other) {
+        return new NacosHttpResponse(other, type, body, headers);
+    }
+
+    /// @param isPlain whether the request is of version 1
+    static NacosHttpResponse failure(NacosError error, boolean isPlain) {
+        return isPlain ? text(error.code(), error.text()) : failure(error.code(), error.text());
+    }
+
+    /// An error in the form of [#result], with the code that Nacos has for errors of this status.
+    private static NacosHttpResponse failure(int status, String text) {
         ErrorCode code = switch (status) {
             case 400 -> ErrorCode.PARAMETER_VALIDATE_ERROR;
             case 403 -> ErrorCode.ACCESS_DENIED;

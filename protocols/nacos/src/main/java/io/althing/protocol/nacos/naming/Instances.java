@@ -6,6 +6,7 @@ import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.ServiceInstance;
+import java.net.InetSocketAddress;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -98,6 +99,49 @@ final class Instances {
                 false);
     }
 
+    /// Returns an instance with the weight and the metadata of an update. What Nacos does not know stays.
+    static io.althing.feature.registry.state.model.Instance updated(
+            io.althing.feature.registry.state.model.Instance before, InstanceUpdate update) {
+        SortedMap<String, String> labels = new TreeMap<>(before.labels());
+        update.metadata().forEach((name, value) -> labels.put(label(name), value));
+        Double weight = update.weight();
+        if (weight != null) {
+            labels.remove(WEIGHT_LABEL);
+            if (weight(weight) != weight) {
+                labels.put(WEIGHT_LABEL, Double.toString(weight));
+            }
+        }
+        return new io.althing.feature.registry.state.model.Instance(
+                before.id(),
+                before.service(),
+                before.address(),
+                before.port(),
+                before.tags(),
+                labels,
+                before.taggedAddresses(),
+                weight == null ? before.passingWeight() : weight(weight),
+                weight == null ? before.warningWeight() : weight(weight),
+                before.isTagOverrideEnabled());
+    }
+
+    /// Whether an instance at the same address is in the cluster of this one.
+    static boolean isInClusterOf(ServiceInstance registered, Instance address) {
+        return cluster(address)
+                .equals(registered.definition().labels().getOrDefault(CLUSTER_LABEL, Constants.DEFAULT_CLUSTER_NAME));
+    }
+
+    /// Returns this member as the instance of one of its own services.
+    ///
+    /// @param cluster empty for the default one
+    static Instance own(ServiceId service, InetSocketAddress address, String cluster) {
+        var instance = new Instance();
+        instance.setIp(address.getHostString());
+        instance.setPort(address.getPort());
+        instance.setClusterName(cluster.isEmpty() ? Constants.DEFAULT_CLUSTER_NAME : cluster);
+        instance.setServiceName(service.groupedName());
+        return instance;
+    }
+
     private static String label(String name) {
         boolean isTaken = name.startsWith(ESCAPE)
                 || List.of(CLUSTER_LABEL, WEIGHT_LABEL, ID_LABEL).contains(name);
@@ -143,7 +187,7 @@ final class Instances {
         instance.setWeight(weight == null ? definition.passingWeight() : weight(weight, definition.passingWeight()));
         instance.setHealthy(registered.state() != InstanceState.STARTING && registered.health() != Health.CRITICAL);
         instance.setEnabled(registered.state() == InstanceState.UP || registered.state() == InstanceState.STARTING);
-        instance.setEphemeral(registered.lease() != 0);
+        instance.setEphemeral(registered.lease() != 0 || registered.isOverdue());
         instance.setClusterName(cluster);
         instance.setServiceName(service.groupedName());
         labels.forEach((name, value) ->

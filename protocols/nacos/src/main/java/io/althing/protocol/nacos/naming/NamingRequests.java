@@ -2,7 +2,6 @@ package io.althing.protocol.nacos.naming;
 
 import com.alibaba.nacos.api.common.Constants;
 import com.alibaba.nacos.api.naming.pojo.Instance;
-import com.alibaba.nacos.api.naming.pojo.ServiceInfo;
 import com.alibaba.nacos.api.naming.remote.NamingRemoteConstants;
 import com.alibaba.nacos.api.naming.remote.request.AbstractNamingRequest;
 import com.alibaba.nacos.api.naming.remote.request.BatchInstanceRequest;
@@ -17,7 +16,6 @@ import com.alibaba.nacos.api.naming.remote.response.QueryServiceResponse;
 import com.alibaba.nacos.api.naming.remote.response.ServiceListResponse;
 import com.alibaba.nacos.api.naming.remote.response.SubscribeServiceResponse;
 import com.alibaba.nacos.api.remote.response.ResponseCode;
-import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.permission.RouteAccess;
@@ -44,8 +42,8 @@ public final class NamingRequests implements AutoCloseable {
 
     public NamingRequests(ProtocolContext context, InstantSource clock) {
         this.context = context;
-        this.reader = new ServiceReader(context.access(RegistryModule.MACHINE), clock);
-        this.writes = new RegistryWrites(context.access(RegistryModule.MACHINE));
+        this.reader = new ServiceReader(context, clock);
+        this.writes = new RegistryWrites(context);
         this.registrations = new Registrations(context, writes);
     }
 
@@ -141,30 +139,9 @@ public final class NamingRequests implements AutoCloseable {
 
     private CompletableFuture<QueryServiceResponse> query(Call<ServiceQueryRequest> call) {
         ServiceQueryRequest request = call.request();
-        return instances(
-                        call.caller(),
-                        request.getNamespace(),
-                        request.getGroupName(),
-                        request.getServiceName(),
-                        request.getCluster(),
-                        request.isHealthyOnly())
+        String clusters = Objects.requireNonNullElse(request.getCluster(), "");
+        return reader.instances(call.caller(), service(request), clusters, request.isHealthyOnly())
                 .thenApply(QueryServiceResponse::buildSuccessResponse);
-    }
-
-    /// The instances of a service that are enabled.
-    ///
-    /// @param namespace null or empty for the public one
-    /// @param group null or empty for the default group
-    /// @param clusters names separated by commas; null or empty for all
-    public CompletableFuture<ServiceInfo> instances(
-            Caller caller,
-            @Nullable String namespace,
-            @Nullable String group,
-            @Nullable String name,
-            @Nullable String clusters,
-            boolean isHealthyOnly) {
-        ServiceId service = ServiceId.of(namespace, group, name);
-        return reader.instances(caller, service, Objects.requireNonNullElse(clusters, ""), isHealthyOnly);
     }
 
     private CompletableFuture<ServiceListResponse> list(Call<ServiceListRequest> call) {

@@ -9,13 +9,10 @@ import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.grpc.GrpcErrors;
-import io.althing.platform.grpc.LeaseRules;
 import io.althing.platform.read.ReadPermission;
 import io.althing.protocol.nacos.connection.Connection;
 import io.althing.protocol.nacos.connection.Subscriptions;
 import io.althing.store.auth.Caller;
-import io.althing.store.command.Command;
-import io.althing.store.command.CommandResult;
 import io.althing.store.command.CommandResult.Failure;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -186,25 +183,10 @@ final class Registrations implements AutoCloseable {
     private CompletableFuture<Long> lease(Registrant registrant, Caller caller) {
         synchronized (registrant) {
             if (registrant.lease == null || registrant.lease.isCompletedExceptionally()) {
-                registrant.lease = grant(caller);
+                registrant.lease = writes.grant(caller, TTL_SECONDS);
             }
             return registrant.lease;
         }
-    }
-
-    private CompletableFuture<Long> grant(Caller caller) {
-        var result = new CompletableFuture<Long>();
-        Command.GrantLease grant = LeaseRules.grant(member, caller, member.randomId(), TTL_SECONDS);
-        member.write(grant.onBehalfOf(caller), outcome -> {
-            switch (outcome) {
-                case Outcome.Answered<CommandResult>(CommandResult.Failed(var _, var failure)) ->
-                    result.completeExceptionally(GrpcErrors.of(failure));
-                case Outcome.Answered<CommandResult> _ -> result.complete(grant.id());
-                case Outcome.Unavailable<CommandResult> unavailable ->
-                    result.completeExceptionally(GrpcErrors.of(unavailable));
-            }
-        });
-        return result;
     }
 
     private void renew() {

@@ -1,12 +1,20 @@
 package io.althing.protocol.nacos.naming;
 
 import io.althing.feature.registry.service.SharedNodes;
+import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryResponse;
+import io.althing.node.Member;
+import io.althing.node.Outcome;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.grpc.LeaseRules;
 import io.althing.platform.read.StateAccess;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
+import io.althing.store.command.Command;
+import io.althing.store.command.CommandResult;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
@@ -18,10 +26,28 @@ final class RegistryWrites {
     /// Requests of the member itself.
     static final Caller MEMBER = Caller.of(User.ROOT);
 
+    private final Member member;
     private final StateAccess<RegistryRequest> registry;
 
-    RegistryWrites(StateAccess<RegistryRequest> registry) {
-        this.registry = registry;
+    RegistryWrites(ProtocolContext context) {
+        this.member = context.member();
+        this.registry = context.access(RegistryModule.MACHINE);
+    }
+
+    /// Grants a lease for instances, and returns its id.
+    CompletableFuture<Long> grant(Caller caller, long ttlSeconds) {
+        var result = new CompletableFuture<Long>();
+        Command.GrantLease grant = LeaseRules.grant(member, caller, member.randomId(), ttlSeconds);
+        member.write(grant.onBehalfOf(caller), outcome -> {
+            switch (outcome) {
+                case Outcome.Answered<CommandResult>(CommandResult.Failed(var _, var failure)) ->
+                    result.completeExceptionally(GrpcErrors.of(failure));
+                case Outcome.Answered<CommandResult> _ -> result.complete(grant.id());
+                case Outcome.Unavailable<CommandResult> unavailable ->
+                    result.completeExceptionally(GrpcErrors.of(unavailable));
+            }
+        });
+        return result;
     }
 
     /// Executes all operations or none. Creates the node if it is missing, for which the caller
@@ -56,7 +82,8 @@ final class RegistryWrites {
                 new IllegalArgumentException(RegistryRequest.SPELLINGS_MAX + " services have the name \""
                         + refused.name() + "\" in other cases: use one of their spellings");
             case NO_SUCH_LEASE -> refusal("the connection was lost: connect again");
-            case NO_SUCH_NODE, NO_SUCH_INSTANCE, NO_SUCH_CHECK, CHANGED, CHECK_IS_CRITICAL ->
+            case CHANGED -> refusal("another client has changed the instance in this moment: try again");
+            case NO_SUCH_NODE, NO_SUCH_INSTANCE, NO_SUCH_CHECK, CHECK_IS_CRITICAL ->
                 refusal(refused.reason() + " " + refused.name());
         };
     }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /// A service as Nacos names it.
 ///
 /// @param namespace `public` for the public one
-record ServiceId(String namespace, String group, String name) {
+public record ServiceId(String namespace, String group, String name) {
     private static final String SEPARATOR = Constants.SERVICE_INFO_SPLITER;
 
     /// The service of a request.
@@ -16,7 +16,7 @@ record ServiceId(String namespace, String group, String name) {
     /// @param name may have the group in front: `group@@name`
     /// @throws IllegalArgumentException if there is no name, or an `@` could be taken for a part of
     ///     the separator. Nacos refuses such names, too
-    static ServiceId of(@Nullable String namespace, @Nullable String group, @Nullable String name) {
+    public static ServiceId of(@Nullable String namespace, @Nullable String group, @Nullable String name) {
         String given = name == null ? "" : name;
         int end = given.indexOf(SEPARATOR);
         String bare = end < 0 ? given : given.substring(end + SEPARATOR.length());
@@ -54,7 +54,7 @@ record ServiceId(String namespace, String group, String name) {
     }
 
     /// As instances name their service.
-    String groupedName() {
+    public String groupedName() {
         return group + SEPARATOR + name;
     }
 }

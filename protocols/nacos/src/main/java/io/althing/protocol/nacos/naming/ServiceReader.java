@@ -3,9 +3,12 @@ package io.althing.protocol.nacos.naming;
 import com.alibaba.nacos.api.naming.pojo.Instance;
 import com.alibaba.nacos.api.naming.pojo.ServiceInfo;
 import com.alibaba.nacos.api.naming.remote.request.NotifySubscriberRequest;
+import io.althing.feature.registry.service.OwnServices;
 import io.althing.feature.registry.state.InstanceChange;
+import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryView;
+import io.althing.platform.ProtocolContext;
 import io.althing.platform.read.ChangeFeed;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.ReadPermission;
@@ -15,6 +18,7 @@ import io.althing.protocol.nacos.connection.ChangeNotifier;
 import io.althing.protocol.nacos.connection.RequestHandler.Call;
 import io.althing.store.auth.Caller;
 import io.althing.store.module.KeyspaceView;
+import java.net.InetSocketAddress;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,20 +36,23 @@ final class ServiceReader {
     private final StateAccess<RegistryRequest> access;
     private final InstantSource clock;
 
-    ServiceReader(StateAccess<RegistryRequest> access, InstantSource clock) {
-        this.access = access;
+    private final OwnServices own;
+
+    ServiceReader(ProtocolContext context, InstantSource clock) {
+        this.access = context.access(RegistryModule.MACHINE);
+        this.own = OwnServices.of(context);
         this.clock = clock;
     }
 
     /// Reads once everything is applied that was committed before. Without a leader this member
     /// responds with its own state: old addresses are better than none.
-    private <T> CompletableFuture<T> latest(Caller caller, ReadPermission permission, Function<RegistryView, T> read) {
+    <T> CompletableFuture<T> latest(Caller caller, ReadPermission permission, Function<RegistryView, T> read) {
         Function<KeyspaceView, T> ofKeys = read.compose(RegistryView::new);
         return access.read(caller, permission, ofKeys)
                 .exceptionallyCompose(_ -> access.read(caller, permission, Consistency.SERIALIZABLE, ofKeys));
     }
 
-    private static ReadPermission permission(ServiceId service) {
+    static ReadPermission permission(ServiceId service) {
         return ReadPermission.of(RegistryView.serviceName(service.registryName()));
     }
 
@@ -87,7 +94,11 @@ final class ServiceReader {
         long now = clock.millis();
         Set<String> wanted = clusters.isBlank() ? Set.of() : Set.copyOf(List.of(clusters.split(",", -1)));
         List<Instance> hosts = new ArrayList<>();
-        for (var registered : registry.instances(service.registryName())) {
+        var all = registry.instances(service.registryName());
+        if (all.isEmpty() && own.address(service.name()) instanceof InetSocketAddress address) {
+            hosts.add(Instances.own(service, address, clusters.split(",", -1)[0]));
+        }
+        for (var registered : all) {
             Instance instance = Instances.found(service, registered.value());
             if (instance.isEnabled()
                     && (instance.isHealthy() || !isHealthyOnly)
@@ -105,15 +116,22 @@ final class ServiceReader {
 
     /// Returns the names of the services in a group that the caller may read, in order.
     CompletableFuture<List<String>> names(Caller caller, String namespace, String group) {
+        return services(caller)
+                .thenApply(all -> all.stream()
+                        .filter(service -> service.namespace().equals(namespace)
+                                && service.group().equals(group))
+                        .map(ServiceId::name)
+                        .toList());
+    }
+
+    /// Returns the services that the caller may read, in order.
+    CompletableFuture<List<ServiceId>> services(Caller caller) {
         return latest(
                 caller,
                 ReadPermission.ANY_USER,
                 registry -> registry.services().keySet().stream()
                         .map(ServiceId::ofRegistry)
-                        .filter(service -> service.namespace().equals(namespace)
-                                && service.group().equals(group)
-                                && access.mayRead(caller, permission(service)))
-                        .map(ServiceId::name)
+                        .filter(service -> access.mayRead(caller, permission(service)))
                         .toList());
     }
 }

@@ -26,8 +26,14 @@ public final class Messages {
 
     /// @throws IllegalArgumentException if the body does not describe this class
     public static <T> T read(Payload payload, Class<T> type) {
+        return read(payload.body().toStringUtf8(), type);
+    }
+
+    /// @throws IllegalArgumentException if the text does not describe this class
+    public static <T> T read(String json, Class<T> type) {
         try {
-            T value = JSON.readValue(counted(payload), type);
+            new Expansion().countJson(json);
+            T value = JSON.readValue(json, type);
             if (value == null) {
                 throw new IllegalArgumentException("the body is no " + type.getSimpleName() + " but null");
             }

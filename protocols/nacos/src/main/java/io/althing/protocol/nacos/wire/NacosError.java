@@ -4,6 +4,7 @@ import com.alibaba.nacos.api.exception.NacosException;
 import io.althing.platform.grpc.GrpcErrors;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 
 /// Errors as Nacos' clients know them: a number that is close to the status codes of HTTP, and a
@@ -23,6 +24,7 @@ public record NacosError(int code, String text) {
                 new NacosError(code(refusal.getStatus().getCode()), GrpcErrors.plainText(refusal));
             case IllegalArgumentException invalid ->
                 new NacosError(NacosException.INVALID_PARAM, String.valueOf(invalid.getMessage()));
+            case CancellationException _ -> new NacosError(NacosException.INVALID_PARAM, "the client has disconnected");
             default -> {
                 LOG.log(System.Logger.Level.ERROR, "event=nacos_request_failed", cause);
                 yield new NacosError(

@@ -28,7 +28,9 @@ import io.althing.platform.TestOptions;
 import io.althing.protocol.nacos.config.ConfigRequests;
 import io.althing.protocol.nacos.config.NacosConfigs;
 import io.althing.protocol.nacos.config.Publication;
+import io.althing.protocol.nacos.naming.Naming;
 import io.althing.protocol.nacos.naming.NamingRequests;
+import io.althing.protocol.nacos.naming.ServiceId;
 import io.althing.protocol.nacos.wire.NacosError;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
@@ -88,7 +90,9 @@ class RequestsTest {
     }
 
     private List<Instance> instances() throws Exception {
-        return await(naming.instances(ROOT, "", "", "web", "", false)).getHosts();
+        return await(new Naming(context, InstantSource.system())
+                        .instances(ROOT, ServiceId.of("", "", "web"), "", false))
+                .getHosts();
     }
 
     private static Instance instance() {

@@ -5,6 +5,7 @@ import io.althing.feature.transactions.state.TransactionOperation;
 import io.althing.feature.transactions.state.TransactionReader;
 import io.althing.feature.transactions.state.TransactionRequest;
 import io.althing.feature.transactions.state.TransactionsModule;
+import io.althing.feature.transactions.state.model.Branch;
 import io.althing.feature.transactions.state.model.CallKey;
 import io.althing.feature.transactions.state.model.CallOutcome;
 import io.althing.feature.transactions.state.model.DueCall;
@@ -76,9 +77,8 @@ public final class CallsForLeader implements Controller {
     }
 
     private static boolean isUnreachable(TransactionReader reader, DueCall due) {
-        return reader.branches(due.transaction()).stream()
-                .anyMatch(branch ->
-                        branch.spec().name().equals(due.branch()) && CallOutcomes.isUnreachable(branch.answer()));
+        return reader.branch(due.transaction(), due.branch()) instanceof Branch branch
+                && CallOutcomes.isUnreachable(branch.answer());
     }
 
     private void call(DueCall due) {
@@ -103,10 +103,8 @@ public final class CallsForLeader implements Controller {
     }
 
     private static int currentAttempt(TransactionReader reader, DueCall due) {
-        return reader.branches(due.transaction()).stream()
-                .filter(branch -> branch.spec().name().equals(due.branch()))
-                .map(branch -> branch.failures() + 1)
-                .findAny()
-                .orElse(due.attempt());
+        return reader.branch(due.transaction(), due.branch()) instanceof Branch branch
+                ? branch.failures() + 1
+                : due.attempt();
     }
 }

@@ -5,11 +5,13 @@ import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.node.Member;
+import io.althing.platform.ProtocolContext;
 import io.althing.platform.read.ReadPermission;
 import io.althing.store.data.Bytes;
 import io.grpc.Status;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 import org.apache.seata.core.exception.TransactionExceptionCode;
 import org.apache.seata.core.model.BranchStatus;
@@ -30,10 +32,12 @@ final class BranchRequests {
     private static final Pattern HOLDS_ROWS = Pattern.compile("\"autoCommit\"\\s*:\\s*false");
 
     private final Member member;
+    private final Executor executor;
     private final ClientTransactions log;
 
-    BranchRequests(Member member, ClientTransactions log) {
-        this.member = member;
+    BranchRequests(ProtocolContext context, ClientTransactions log) {
+        this.member = context.member();
+        this.executor = context.watchExecutor();
         this.log = log;
     }
 
@@ -43,7 +47,7 @@ final class BranchRequests {
         String xid = text(request.getXid());
         var added = request.getBranchType() == BranchType.SAGA
                 ? requireSaga(client, xid)
-                : log.write(client, () -> new TransactionOperation.AddBranch(xid, branch(client, id, request)));
+                : rows(request).thenCompose(locks -> add(client, id, request, locks));
         return added.handle((_, failure) -> {
             var response = new BranchRegisterResponse();
             if (failure == null) {
@@ -61,6 +65,34 @@ final class BranchRequests {
             }
             return response;
         });
+    }
+
+    private static CompletableFuture<List<String>> rows(BranchRegisterRequest request) {
+        return CompletableFuture.completedFuture(request)
+                .thenApply(each -> RowLocks.of(text(each.getResourceId()), each.getLockKey()));
+    }
+
+    /// A branch with many rows locks them in parts, each in a log entry of its own, so that other clients do
+    /// not wait for it. All parts but the last are branches without calls.
+    private CompletableFuture<Long> add(Client client, long id, BranchRegisterRequest request, List<String> locks) {
+        if (locks.size() <= BranchSpec.LOCKS_MAX) {
+            return addFrom(0, client, id, request, locks);
+        }
+        return log.read(client, reader -> RowLocks.missing(reader, text(request.getXid()), locks))
+                .thenCompose(missing -> addFrom(0, client, id, request, missing));
+    }
+
+    private CompletableFuture<Long> addFrom(
+            int from, Client client, long id, BranchRegisterRequest request, List<String> locks) {
+        String xid = text(request.getXid());
+        int to = Math.min(locks.size(), from + BranchSpec.LOCKS_MAX);
+        List<String> part = locks.subList(from, to);
+        if (to == locks.size()) {
+            return log.write(client, () -> new TransactionOperation.AddBranch(xid, branch(client, id, request, part)));
+        }
+        var rows = new BranchSpec(id + "-rows-" + to, List.of(), null, null, Bytes.EMPTY, part);
+        return log.write(client, () -> new TransactionOperation.AddBranch(xid, rows))
+                .thenComposeAsync(_ -> addFrom(to, client, id, request, locks), executor);
     }
 
     /// Seata's clients put this text into their exception.
@@ -85,13 +117,12 @@ final class BranchRequests {
         });
     }
 
-    private static BranchSpec branch(Client client, long id, BranchRegisterRequest request) {
+    private static BranchSpec branch(Client client, long id, BranchRegisterRequest request, List<String> locks) {
         String resource = text(request.getResourceId());
         BranchCall call =
                 new BranchTarget(request.getBranchType(), resource, client.application(), client.address()).call();
         Bytes data = Bytes.utf8(text(request.getApplicationData()));
-        return new BranchSpec(
-                Long.toString(id), List.of(), call, call, data, RowLocks.of(resource, request.getLockKey()));
+        return new BranchSpec(Long.toString(id), List.of(), call, call, data, locks);
     }
 
     /// Clients can leave out every text.
@@ -127,14 +158,14 @@ final class BranchRequests {
 
     /// Whether no other transaction has locked the rows.
     CompletableFuture<GlobalLockQueryResponse> queryLocks(Client client, BranchRegisterRequest request) {
-        var locks = RowLocks.of(text(request.getResourceId()), request.getLockKey());
-        return log.read(client, reader -> {
+        return rows(request)
+                .thenCompose(locks -> log.read(client, reader -> {
                     reader.resourceKeys(locks)
                             .forEach(key -> log.access().state().require(client.caller(), ReadPermission.of(key)));
                     return locks.stream()
                             .map(reader::lockOwner)
                             .allMatch(owner -> owner == null || owner.id().equals(request.getXid()));
-                })
+                }))
                 .handle((isFree, failure) -> {
                     var response = new GlobalLockQueryResponse();
                     if (failure != null) {

@@ -151,7 +151,7 @@ final class GlobalRequests {
         return log.read(client, reader -> {
                     Transaction transaction = reader.find(request.getXid());
                     return transaction != null && log.access().mayRead(client.caller(), transaction)
-                            ? SeataStatuses.of(transaction, reader.branches(request.getXid()))
+                            ? SeataStatuses.of(transaction, reader.mostFailures(request.getXid()))
                             : GlobalStatus.Finished;
                 })
                 .handle((status, failure) -> {

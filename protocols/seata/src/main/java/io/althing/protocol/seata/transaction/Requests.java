@@ -25,7 +25,7 @@ public final class Requests {
     public Requests(ProtocolContext context) {
         var log = new ClientTransactions(new TransactionAccess(context), new Retries(context.watchExecutor()));
         this.global = new GlobalRequests(context, log);
-        this.branches = new BranchRequests(context.member(), log);
+        this.branches = new BranchRequests(context, log);
     }
 
     /// @return fails if there must be no response

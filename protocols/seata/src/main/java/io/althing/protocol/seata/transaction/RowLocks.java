@@ -1,6 +1,10 @@
 package io.althing.protocol.seata.transaction;
 
+import io.althing.feature.transactions.state.TransactionReader;
 import io.althing.feature.transactions.state.model.BranchSpec;
+import io.althing.feature.transactions.state.model.Transaction;
+import io.althing.store.data.Limit;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -8,24 +12,56 @@ import org.jspecify.annotations.Nullable;
 
 /// Names of the rows that a branch changes.
 final class RowLocks {
+    @Limit(of = "rows that one branch of Seata locks or asks for")
+    private static final int ROWS_MAX = 100_000;
+
     private RowLocks() {}
 
     /// Returns a name for each row, the same that Seata's server uses.
     ///
     /// @param keys such as `account:1,2;stock:7`: tables with the values of their primary keys.
     ///     Null or empty for none
+    /// @throws IllegalArgumentException if there are too many, or their names are too long
     static List<String> of(String resource, @Nullable String keys) {
         var locks = new LinkedHashSet<String>();
         if (keys != null) {
+            if (keys.chars().filter(each -> each == ',' || each == ';').count() >= ROWS_MAX) {
+                throw new IllegalArgumentException(
+                        "a local transaction can lock " + ROWS_MAX + " rows: change fewer rows at once");
+            }
             for (String table : keys.split(";", -1)) {
                 int colon = table.indexOf(':');
                 for (String row : table.substring(colon + 1).split(",", -1)) {
                     if (colon > 0 && !row.isBlank()) {
-                        locks.add(String.join(BranchSpec.LOCK_SEPARATOR, resource, table.substring(0, colon), row));
+                        locks.add(checked(
+                                String.join(BranchSpec.LOCK_SEPARATOR, resource, table.substring(0, colon), row)));
                     }
                 }
             }
         }
         return new ArrayList<>(locks);
+    }
+
+    private static String checked(String lock) {
+        if (lock.length() > BranchSpec.LOCK_LENGTH_MAX) {
+            throw new IllegalArgumentException("the JDBC URL, the table and the primary key of a row can have "
+                    + BranchSpec.LOCK_LENGTH_MAX + " characters together");
+        }
+        return lock;
+    }
+
+    /// Returns the rows that a transaction has yet to lock. Those of other transactions come first, so that
+    /// a conflict refuses the first part of a large branch, before it holds any row.
+    static List<String> missing(TransactionReader reader, String xid, List<String> locks) {
+        var missing = new ArrayDeque<String>();
+        for (String lock : locks) {
+            Transaction owner = reader.lockOwner(lock);
+            if (owner == null) {
+                missing.addLast(lock);
+            } else if (!owner.id().equals(xid)) {
+                missing.addFirst(lock);
+            }
+        }
+        return List.copyOf(missing);
     }
 }

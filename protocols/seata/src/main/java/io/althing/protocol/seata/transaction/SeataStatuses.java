@@ -1,16 +1,15 @@
 package io.althing.protocol.seata.transaction;
 
-import io.althing.feature.transactions.state.model.Branch;
 import io.althing.feature.transactions.state.model.Transaction;
-import java.util.List;
 import org.apache.seata.core.model.GlobalStatus;
 
 /// Translates states of transactions.
 final class SeataStatuses {
     private SeataStatuses() {}
 
-    static GlobalStatus of(Transaction transaction, List<Branch> branches) {
-        boolean hasFailures = branches.stream().anyMatch(branch -> branch.failures() > 0);
+    /// @param failures of the branch with the most
+    static GlobalStatus of(Transaction transaction, int failures) {
+        boolean hasFailures = failures > 0;
         return switch (transaction.state()) {
             case ACTIVE -> GlobalStatus.Begin;
             case COMMITTING -> hasFailures ? GlobalStatus.CommitRetrying : GlobalStatus.Committing;

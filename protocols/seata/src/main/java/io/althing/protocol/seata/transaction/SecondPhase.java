@@ -2,7 +2,7 @@ package io.althing.protocol.seata.transaction;
 
 import io.althing.feature.transactions.service.TransactionAccess;
 import io.althing.feature.transactions.state.TransactionReader;
-import io.althing.feature.transactions.state.model.Branch;
+import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
@@ -12,10 +12,10 @@ import io.althing.platform.read.ReadPermission;
 import io.althing.platform.waiting.WaitingCall;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.seata.core.model.BranchType;
 import org.apache.seata.core.model.GlobalStatus;
 
@@ -93,19 +93,17 @@ final class SecondPhase {
         if (transaction == null) {
             return new Progress(GlobalStatus.Finished, true);
         }
-        var branches = reader.branches(xid);
-        if (transaction.state() == TransactionState.COMMITTING && isVisible(branches)) {
+        if (transaction.state() == TransactionState.COMMITTING && isVisible(reader.specs(xid))) {
             return new Progress(GlobalStatus.Committed, true);
         }
-        boolean isFailing = branches.stream().anyMatch(branch -> branch.failures() >= FAILURES_MAX);
+        int failures = reader.mostFailures(xid);
         return new Progress(
-                SeataStatuses.of(transaction, branches), transaction.state().isOver() || isFailing);
+                SeataStatuses.of(transaction, failures), transaction.state().isOver() || failures >= FAILURES_MAX);
     }
 
     /// In AT mode, only undo logs are left to delete.
-    private static boolean isVisible(List<Branch> branches) {
-        return branches.stream()
-                .map(branch -> branch.spec().forward())
+    private static boolean isVisible(Stream<BranchSpec> branches) {
+        return branches.map(BranchSpec::forward)
                 .allMatch(call -> call == null
                         || call.target().startsWith(BranchTarget.SCHEME)
                                 && BranchTarget.of(call).type() == BranchType.AT);

@@ -1,0 +1,200 @@
+package io.althing.protocol.nacos.config;
+
+import io.althing.feature.config.state.ConfigOperation;
+import io.althing.feature.config.state.ConfigPermission;
+import io.althing.feature.config.state.ConfigReader;
+import io.althing.feature.config.state.model.FileFormat;
+import io.althing.feature.config.state.model.NamespaceFile;
+import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.feature.config.state.model.Release;
+import io.althing.feature.config.state.model.ReleaseKind;
+import io.althing.store.auth.Caller;
+import io.althing.store.data.Limit;
+import io.grpc.Status;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Lists files, their histories and tenants in Nacos' terms. Lists leave out what the caller may not
+/// read, and secrets stay encrypted.
+public record ConfigCatalog(NacosConfigs configs) {
+    @Limit(of = "files of one page or export", unit = Limit.Unit.CHARACTERS)
+    private static final int TEXT_LENGTH_MAX = 16 << 20;
+
+    /// A tenant is described by a file of this group. Nacos has no groups with `@`.
+    private static final String OF_TENANTS = "@nacos";
+
+    private static final String DESCRIPTION = "description";
+
+    /// A part of a list.
+    ///
+    /// @param total of all parts
+    public record Part<T>(int total, List<T> items) {}
+
+    /// An entry of the history, as Nacos keeps it.
+    ///
+    /// @param operation `I` for a new file, `U` for a changed one, `D` for a removed one
+    /// @param file the one that was replaced or removed; for `I` the new one
+    public record Change(Release release, String operation, NamespaceFile file) {}
+
+    /// @param id empty for the public one
+    public record Tenant(String id, String name, String description, int files) {}
+
+    /// Returns the number by which Nacos' API names a file. JavaScript can represent it.
+    public static String id(NamespaceId file) {
+        return Long.toString(Long.parseLong(NacosConfigFile.md5(file.path()).substring(0, 13), 16));
+    }
+
+    /// Returns current releases, in the order of their groups and names.
+    public CompletableFuture<Part<Release>> search(Caller caller, FileFilter filter, long skipped, int limit) {
+        return configs.access().list(caller, reader -> {
+            List<NamespaceId> found = files(reader, caller, filter.tenant())
+                    .filter(id -> filter.matches(id) && reader.current(id).release() != 0)
+                    .filter(id -> !filter.needsFile() || matches(reader, filter, id))
+                    .toList();
+            var page = found.stream().skip(skipped).limit(limit).map(id -> current(reader, id));
+            return new Part<>(found.size(), bounded(page, Release::file));
+        });
+    }
+
+    private static boolean matches(ConfigReader reader, FileFilter filter, NamespaceId id) {
+        NamespaceFile file = current(reader, id).file();
+        reader.charge((long) file.text().length() * filter.content().length() / 64);
+        return filter.matches(file);
+    }
+
+    /// Returns the files that have a history, also those that were removed.
+    public CompletableFuture<List<NamespaceId>> known(Caller caller, String tenant) {
+        return configs.access()
+                .list(
+                        caller,
+                        reader -> files(reader, caller, tenant)
+                                .filter(id ->
+                                        !reader.history(id, Long.MAX_VALUE, 1).isEmpty())
+                                .toList());
+    }
+
+    private Stream<NamespaceId> files(ConfigReader reader, Caller caller, String tenant) {
+        String environment = NacosConfigs.environment(tenant);
+        return readable(reader, caller)
+                .filter(id -> id.environment().equals(environment)
+                        && !id.application().equals(OF_TENANTS));
+    }
+
+    private Stream<NamespaceId> readable(ConfigReader reader, Caller caller) {
+        return reader.namespaces(List.of(configs.organisation())).stream()
+                .filter(id -> id.cluster().equals(NamespaceId.DEFAULT) && configs.mayRead(caller, id));
+    }
+
+    private static Release current(ConfigReader reader, NamespaceId id) {
+        Release release = reader.release(id, reader.current(id).release());
+        if (release == null) {
+            throw Status.NOT_FOUND.withDescription("config data not exist").asRuntimeException();
+        }
+        return release;
+    }
+
+    private static <T> List<T> bounded(Stream<T> items, Function<T, NamespaceFile> file) {
+        List<T> all = new ArrayList<>();
+        long length = 0;
+        for (var each = items.iterator(); each.hasNext(); ) {
+            all.add(each.next());
+            length += file.apply(all.getLast()).text().length();
+            if (length > TEXT_LENGTH_MAX) {
+                throw new IllegalArgumentException("these files have more than " + TEXT_LENGTH_MAX
+                        + " characters: ask for a smaller page or for one group, or use `ctl config export`");
+            }
+        }
+        return all;
+    }
+
+    /// Fails with `NOT_FOUND` if there is no such file.
+    public CompletableFuture<Release> describe(Caller caller, NamespaceId id) {
+        return configs.access().query(caller, ConfigPermission.RELEASES, id, reader -> current(reader, id));
+    }
+
+    /// Returns the changes for all clients, the newest first.
+    ///
+    /// @param revision only the change with this one; 0 for all
+    public CompletableFuture<Part<Change>> history(
+            Caller caller, NamespaceId id, long revision, long skipped, int limit) {
+        return configs.access().query(caller, ConfigPermission.RELEASES, id, reader -> {
+            List<Long> revisions = new ArrayList<>();
+            // One at a time, as files can be long.
+            for (Release each = before(reader, id, Long.MAX_VALUE);
+                    each != null;
+                    each = before(reader, id, each.revision())) {
+                if (revision == 0 || revision == each.revision()) {
+                    revisions.add(each.revision());
+                }
+            }
+            var page = revisions.stream()
+                    .skip(skipped)
+                    .limit(limit)
+                    .map(each -> change(reader, Objects.requireNonNull(reader.release(id, each))));
+            return new Part<>(revisions.size(), bounded(page, Change::file));
+        });
+    }
+
+    private static @Nullable Release before(ConfigReader reader, NamespaceId id, long revision) {
+        List<Release> next = reader.history(id, revision, 1);
+        while (!next.isEmpty() && next.getFirst().kind() == ReleaseKind.CANARY) {
+            next = reader.history(id, next.getFirst().revision(), 1);
+        }
+        return next.isEmpty() ? null : next.getFirst();
+    }
+
+    private static Change change(ConfigReader reader, Release release) {
+        Release earlier = before(reader, release.namespace(), release.revision());
+        boolean isNew = earlier == null || earlier.kind() == ReleaseKind.REMOVAL;
+        String operation = release.kind() == ReleaseKind.REMOVAL ? "D" : isNew ? "I" : "U";
+        return new Change(release, operation, earlier == null || isNew ? release.file() : earlier.file());
+    }
+
+    /// Returns the tenants that were created or have files, by id.
+    public CompletableFuture<SortedMap<String, Tenant>> tenants(Caller caller) {
+        return configs.access().list(caller, reader -> {
+            Map<String, Integer> counts = new TreeMap<>();
+            Map<String, NamespaceFile> described = new TreeMap<>();
+            readable(reader, caller)
+                    .filter(id -> reader.current(id).release() != 0)
+                    .forEach(id -> {
+                        boolean isDescription = id.application().equals(OF_TENANTS);
+                        counts.merge(NacosConfigs.tenant(id), isDescription ? 0 : 1, Integer::sum);
+                        if (isDescription) {
+                            described.put(
+                                    NacosConfigs.tenant(id), current(reader, id).file());
+                        }
+                    });
+            SortedMap<String, Tenant> tenants = new TreeMap<>();
+            counts.forEach((id, count) -> {
+                var file = described.getOrDefault(id, new NamespaceFile(FileFormat.TEXT, id));
+                tenants.put(id, new Tenant(id, file.text(), file.labels().getOrDefault(DESCRIPTION, ""), count));
+            });
+            return tenants;
+        });
+    }
+
+    /// @param isNew whether the tenant must not have a name yet
+    public CompletableFuture<?> nameTenant(Caller caller, String id, String name, String description, boolean isNew) {
+        var file = new NamespaceFile(FileFormat.TEXT, name, new TreeMap<>(Map.of(DESCRIPTION, description)));
+        return configs.access()
+                .write(caller, "", new ConfigOperation.Publish(ofTenant(id), file, isNew ? 0 : ConfigOperation.ANY, 0));
+    }
+
+    /// Removes the name of a tenant. As in Nacos, its files stay.
+    public CompletableFuture<?> removeTenant(Caller caller, String id) {
+        return configs.remove(caller, ofTenant(id), "", "");
+    }
+
+    private NamespaceId ofTenant(String id) {
+        return configs.namespace(id, OF_TENANTS, "namespace");
+    }
+}

@@ -1,0 +1,69 @@
+package io.althing.protocol.nacos.config;
+
+import io.althing.feature.config.state.model.NamespaceFile;
+import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.store.data.Limit;
+import java.util.Set;
+
+/// Which files of a tenant a search finds. Empty parts match all files.
+///
+/// @param isBlurred whether `*` in `group` and `dataId` stands for any text
+/// @param content a part of the text, in which `*` stands for any text
+/// @param types such as `yaml`
+/// @param ids see [ConfigCatalog#id]
+public record FileFilter(
+        String tenant,
+        boolean isBlurred,
+        String group,
+        String dataId,
+        String app,
+        String content,
+        Set<String> types,
+        Set<String> ids) {
+    /// Bounds the time to search a text.
+    @Limit(of = "pattern of a search", unit = Limit.Unit.CHARACTERS)
+    private static final int PATTERN_LENGTH_MAX = 256;
+
+    public FileFilter {
+        if (Math.max(content.length(), Math.max(group.length(), dataId.length())) > PATTERN_LENGTH_MAX) {
+            throw new IllegalArgumentException("a search has at most " + PATTERN_LENGTH_MAX + " characters");
+        }
+    }
+
+    boolean matches(NamespaceId id) {
+        return matchesName(group, id.application())
+                && matchesName(dataId, id.name())
+                && (ids.isEmpty() || ids.contains(ConfigCatalog.id(id)));
+    }
+
+    boolean needsFile() {
+        return !app.isEmpty() || !content.isEmpty() || !types.isEmpty();
+    }
+
+    boolean matches(NamespaceFile file) {
+        return (app.isEmpty() || app.equals(file.labels().get(Publication.APP)))
+                && (types.isEmpty() || types.contains(NacosConfigFile.type(file)))
+                && matches("*" + content + "*", file.text());
+    }
+
+    private boolean matchesName(String pattern, String name) {
+        return pattern.isEmpty() || (isBlurred ? matches(pattern, name) : pattern.equals(name));
+    }
+
+    private static boolean matches(String pattern, String text) {
+        String[] parts = pattern.split("\\*", -1);
+        if (parts.length == 1 || !text.startsWith(parts[0])) {
+            return pattern.equals(text);
+        }
+        int position = parts[0].length();
+        for (int i = 1; i < parts.length - 1; i++) {
+            int found = text.indexOf(parts[i], position);
+            if (found < 0) {
+                return false;
+            }
+            position = found + parts[i].length();
+        }
+        String end = parts[parts.length - 1];
+        return text.length() - end.length() >= position && text.endsWith(end);
+    }
+}

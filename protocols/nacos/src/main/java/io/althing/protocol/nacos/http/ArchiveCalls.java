@@ -1,0 +1,141 @@
+package io.althing.protocol.nacos.http;
+
+import io.althing.client.nacos.NacosArchive;
+import io.althing.feature.config.state.model.NamespaceFile;
+import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.feature.config.state.model.Release;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.read.ReadQueue;
+import io.althing.protocol.nacos.config.ConfigCatalog;
+import io.althing.protocol.nacos.config.NacosConfigFile;
+import io.althing.protocol.nacos.config.NacosConfigs;
+import io.althing.protocol.nacos.config.Publication;
+import io.althing.store.auth.Caller;
+import io.althing.store.data.Limit;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+
+/// Exports and imports the ZIP files of Nacos' console.
+final class ArchiveCalls {
+    @Limit(of = "unpacked archive of an import", unit = Limit.Unit.BYTES)
+    private static final int UNPACKED_BYTES_MAX = 16 << 20;
+
+    private static final int WAITING_MAX = 8;
+
+    /// What an import does with a file that exists.
+    private enum Policy {
+        ABORT,
+        SKIP,
+        OVERWRITE
+    }
+
+    private final NacosConfigs configs;
+    private final ConfigCatalog catalog;
+
+    /// Packs and unpacks one archive at a time.
+    private final ReadQueue worker;
+
+    private final Executor callbacks;
+
+    ArchiveCalls(ProtocolContext context, NacosConfigs configs, ConfigCatalog catalog) {
+        this.configs = configs;
+        this.catalog = catalog;
+        this.worker = context.newRequestQueue("nacos-archives", 1, WAITING_MAX);
+        this.callbacks = context.watchExecutor();
+    }
+
+    List<Route> all() {
+        return Route.all(List.of(
+                Route.of("GET", this::export, "/v3/admin/cs/config/export"),
+                Route.of("POST", this::importFiles, "/v3/admin/cs/config/import")));
+    }
+
+    CompletableFuture<NacosHttpResponse> export(NacosHttpRequest call, Caller caller) {
+        boolean isOld = call.version() == 1 && !call.isSet("exportV2");
+        return catalog.search(caller, CatalogRoutes.filter(call, true), 0, Integer.MAX_VALUE)
+                .thenCompose(found -> worker.submit(caller, 0, () -> {
+                    var files = found.items().stream().map(ArchiveCalls::entry).toList();
+                    return new NacosHttpResponse(
+                            200,
+                            "application/zip",
+                            isOld ? NacosArchive.packFirstVersion(files) : NacosArchive.pack(files),
+                            Map.of("Content-Disposition", "attachment;filename=nacos_config_export.zip"));
+                }));
+    }
+
+    private static NacosArchive.Entry entry(Release release) {
+        NamespaceFile file = release.file();
+        return new NacosArchive.Entry(
+                release.namespace().application(),
+                release.namespace().name(),
+                file.text(),
+                NacosConfigFile.type(file),
+                file.labels().getOrDefault(Publication.APP, ""),
+                release.note().reason());
+    }
+
+    /// Checks the whole archive and all permissions before it writes a file.
+    CompletableFuture<NacosHttpResponse> importFiles(NacosHttpRequest call, Caller caller) {
+        Policy policy = Stream.of(Policy.values())
+                .filter(each ->
+                        call.parameter("policy").isEmpty() || each.name().equals(call.parameter("policy")))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("policy must be ABORT, SKIP or OVERWRITE"));
+        String tenant = call.parameter("namespace", "namespaceId", "tenant");
+        return worker.submit(caller, call.upload().length(), () -> unpack(call, caller, tenant))
+                .thenCompose(files -> configs.access()
+                        .list(
+                                caller,
+                                reader -> files.keySet().stream()
+                                        .filter(id -> policy != Policy.OVERWRITE
+                                                && reader.current(id).release() != 0)
+                                        .toList())
+                        .thenCompose(existing -> write(caller, files, existing, policy)))
+                .thenApply(result -> call.version() == 1
+                        ? NacosHttpResponse.consoleResult(result)
+                        : NacosHttpResponse.result(result));
+    }
+
+    private Map<NamespaceId, Publication> unpack(NacosHttpRequest call, Caller caller, String tenant) {
+        if (call.upload().isEmpty()) {
+            throw new IllegalArgumentException("send the archive as the part \"file\" of a form: curl -F file=@FILE");
+        }
+        Map<NamespaceId, Publication> files = new LinkedHashMap<>();
+        for (var each : NacosArchive.unpack(call.upload().array(), UNPACKED_BYTES_MAX)) {
+            NamespaceId id = configs.namespace(tenant, each.group(), each.dataId());
+            var file = new Publication(each.content(), each.type(), each.app(), "", "", "", "", each.description());
+            configs.check(caller, id, file);
+            files.put(id, file);
+        }
+        return files;
+    }
+
+    private CompletableFuture<Map<String, Object>> write(
+            Caller caller, Map<NamespaceId, Publication> files, List<NamespaceId> existing, Policy policy) {
+        boolean isAborted = policy == Policy.ABORT && !existing.isEmpty();
+        existing.forEach(files::remove);
+        List<NamespaceId> skipped = isAborted ? List.copyOf(files.keySet()) : existing;
+        Map<String, Object> result = new TreeMap<>(Map.of(
+                "succCount", isAborted ? 0 : files.size(), "skipCount", skipped.size(), "skipData", names(skipped)));
+        if (isAborted) {
+            result.put("failData", names(existing));
+            return CompletableFuture.completedFuture(result);
+        }
+        CompletableFuture<?> last = CompletableFuture.completedFuture(true);
+        for (var file : files.entrySet()) {
+            last = last.thenComposeAsync(_ -> configs.publish(caller, file.getKey(), file.getValue()), callbacks);
+        }
+        return last.thenApply(_ -> result);
+    }
+
+    private static List<Map<String, String>> names(List<NamespaceId> files) {
+        return files.stream()
+                .map(id -> Map.of("dataId", id.name(), "group", id.application()))
+                .toList();
+    }
+}

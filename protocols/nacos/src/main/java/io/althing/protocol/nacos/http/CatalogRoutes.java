@@ -1,0 +1,141 @@
+package io.althing.protocol.nacos.http;
+
+import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.feature.config.state.model.Release;
+import io.althing.protocol.nacos.config.ConfigCatalog;
+import io.althing.protocol.nacos.config.FileFilter;
+import io.althing.protocol.nacos.config.NacosConfigFile;
+import io.althing.protocol.nacos.config.NacosConfigs;
+import io.althing.store.auth.Caller;
+import io.grpc.Status;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/// Searches files, and lists their histories.
+record CatalogRoutes(NacosConfigs configs, ConfigCatalog catalog) {
+    List<Route> all() {
+        return Route.all(List.of(
+                Route.of("GET", this::search, "/v2/cs/config/searchDetail", "/v3/admin/cs/config/list"),
+                Route.of("GET", this::describe, "/v3/admin/cs/config"),
+                Route.of("GET", this::history, "/v2/cs/history/list", "/v3/admin/cs/history/list"),
+                Route.of("GET", this::change, "/v1/cs/history", "/v2/cs/history", "/v3/admin/cs/history"),
+                Route.of(
+                        "GET",
+                        (call, caller) -> change(call, caller, 0),
+                        "/v1/cs/history/previous",
+                        "/v2/cs/history/previous",
+                        "/v3/admin/cs/history/previous"),
+                Route.of(
+                        "GET",
+                        this::known,
+                        "/v1/cs/history/configs",
+                        "/v2/cs/history/configs",
+                        "/v3/admin/cs/history/configs")));
+    }
+
+    static FileFilter filter(NacosHttpRequest call, boolean isBlurred) {
+        call.refuse(
+                "the tags of files are not stored; search by group, dataId or appName", "config_tags", "configTags");
+        return new FileFilter(
+                call.tenant(),
+                isBlurred,
+                call.parameter("group", "groupName"),
+                call.parameter("dataId"),
+                call.parameter("appName"),
+                call.parameter("config_detail", "configDetail"),
+                call.names("types", "type"),
+                call.names("ids"));
+    }
+
+    CompletableFuture<NacosHttpResponse> search(NacosHttpRequest call, Caller caller) {
+        boolean isBlurred = switch (call.parameter("search")) {
+            case "", "blur" -> true;
+            case "accurate" -> false;
+            default -> throw new IllegalArgumentException("search must be accurate or blur");
+        };
+        var paging = Paging.of(call);
+        return catalog.search(caller, filter(call, isBlurred), paging.skipped(), paging.size())
+                .thenApply(found -> {
+                    var page = paging.page(
+                            found.total(),
+                            found.items().stream().map(each -> file(call, each)).toList());
+                    return call.version() == 3 ? NacosHttpResponse.result(page) : NacosHttpResponse.json(page);
+                });
+    }
+
+    CompletableFuture<NacosHttpResponse> describe(NacosHttpRequest call, Caller caller) {
+        return catalog.describe(caller, call.file(configs)).thenApply(release -> call.respond(file(call, release)));
+    }
+
+    private CompletableFuture<NacosHttpResponse> known(NacosHttpRequest call, Caller caller) {
+        return catalog.known(caller, call.tenant())
+                .thenApply(all ->
+                        call.respond(all.stream().map(id -> names(call, id)).toList()));
+    }
+
+    private CompletableFuture<NacosHttpResponse> history(NacosHttpRequest call, Caller caller) {
+        var paging = Paging.of(call);
+        return catalog.history(caller, call.file(configs), 0, paging.skipped(), paging.size())
+                .thenApply(found -> call.respond(paging.page(
+                        found.total(),
+                        found.items().stream().map(each -> entry(call, each)).toList())));
+    }
+
+    private CompletableFuture<NacosHttpResponse> change(NacosHttpRequest call, Caller caller) {
+        if (!call.parameter("search").isEmpty()) {
+            return history(call, caller);
+        }
+        return change(call, caller, call.number("nid", 1, Long.MAX_VALUE));
+    }
+
+    /// @param revision 0 for the last change
+    private CompletableFuture<NacosHttpResponse> change(NacosHttpRequest call, Caller caller, long revision) {
+        return catalog.history(caller, call.file(configs), revision, 0, 1).thenApply(found -> {
+            if (found.items().isEmpty()) {
+                throw Status.NOT_FOUND
+                        .withDescription("the history of this file has no such entry")
+                        .asRuntimeException();
+            }
+            return call.respond(entry(call, found.items().getFirst()));
+        });
+    }
+
+    private static Map<String, Object> names(NacosHttpRequest call, NamespaceId id) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("id", ConfigCatalog.id(id));
+        fields.put("dataId", id.name());
+        fields.put(call.version() == 3 ? "groupName" : "group", id.application());
+        fields.put(call.version() == 3 ? "namespaceId" : "tenant", call.spelling(NacosConfigs.tenant(id)));
+        return fields;
+    }
+
+    private static Map<String, Object> file(NacosHttpRequest call, Release release) {
+        Map<String, Object> fields = names(call, release.namespace());
+        fields.putAll(NacosConfigFile.fields(release.file()));
+        fields.put("desc", release.note().reason());
+        fields.put("createUser", release.note().user());
+        fields.put("modifyTime", release.note().millis());
+        return fields;
+    }
+
+    private static Map<String, Object> entry(NacosHttpRequest call, ConfigCatalog.Change change) {
+        Release release = change.release();
+        long millis = release.note().millis();
+        Map<String, Object> fields = names(call, release.namespace());
+        fields.putAll(NacosConfigFile.fields(change.file()));
+        fields.put("id", Long.toString(release.revision()));
+        fields.put("opType", change.operation());
+        fields.put("srcUser", release.note().user());
+        fields.put("publishType", "formal");
+        if (call.version() == 3) {
+            fields.putAll(Map.of("createTime", millis, "modifyTime", millis));
+        } else {
+            String time = Instant.ofEpochMilli(millis).toString();
+            fields.putAll(Map.of("createdTime", time, "lastModifiedTime", time));
+        }
+        return fields;
+    }
+}

@@ -1,0 +1,51 @@
+package io.althing.protocol.nacos.http;
+
+import io.althing.node.Member;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/// The paths that probes, load balancers and clients ask for the health of a member.
+record HealthRoutes(Member member) {
+    List<Route> all() {
+        return Route.all(List.of(
+                Route.open(
+                        "GET",
+                        call -> CompletableFuture.completedFuture(ok(call)),
+                        "/v1/console/health/liveness",
+                        "/v2/console/health/liveness",
+                        "/v3/console/health/liveness",
+                        "/v3/admin/core/state/liveness"),
+                Route.open(
+                        "GET",
+                        call -> CompletableFuture.completedFuture(
+                                isReady() ? ok(call) : NacosHttpResponse.text(503, "the cluster has no leader")),
+                        "/v1/console/health/readiness",
+                        "/v2/console/health/readiness",
+                        "/v3/console/health/readiness",
+                        "/v3/admin/core/state/readiness"),
+                Route.open(
+                        "GET",
+                        _ -> CompletableFuture.completedFuture(
+                                NacosHttpResponse.json(status()).withStatus(isReady() ? 200 : 503)),
+                        "/actuator/health"),
+                Route.open(
+                        "GET",
+                        call -> CompletableFuture.completedFuture(call.respond(status())),
+                        "/v1/ns/operator/metrics",
+                        "/v2/ns/operator/metrics",
+                        "/v3/admin/ns/ops/metrics")));
+    }
+
+    private static NacosHttpResponse ok(NacosHttpRequest call) {
+        return call.version() == 1 ? NacosHttpResponse.text(200, "OK") : NacosHttpResponse.result("ok");
+    }
+
+    private boolean isReady() {
+        return member.status().leaderId() != 0;
+    }
+
+    private Map<String, String> status() {
+        return Map.of("status", isReady() ? "UP" : "DOWN");
+    }
+}

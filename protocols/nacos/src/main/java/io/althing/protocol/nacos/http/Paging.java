@@ -1,0 +1,38 @@
+package io.althing.protocol.nacos.http;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The page of a list that a request asks for.
+///
+/// @param number from 1
+record Paging(int number, int size) {
+    private static final int SIZE_DEFAULT = 100;
+
+    /// Clients ask for all items with one huge page. The response budget limits its memory.
+    static Paging of(NacosHttpRequest call) {
+        return new Paging(
+                call.parameter("pageNo").isEmpty() ? 1 : Math.max(1, (int) call.number("pageNo", 0, Integer.MAX_VALUE)),
+                call.parameter("pageSize").isEmpty()
+                        ? SIZE_DEFAULT
+                        : (int) call.number("pageSize", 1, Integer.MAX_VALUE));
+    }
+
+    long skipped() {
+        return (number - 1L) * size;
+    }
+
+    <T> List<T> of(List<T> all) {
+        return all.stream().skip(skipped()).limit(size).toList();
+    }
+
+    /// Returns a page in Nacos' form.
+    Map<String, Object> page(int total, List<?> items) {
+        return new TreeMap<>(Map.of(
+                "totalCount", total,
+                "pageNumber", number,
+                "pagesAvailable", Math.ceilDiv(total, size),
+                "pageItems", items));
+    }
+}

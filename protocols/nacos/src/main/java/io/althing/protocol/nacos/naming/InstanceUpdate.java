@@ -1,0 +1,22 @@
+package io.althing.protocol.nacos.naming;
+
+import com.alibaba.nacos.api.naming.pojo.Instance;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The fields of an instance that a request sets. Those that are null stay as they are.
+///
+/// @param metadata is added to that of the instance
+public record InstanceUpdate(
+        @Nullable Double weight,
+        Map<String, String> metadata,
+        @Nullable Boolean isEnabled,
+        @Nullable Boolean isHealthy) {
+    public void applyTo(Instance instance) {
+        instance.setWeight(Objects.requireNonNullElse(weight, instance.getWeight()));
+        instance.setEnabled(Objects.requireNonNullElse(isEnabled, instance.isEnabled()));
+        instance.setHealthy(Objects.requireNonNullElse(isHealthy, instance.isHealthy()));
+        metadata.forEach(instance::addMetadata);
+    }
+}

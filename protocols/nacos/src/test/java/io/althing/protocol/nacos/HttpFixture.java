@@ -1,0 +1,55 @@
+package io.althing.protocol.nacos;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.althing.platform.HttpPort;
+import io.althing.platform.Protocol;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.SoloMember;
+import io.althing.platform.TestOptions;
+import io.althing.platform.settings.ProtocolSettings;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/// A member with Nacos' port for HTTP.
+final class HttpFixture implements AutoCloseable {
+    final SoloMember member = new SoloMember();
+    final ProtocolContext context = new ProtocolContext(member, TestOptions.DEFAULT);
+    private final NacosProtocolModule module = new NacosProtocolModule();
+    private final Protocol protocol = module.start(context, new ProtocolSettings(module.settings(), Map.of()));
+    private final HttpPort port = new HttpPort(protocol.httpEndpoints().getFirst());
+    private final HttpClient client = HttpClient.newHttpClient();
+
+    /// Returns the status and the body.
+    String send(String method, String path, String form, String... headers) {
+        return begin(method, path, form, headers).join();
+    }
+
+    CompletableFuture<String> begin(String method, String path, String form, String... headers) {
+        return exchange(method, path, "application/x-www-form-urlencoded", form.getBytes(UTF_8), headers)
+                .thenApply(response -> response.statusCode() + " " + new String(response.body(), UTF_8));
+    }
+
+    CompletableFuture<HttpResponse<byte[]>> exchange(
+            String method, String path, String type, byte[] body, String... headers) {
+        var request = HttpRequest.newBuilder(port.uri("/nacos" + path))
+                .header("Content-Type", type)
+                .method(method, HttpRequest.BodyPublishers.ofByteArray(body));
+        if (headers.length > 0) {
+            request.headers(headers);
+        }
+        return client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+    }
+
+    @Override
+    public void close() {
+        client.shutdownNow();
+        port.close();
+        protocol.close();
+        context.close();
+        member.close();
+    }
+}
