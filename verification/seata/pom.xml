@@ -91,6 +91,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-grpc</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.ecwid.consul</groupId>
       <artifactId>consul-api</artifactId>
       <version>${consul-api.version}</version>

@@ -1,6 +1,8 @@
 package io.althing.cli;
 
 import io.althing.cli.command.CommandGroup;
+import io.althing.cli.migrate.apollo.ApolloMigration;
+import io.althing.cli.migrate.nacos.NacosMigration;
 import io.althing.cli.terminal.Terminal;
 import io.althing.cli.zookeeper.ZooKeeperMigration;
 import picocli.CommandLine;
@@ -10,7 +12,8 @@ final class MigrateCommands {
     private MigrateCommands() {}
 
     static CommandLine of(Terminal terminal) {
-        CommandLine from = CommandGroup.of(new ZooKeeperMigration(terminal));
+        CommandLine from = CommandGroup.of(
+                new ZooKeeperMigration(terminal), new NacosMigration(terminal), new ApolloMigration(terminal));
         from.getCommandSpec()
                 .name("from")
                 .usageMessage()

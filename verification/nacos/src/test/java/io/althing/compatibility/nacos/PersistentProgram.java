@@ -7,6 +7,7 @@ import java.util.List;
 /// Uses a client from 2.0 to 2.2, which registers persistent instances with HTTP and follows them with gRPC.
 public final class PersistentProgram extends ClientProgram {
     @Override
+    @SuppressWarnings("deprecation") // only in the newer API that this is compiled with
     void run(String addresses, Runnable event) throws Exception {
         NamingService naming = NacosFactory.createNamingService(HeartbeatProgram.loggedIn(addresses));
         var database = NamingProgram.instance("10.0.2.1", 5432);

@@ -23,14 +23,14 @@ texts = queue.Queue()
 client.add_config_watcher(name, "orders", lambda change: texts.put(change["content"]))
 
 metadata = {"preserved.heart.beat.interval": "500"}
-assert client.add_naming_instance(name, "10.0.0.1", 80, metadata=metadata, heartbeat_interval=0.5)
-assert client.get_naming_instance(name, "10.0.0.1", 80)["metadata"] == metadata
+assert client.add_naming_instance(name, "10.0.0.1", 80, "DEFAULT", metadata=metadata, heartbeat_interval=0.5)
+assert client.get_naming_instance(name, "10.0.0.1", 80, "DEFAULT")["metadata"] == metadata
 print("registered", flush=True)
 
 until(lambda: texts.get() == "a: 新")
-assert client.modify_naming_instance(name, "10.0.0.1", 80, enable=False)
+assert client.modify_naming_instance(name, "10.0.0.1", 80, "DEFAULT", enable=False)
 until(lambda: client.list_naming_instance(name)["hosts"] == [])
-assert client.remove_naming_instance(name, "10.0.0.1", 80)
+assert client.remove_naming_instance(name, "10.0.0.1", 80, "DEFAULT")
 assert client.remove_config(name, "orders")
 print("done", flush=True)
 os._exit(0)

@@ -22,7 +22,8 @@ public enum TransactionRefusal implements Refusal.Reason {
     /// Also for a step with more than [BranchSpec#LINKS_MAX] steps directly after it.
     TOO_MANY(
             Kind.RESOURCE_EXHAUSTED,
-            "a transaction can have " + TransactionsModule.BRANCHES_MAX + " branches, and a request "
+            "a transaction can have " + TransactionsModule.BRANCHES_MAX + " branches, one of the kind AT "
+                    + TransactionsModule.AT_BRANCHES_MAX + ", and a request "
                     + TransactionRequest.OPERATIONS_MAX + " operations"),
     TRY_UNKNOWN("the transaction cannot be committed, because it is unknown whether branch NAME has reserved or"
             + " prepared: the program that added it has not reported that (ReportTry), and may have failed."

@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TransactionState;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,6 +43,24 @@ class RowLocksTest {
         assertThat(log.reader().lockOwner("row 3")).isNull();
         log.done(change("two", "c", "row 3"));
         assertThat(log.refusal(change("one", "d", "row 3"))).isEqualTo(TransactionRefusal.LOCKED);
+    }
+
+    @Test
+    void moreThanAThousandBranchesNeedTheirFeatureLevelAndAreUndoneInOrder() {
+        log.checkEvery = 1_000;
+        for (int i = 0; i < TransactionsModule.BRANCHES_MAX; i++) {
+            log.done(change("one", "" + i, "row " + i));
+        }
+        assertThat(log.refusal(change("one", "1000"))).isEqualTo(TransactionRefusal.TOO_MANY);
+        log.apply(new Command.RaiseFeatureLevel(FeatureLevel.STACKS_AND_TASKS));
+        for (int i = 1_000; i < 1_500; i++) {
+            log.done(change("one", "" + i, "row " + i));
+        }
+        assertThat(log.reader().branches("one")).hasSize(1_500);
+        log.done(rollBack("one"));
+        log.run();
+        assertThat(log.calls).hasSize(1_500).startsWith("-1499", "-1498").endsWith("-0");
+        assertThat(log.state("one")).isEqualTo(TransactionState.ROLLED_BACK);
     }
 
     /// The participants only delete their undo logs then.

@@ -1,0 +1,175 @@
+package io.althing.cli.migrate;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import io.althing.cli.terminal.EscapedText;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
+
+/// A system that responds with JSON over HTTP. Errors name the request without its query, which may have
+/// secrets.
+public final class JsonServer implements AutoCloseable {
+    private static final int RESPONSE_BYTES_MAX = 256 << 20;
+    private static final int SHOWN_LENGTH_MAX = 200;
+    private static final String BOUNDARY = UUID.randomUUID().toString();
+
+    private final String base;
+    private final Duration timeout;
+    private final HttpClient client;
+    private final Map<String, String> headers = new TreeMap<>();
+
+    /// A response with another status than 200.
+    public static final class Refused extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private final int status;
+
+        private Refused(int status, String message) {
+            super(message);
+            this.status = status;
+        }
+
+        public int status() {
+            return status;
+        }
+    }
+
+    /// @param base the URL in front of all paths
+    public JsonServer(String base, SSLContext tls, Duration timeout) {
+        this.base = base;
+        this.timeout = timeout;
+        this.client = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .sslContext(tls)
+                .connectTimeout(timeout)
+                .build();
+    }
+
+    /// Sends a header with each further request.
+    public void setHeader(String name, String value) {
+        headers.put(name, value);
+    }
+
+    /// Returns a text as a part of a path or a query.
+    public static String encoded(String text) {
+        return URLEncoder.encode(text, UTF_8).replace("+", "%20");
+    }
+
+    private static String query(Map<String, String> parameters) {
+        return parameters.entrySet().stream()
+                .map(each -> each.getKey() + "=" + encoded(each.getValue()))
+                .collect(Collectors.joining("&"));
+    }
+
+    /// Returns null in JSON for an empty body.
+    public JsonElement get(String path, Map<String, String> parameters) throws IOException {
+        return parsed(path, send(path, request(path + (parameters.isEmpty() ? "" : "?" + query(parameters)))));
+    }
+
+    /// Sends a form, and reads JSON.
+    public JsonElement post(String path, Map<String, String> form) throws IOException {
+        var request = request(path)
+                .header("Content-Type", "application/x-www-form-urlencoded")
+                .POST(HttpRequest.BodyPublishers.ofString(query(form)));
+        return parsed(path, send(path, request));
+    }
+
+    /// Sends a form in parts, whose texts do not grow by escapes, and ignores the body of the response.
+    public void write(String method, String path, Map<String, String> form) throws IOException {
+        var body = new StringBuilder();
+        form.forEach((name, value) -> body.append("--" + BOUNDARY + "\r\nContent-Disposition: form-data; name=\"" + name
+                + "\"\r\n\r\n" + value + "\r\n"));
+        send(
+                path,
+                request(path)
+                        .header("Content-Type", "multipart/form-data; boundary=" + BOUNDARY)
+                        .method(method, HttpRequest.BodyPublishers.ofString(body + "--" + BOUNDARY + "--\r\n")));
+    }
+
+    private HttpRequest.Builder request(String target) {
+        var request = HttpRequest.newBuilder(URI.create(base + target)).timeout(timeout);
+        headers.forEach(request::header);
+        return request;
+    }
+
+    private String send(String path, HttpRequest.Builder request) throws IOException {
+        HttpResponse<String> response;
+        try {
+            var handler =
+                    HttpResponse.BodyHandlers.limiting(HttpResponse.BodyHandlers.ofString(UTF_8), RESPONSE_BYTES_MAX);
+            response = client.send(request.build(), handler);
+        } catch (IOException e) {
+            throw new IOException("no response from " + base + path + " (" + e + ")", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        }
+        String body = response.body();
+        if (response.statusCode() != 200) {
+            String shown = EscapedText.cell(body.substring(0, Math.min(body.length(), SHOWN_LENGTH_MAX)));
+            throw new Refused(
+                    response.statusCode(), base + path + " responds with " + response.statusCode() + ": " + shown);
+        }
+        return body;
+    }
+
+    private JsonElement parsed(String path, String body) throws IOException {
+        try {
+            return JsonParser.parseString(body);
+        } catch (JsonParseException e) {
+            throw new IOException(base + path + " does not respond with JSON: is this the right system?", e);
+        }
+    }
+
+    /// Returns a field as a text; empty if it is missing or null.
+    public static String text(JsonElement object, String name) {
+        return field(object, name) instanceof JsonPrimitive value ? value.getAsString() : "";
+    }
+
+    /// Returns null in JSON if it is missing.
+    public static JsonElement field(JsonElement object, String name) {
+        return object instanceof JsonObject fields && fields.has(name) ? fields.get(name) : JsonNull.INSTANCE;
+    }
+
+    /// @param what the list has, in the plural
+    /// @throws IOException if it is no list of objects
+    public static List<JsonElement> list(JsonElement array, String what) throws IOException {
+        if (array instanceof JsonArray items && items.asList().stream().allMatch(JsonElement::isJsonObject)) {
+            return items.asList();
+        }
+        throw new IOException("the source has no list of " + what + " where this system has one");
+    }
+
+    /// Returns the fields of an object as texts; none for anything else.
+    public static SortedMap<String, String> texts(JsonElement object) {
+        SortedMap<String, String> texts = new TreeMap<>();
+        if (object instanceof JsonObject fields) {
+            fields.keySet().forEach(name -> texts.put(name, text(fields, name)));
+        }
+        return texts;
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

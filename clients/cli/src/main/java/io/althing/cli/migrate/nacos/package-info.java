@@ -1,0 +1,5 @@
+/// Moves the data of Nacos.
+@NullMarked
+package io.althing.cli.migrate.nacos;
+
+import org.jspecify.annotations.NullMarked;

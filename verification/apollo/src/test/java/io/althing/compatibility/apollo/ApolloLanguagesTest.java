@@ -1,0 +1,154 @@
+package io.althing.compatibility.apollo;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.client.Althing;
+import io.althing.client.AlthingOptions;
+import io.althing.client.config.ConfigAdmin;
+import io.althing.client.config.ConfigFile;
+import io.althing.client.config.ConfigName;
+import io.althing.platform.authentication.PasswordHasher;
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.User;
+import io.althing.store.command.AuthChange;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ForeignPrograms;
+import io.althing.testkit.process.Polling;
+import io.althing.testkit.process.ServerProgram;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.assertj.core.api.Assertions;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// An old client and those of other languages, unchanged. Each prints an item, and prints it again after the
+/// next release. Those that can sign use an access key as Apollo has issued it.
+class ApolloLanguagesTest {
+    private static final String KEY = "df23df3f59884980844ff3dada30fa97";
+
+    private static TestCluster cluster;
+    private static Althing root;
+
+    @TempDir
+    Path folder;
+
+    @BeforeAll
+    static void start() throws Exception {
+        cluster =
+                TestCluster.start(1, "--protocols=apollo", "--apollo-listen-urls=tcp://127.0.0.1:0", "--bcrypt-cost=4");
+        try (Althing althing = cluster.connect()) {
+            althing.kv().put("apollo-access-key/default/orders/1", KEY).await();
+        }
+        var hash = new CompletableFuture<String>();
+        try (var hasher = new PasswordHasher(4, Thread::new)) {
+            hasher.hash("1", hash::complete);
+            write(new AuthChange.AddUser("root", hash.get(60, TimeUnit.SECONDS)));
+        }
+        var own = KeyRange.prefix(Bytes.utf8("config/default/orders/"));
+        write(new AuthChange.GrantRole("root", "root"));
+        write(new AuthChange.AddUser("orders", ""));
+        write(new AuthChange.AddRole("orders"));
+        write(new AuthChange.GrantPermission("orders", new RangePermission(RangePermission.Access.READ, own)));
+        write(new AuthChange.GrantRole("orders", "orders"));
+        write(new AuthChange.Enable(Bytes.utf8("key")));
+        root = cluster.connect(AlthingOptions.defaults().login("root", "1"));
+    }
+
+    private static void write(AuthChange change) {
+        var applied = new CompletableFuture<Object>();
+        cluster.member(0).write(change.onBehalfOf(Caller.of("root")), applied::complete);
+        assertThat(applied.join()).asString().doesNotContain("Failed");
+    }
+
+    @AfterAll
+    static void stop() {
+        root.close();
+        cluster.close();
+    }
+
+    @Test
+    void java19() throws IOException {
+        String old = Path.of("target", "apollo-1").toAbsolutePath() + File.separator + "*";
+        String others = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(entry -> !entry.matches(".*/apollo-(client|core)-[^/]*"))
+                .map(entry -> Path.of(entry).toAbsolutePath().toString())
+                .collect(Collectors.joining(File.pathSeparator));
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        follows(ServerProgram.shortLived(
+                new ProcessBuilder(java, "-cp", old + File.pathSeparator + others, ListeningProgram.class.getName())));
+    }
+
+    @Test
+    void python() throws IOException {
+        follows(new ProcessBuilder(ForeignPrograms.pythonWith("pyapollo").toString(), copy("client.py")));
+    }
+
+    @Test
+    void node() throws IOException {
+        var builder =
+                new ProcessBuilder(ForeignPrograms.nodeWith("ctrip-apollo").toString(), copy("client.js"));
+        String anonymous = User.ANONYMOUS_PREFIX + "apollo";
+        write(new AuthChange.AddUser(anonymous, ""));
+        write(new AuthChange.GrantRole(anonymous, "orders"));
+        try {
+            follows(builder);
+        } finally {
+            write(new AuthChange.DeleteUser(anonymous));
+        }
+    }
+
+    private String copy(String name) throws IOException {
+        try (InputStream source = ApolloLanguagesTest.class.getResourceAsStream(name)) {
+            Files.copy(source, folder.resolve(name));
+        }
+        return folder.resolve(name).toString();
+    }
+
+    private void follows(ProcessBuilder builder) throws IOException {
+        Path output = folder.resolve("output.txt");
+        builder.command().addAll(List.of("http://127.0.0.1:" + cluster.protocolPort(0, "apollo"), KEY));
+        publish("timeout=1");
+        Process program = builder.directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            await(program, output, "timeout=1");
+            publish("timeout=2");
+            await(program, output, "timeout=2");
+        } finally {
+            ServerProgram.awaitEnd(program.destroyForcibly());
+        }
+    }
+
+    private static void publish(String text) {
+        var file = new ConfigFile(ConfigFile.Format.PROPERTIES, text);
+        var name = ConfigName.of("orders", "application");
+        root.configAdmin()
+                .publish(List.of(new ConfigAdmin.Publication(name, file, ConfigAdmin.ANY)), "")
+                .await();
+    }
+
+    private static void await(Process program, Path output, String line) {
+        Polling.await("the program prints " + line, Duration.ofSeconds(90), () -> {
+            String printed = Assertions.contentOf(output.toFile(), UTF_8);
+            assertThat(program.isAlive()).as(printed).isTrue();
+            return printed.lines().anyMatch(line::equals);
+        });
+    }
+}
