@@ -155,9 +155,10 @@ class AccessMatrixTest {
         String request = expand(parts.group(3));
         Wire wire = wire(protocol, request);
         String kind = parts.group(1) == null ? "" : parts.group(1);
-        // Kubernetes' port has paths that others have, too.
+        // The ports of Kubernetes and Apollo have paths that others have, too.
         List<DeclaredRoute> own = routes.stream()
                 .filter(route -> route.protocol().equals("kubernetes") == protocol.equals("kubernetes"))
+                .filter(route -> !route.protocol().equals("apollo") || protocol.equals("apollo"))
                 .toList();
         var step = new Step(protocol, wire, wire.route(request, own), kind, parts.group(2), request);
         tried.add(step.route);

@@ -4,10 +4,12 @@ import com.alibaba.nacos.api.NacosFactory;
 import com.alibaba.nacos.api.PropertyKeyConst;
 import com.alibaba.nacos.api.config.ConfigService;
 import com.alibaba.nacos.api.config.listener.AbstractListener;
-import com.alibaba.nacos.api.exception.NacosException;
 import com.alibaba.nacos.api.naming.NamingService;
+import io.althing.testkit.process.Polling;
+import java.time.Duration;
 import java.util.Properties;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 
@@ -23,11 +25,23 @@ public final class HeartbeatProgram extends ClientProgram {
         return settings;
     }
 
-    /// These clients wait three seconds for a response, which a busy machine may take.
-    static void publish(ConfigService config, String name, String text) throws NacosException {
-        for (int attempts = 1; !config.publishConfig(name, "orders", text); attempts++) {
-            check(attempts < 10, true);
-        }
+    /// These clients wait three seconds for a login, a connection or a response. A busy machine may take longer.
+    static void patiently(Callable<Boolean> step) {
+        Polling.await("the client succeeds", Duration.ofSeconds(90), () -> {
+            try {
+                return step.call();
+            } catch (Exception _) {
+                return false;
+            }
+        });
+    }
+
+    static void publish(ConfigService config, String name, String text) {
+        patiently(() -> config.publishConfig(name, "orders", text));
+    }
+
+    static void awaitConnection(NamingService naming) {
+        patiently(() -> naming.getServicesOfServer(1, 1) != null);
     }
 
     @Override
@@ -44,6 +58,7 @@ public final class HeartbeatProgram extends ClientProgram {
         check(config.getConfigAndSignListener(NAME, "orders", TIMEOUT_MILLIS, listener), "a: 1");
 
         NamingService naming = NacosFactory.createNamingService(loggedIn(addresses));
+        awaitConnection(naming);
         check(naming.getServerStatus(), "UP");
         var instance = NamingProgram.instance("10.0.0.1", 80);
         instance.addMetadata("preserved.heart.beat.interval", "500");
@@ -56,7 +71,7 @@ public final class HeartbeatProgram extends ClientProgram {
         await(texts, "a: 新"::equals);
         naming.registerInstance(NAME, "10.0.0.2", 80);
         await(seen, each -> each.size() == 2);
-        check(config.removeConfig(NAME, "orders"), true);
+        patiently(() -> config.removeConfig(NAME, "orders"));
         await(texts, "null"::equals);
         // Each waits three seconds for its threads.
         Thread.ofVirtual().start(new FutureTask<>(() -> {

@@ -126,11 +126,7 @@ class NacosLanguagesTest {
         Path source = copy(name, "client.go");
         if (major.isEmpty()) {
             Files.writeString(
-                    source,
-                    Files.readString(source)
-                            .replace("/v2/", "/")
-                            .replace("server.GrpcPort = port + 1", "")
-                            .replace("SearchConfigParam", "SearchConfigParm"));
+                    source, Files.readString(source).replace("/v2/", "/").replace("server.GrpcPort = port + 1", ""));
         }
         Files.writeString(
                 source.resolveSibling("go.mod"),

@@ -10,6 +10,7 @@ public final class PersistentProgram extends ClientProgram {
     @SuppressWarnings("deprecation") // only in the newer API that this is compiled with
     void run(String addresses, Runnable event) throws Exception {
         NamingService naming = NacosFactory.createNamingService(HeartbeatProgram.loggedIn(addresses));
+        HeartbeatProgram.awaitConnection(naming);
         var database = NamingProgram.instance("10.0.2.1", 5432);
         database.setEphemeral(false);
         database.addMetadata("role", "primary");
@@ -20,10 +21,11 @@ public final class PersistentProgram extends ClientProgram {
         check(found.getMetadata().get("role"), "primary");
 
         var maintenance = NacosFactory.createMaintainService(HeartbeatProgram.loggedIn(addresses));
+        HeartbeatProgram.patiently(
+                () -> maintenance.queryService("database").getName().equals("database"));
         database.setWeight(7);
         maintenance.updateInstance("database", database);
         await(seen, each -> each.size() == 1 && each.getFirst().getWeight() == 7);
-        check(maintenance.queryService("database").getName(), "database");
 
         naming.deregisterInstance("database", database);
         await(seen, List::isEmpty);

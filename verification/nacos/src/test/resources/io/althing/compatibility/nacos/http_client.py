@@ -7,8 +7,9 @@ import time
 import nacos
 
 address, user, password, name = sys.argv[1:5]
+nacos.client.DEFAULTS["TIMEOUT"] = 60
 client = nacos.NacosClient(address, namespace="shop", username=user, password=password, logDir=os.getcwd())
-client.set_options(default_timeout=30, no_snapshot=True)
+client.set_options(no_snapshot=True)
 
 
 def until(condition):

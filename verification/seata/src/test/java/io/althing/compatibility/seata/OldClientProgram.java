@@ -1,5 +1,8 @@
 package io.althing.compatibility.seata;
 
+import io.althing.testkit.process.Polling;
+import java.time.Duration;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -23,6 +26,15 @@ public final class OldClientProgram {
         try {
             call("tm.TMClient", "init", "shop", "bank");
             call("rm.RMClient", "init", "shop", "bank");
+            // The client of Nacos gives a connection three seconds, and then tries again in the background.
+            Object registry = call("discovery.registry.RegistryFactory", "getInstance");
+            Polling.await("a coordinator is found", Duration.ofSeconds(90), () -> {
+                try {
+                    return call(registry, "lookup", "bank") instanceof List<?> found && !found.isEmpty();
+                } catch (Exception _) {
+                    return false;
+                }
+            });
             Object transaction = call("tm.api.GlobalTransactionContext", "createNew");
             call(transaction, "begin", 600_000, "import");
             Object xid = call(transaction, "getXid");
@@ -35,7 +47,7 @@ public final class OldClientProgram {
             call(resources, "branchRegister", at, database, null, xid, null, rows);
             call(transaction, "commit");
             System.out.println("outcome: " + call(transaction, "getLocalStatus"));
-        } catch (Exception e) {
+        } catch (Exception | AssertionError e) {
             e.printStackTrace(System.out);
         }
         // The threads of the client would keep the process alive.

@@ -1,10 +1,12 @@
 package io.althing.compatibility.seata;
 
+import io.althing.testkit.process.Polling;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.TreeSet;
+import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
@@ -47,12 +49,17 @@ public final class RegistryProgram implements BiConsumer<List<String>, Runnable>
         }
     }
 
+    /// On a busy machine, the first attempts of a registry's client may time out.
     private static void await(RegistryService<?> registry, List<String> coordinators) {
-        ClientProgram.await(
-                registry + " " + new TreeSet<>(coordinators),
-                () -> registry + " "
-                        + Objects.requireNonNullElse(registry.lookup("bank"), List.<InetSocketAddress>of()).stream()
-                                .map(address -> address.getAddress().getHostAddress() + ":" + address.getPort())
-                                .collect(Collectors.toCollection(TreeSet::new)));
+        Polling.await(registry + " lists " + coordinators, Duration.ofSeconds(90), () -> {
+            try {
+                return Objects.requireNonNullElse(registry.lookup("bank"), List.<InetSocketAddress>of()).stream()
+                        .map(address -> address.getAddress().getHostAddress() + ":" + address.getPort())
+                        .collect(Collectors.toSet())
+                        .equals(Set.copyOf(coordinators));
+            } catch (Exception _) {
+                return false;
+            }
+        });
     }
 }

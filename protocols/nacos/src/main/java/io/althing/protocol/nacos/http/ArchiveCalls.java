@@ -49,15 +49,15 @@ final class ArchiveCalls {
         this.callbacks = context.watchExecutor();
     }
 
-    List<Route> all() {
-        return Route.all(List.of(
-                Route.of("GET", this::export, "/v3/admin/cs/config/export"),
-                Route.of("POST", this::importFiles, "/v3/admin/cs/config/import")));
+    List<NacosRoute> all() {
+        return NacosRoute.all(List.of(
+                NacosRoute.of("GET", this::export, "/v3/admin/cs/config/export"),
+                NacosRoute.of("POST", this::importFiles, "/v3/admin/cs/config/import")));
     }
 
     CompletableFuture<NacosHttpResponse> export(NacosHttpRequest call, Caller caller) {
         boolean isOld = call.version() == 1 && !call.isSet("exportV2");
-        return catalog.search(caller, CatalogRoutes.filter(call, true), 0, Integer.MAX_VALUE)
+        return catalog.search(caller, SearchCalls.filter(call, true), 0, Integer.MAX_VALUE)
                 .thenCompose(found -> worker.submit(caller, 0, () -> {
                     var files = found.items().stream().map(ArchiveCalls::entry).toList();
                     return new NacosHttpResponse(

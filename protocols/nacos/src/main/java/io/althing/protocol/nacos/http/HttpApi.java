@@ -24,7 +24,7 @@ public final class HttpApi {
     private final NacosAuthenticator authenticator;
     private final TokenCallers passwords;
     private final ResponseBodies bodies;
-    private final HttpRouter<Route> router;
+    private final HttpRouter<NacosRoute> router;
 
     public HttpApi(ProtocolContext context, NacosAuthenticator authenticator, NacosConfigs configs, Naming naming) {
         this.authenticator = authenticator;
@@ -32,21 +32,21 @@ public final class HttpApi {
         this.bodies = new ResponseBodies(context.responseBudget());
         var catalog = new ConfigCatalog(configs);
         var archives = new ArchiveCalls(context, configs, catalog);
-        var lists = new CatalogRoutes(configs, catalog);
-        this.router = new HttpRouter<>(Route.all(List.of(
-                Route.open(
+        var lists = new SearchCalls(configs, catalog);
+        this.router = new HttpRouter<>(NacosRoute.all(List.of(
+                NacosRoute.open(
                         "POST",
                         new Login(context)::respond,
                         "/v1/auth/login",
                         "/v1/auth/users/login",
                         "/v3/auth/user/login"),
-                new HealthRoutes(context.member()).all().stream(),
-                new ConfigRoutes(configs, new ConfigPolls(context, configs), lists, archives).all().stream(),
+                new ProbeCalls(context.member()).all().stream(),
+                new FileCalls(configs, new ConfigPolls(context, configs), lists, archives).all().stream(),
                 lists.all().stream(),
                 archives.all().stream(),
-                new NamespaceRoutes(catalog, naming).all().stream(),
-                new InstanceRoutes(naming).all().stream(),
-                new ServiceRoutes(naming).all().stream())));
+                new TenantCalls(catalog, naming).all().stream(),
+                new InstanceCalls(naming).all().stream(),
+                new ServiceCalls(naming).all().stream())));
     }
 
     public List<? extends RoutePattern> routes() {
@@ -60,7 +60,7 @@ public final class HttpApi {
         exchange.onDisconnect(() -> disconnected.complete(null));
         try {
             NacosHttpRequest call = NacosHttpRequest.of(exchange.request(), exchange.client());
-            answer = router.find(call.method(), call.path()) instanceof HttpRouter.Found<Route> match
+            answer = router.find(call.method(), call.path()) instanceof HttpRouter.Found<NacosRoute> match
                     ? caller(match.route(), call).thenCompose(caller -> {
                         var result = match.route().handler().apply(call, caller);
                         disconnected.thenRun(() -> result.cancel(false));
@@ -78,7 +78,7 @@ public final class HttpApi {
                 .thenAccept(exchange::respond);
     }
 
-    private CompletableFuture<Caller> caller(Route route, NacosHttpRequest call) {
+    private CompletableFuture<Caller> caller(NacosRoute route, NacosHttpRequest call) {
         // A client logs in again with the token that has expired.
         if (route.access() == RouteAccess.PUBLIC) {
             return CompletableFuture.completedFuture(Caller.ANONYMOUS);

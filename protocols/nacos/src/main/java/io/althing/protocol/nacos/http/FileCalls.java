@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 
 /// Reads, publishes, removes and listens to single files. In version 1, parameters select other calls
 /// at the same path.
-record ConfigRoutes(NacosConfigs configs, ConfigPolls polls, CatalogRoutes lists, ArchiveCalls archives) {
+record FileCalls(NacosConfigs configs, ConfigPolls polls, SearchCalls lists, ArchiveCalls archives) {
     private static final String V1 = "/v1/cs/configs";
     private static final String V2 = "/v2/cs/config";
     private static final String V3 = "/v3/admin/cs/config";
@@ -40,12 +40,12 @@ record ConfigRoutes(NacosConfigs configs, ConfigPolls polls, CatalogRoutes lists
     /// The response must arrive before the client gives up.
     private static final int EARLIER_MILLIS = 500;
 
-    List<Route> all() {
-        return Route.all(List.of(
-                Route.of("GET", this::get, V1, V2, "/v3/client/cs/config"),
-                Route.of("POST", this::publish, V1, V2, V3),
-                Route.of("DELETE", this::remove, V1, V2, V3),
-                Route.of("POST", this::listen, V1 + "/listener")));
+    List<NacosRoute> all() {
+        return NacosRoute.all(List.of(
+                NacosRoute.of("GET", this::get, V1, V2, "/v3/client/cs/config"),
+                NacosRoute.of("POST", this::publish, V1, V2, V3),
+                NacosRoute.of("DELETE", this::remove, V1, V2, V3),
+                NacosRoute.of("POST", this::listen, V1 + "/listener")));
     }
 
     private CompletableFuture<NacosHttpResponse> get(NacosHttpRequest call, Caller caller) {

@@ -6,17 +6,17 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /// The paths that probes, load balancers and clients ask for the health of a member.
-record HealthRoutes(Member member) {
-    List<Route> all() {
-        return Route.all(List.of(
-                Route.open(
+record ProbeCalls(Member member) {
+    List<NacosRoute> all() {
+        return NacosRoute.all(List.of(
+                NacosRoute.open(
                         "GET",
                         call -> CompletableFuture.completedFuture(ok(call)),
                         "/v1/console/health/liveness",
                         "/v2/console/health/liveness",
                         "/v3/console/health/liveness",
                         "/v3/admin/core/state/liveness"),
-                Route.open(
+                NacosRoute.open(
                         "GET",
                         call -> CompletableFuture.completedFuture(
                                 isReady() ? ok(call) : NacosHttpResponse.text(503, "the cluster has no leader")),
@@ -24,12 +24,12 @@ record HealthRoutes(Member member) {
                         "/v2/console/health/readiness",
                         "/v3/console/health/readiness",
                         "/v3/admin/core/state/readiness"),
-                Route.open(
+                NacosRoute.open(
                         "GET",
                         _ -> CompletableFuture.completedFuture(
                                 NacosHttpResponse.json(status()).withStatus(isReady() ? 200 : 503)),
                         "/actuator/health"),
-                Route.open(
+                NacosRoute.open(
                         "GET",
                         call -> CompletableFuture.completedFuture(call.respond(status())),
                         "/v1/ns/operator/metrics",

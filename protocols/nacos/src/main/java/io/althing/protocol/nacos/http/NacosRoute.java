@@ -12,24 +12,25 @@ import java.util.stream.Stream;
 /// A call of the HTTP API.
 ///
 /// @param handler must not block. Its result is cancelled if the client disconnects
-record Route(String method, String pattern, RouteAccess access, Handler handler) implements RoutePattern {
+record NacosRoute(String method, String pattern, RouteAccess access, Handler handler) implements RoutePattern {
     interface Handler extends BiFunction<NacosHttpRequest, Caller, CompletableFuture<NacosHttpResponse>> {}
 
     /// Returns the routes of a call that needs a user.
     ///
     /// @param paths behind `/nacos`, in the versions of the API
-    static Stream<Route> of(String method, Handler handler, String... paths) {
-        return Stream.of(paths).map(path -> new Route(method, "/nacos" + path, RouteAccess.USER, handler));
+    static Stream<NacosRoute> of(String method, Handler handler, String... paths) {
+        return Stream.of(paths).map(path -> new NacosRoute(method, "/nacos" + path, RouteAccess.USER, handler));
     }
 
     /// Returns the routes of a call for all clients.
-    static Stream<Route> open(
+    static Stream<NacosRoute> open(
             String method, Function<NacosHttpRequest, CompletableFuture<NacosHttpResponse>> handler, String... paths) {
         return Stream.of(paths)
-                .map(path -> new Route(method, "/nacos" + path, RouteAccess.PUBLIC, (call, _) -> handler.apply(call)));
+                .map(path ->
+                        new NacosRoute(method, "/nacos" + path, RouteAccess.PUBLIC, (call, _) -> handler.apply(call)));
     }
 
-    static List<Route> all(List<Stream<Route>> routes) {
+    static List<NacosRoute> all(List<Stream<NacosRoute>> routes) {
         return routes.stream().flatMap(each -> each).toList();
     }
 }

@@ -13,24 +13,24 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /// Lists services and their instances.
-record ServiceRoutes(Naming naming) {
+record ServiceCalls(Naming naming) {
     /// Clients with HTTP read a service again after this time, as with a Nacos that does not push with UDP.
     private static final long CACHE_MILLIS = 3_000;
 
     private static final String[] SERVICE = {"/v1/ns/service", "/v2/ns/service", "/v3/admin/ns/service"};
 
-    List<Route> all() {
-        return Route.all(List.of(
-                Route.of(
+    List<NacosRoute> all() {
+        return NacosRoute.all(List.of(
+                NacosRoute.of(
                         "GET",
                         this::instances,
                         "/v1/ns/instance/list",
                         "/v2/ns/instance/list",
                         "/v3/client/ns/instance/list"),
-                Route.of("GET", this::allInstances, "/v1/ns/catalog/instances", "/v3/admin/ns/instance/list"),
-                Route.of("GET", this::names, "/v1/ns/service/list", "/v2/ns/service/list"),
-                Route.of("GET", this::catalog, "/v1/ns/catalog/services", "/v3/admin/ns/service/list"),
-                Route.of("GET", this::describe, SERVICE)));
+                NacosRoute.of("GET", this::allInstances, "/v1/ns/catalog/instances", "/v3/admin/ns/instance/list"),
+                NacosRoute.of("GET", this::names, "/v1/ns/service/list", "/v2/ns/service/list"),
+                NacosRoute.of("GET", this::catalog, "/v1/ns/catalog/services", "/v3/admin/ns/service/list"),
+                NacosRoute.of("GET", this::describe, SERVICE)));
     }
 
     private CompletableFuture<NacosHttpResponse> instances(NacosHttpRequest call, Caller caller) {

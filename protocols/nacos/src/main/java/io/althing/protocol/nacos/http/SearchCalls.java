@@ -15,20 +15,20 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /// Searches files, and lists their histories.
-record CatalogRoutes(NacosConfigs configs, ConfigCatalog catalog) {
-    List<Route> all() {
-        return Route.all(List.of(
-                Route.of("GET", this::search, "/v2/cs/config/searchDetail", "/v3/admin/cs/config/list"),
-                Route.of("GET", this::describe, "/v3/admin/cs/config"),
-                Route.of("GET", this::history, "/v2/cs/history/list", "/v3/admin/cs/history/list"),
-                Route.of("GET", this::change, "/v1/cs/history", "/v2/cs/history", "/v3/admin/cs/history"),
-                Route.of(
+record SearchCalls(NacosConfigs configs, ConfigCatalog catalog) {
+    List<NacosRoute> all() {
+        return NacosRoute.all(List.of(
+                NacosRoute.of("GET", this::search, "/v2/cs/config/searchDetail", "/v3/admin/cs/config/list"),
+                NacosRoute.of("GET", this::describe, "/v3/admin/cs/config"),
+                NacosRoute.of("GET", this::history, "/v2/cs/history/list", "/v3/admin/cs/history/list"),
+                NacosRoute.of("GET", this::change, "/v1/cs/history", "/v2/cs/history", "/v3/admin/cs/history"),
+                NacosRoute.of(
                         "GET",
                         (call, caller) -> change(call, caller, 0),
                         "/v1/cs/history/previous",
                         "/v2/cs/history/previous",
                         "/v3/admin/cs/history/previous"),
-                Route.of(
+                NacosRoute.of(
                         "GET",
                         this::known,
                         "/v1/cs/history/configs",

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// Registers, changes, removes and reads single instances, and takes their heartbeats.
-record InstanceRoutes(Naming naming) {
+record InstanceCalls(Naming naming) {
     private static final String V1 = "/v1/ns/instance";
     private static final String V2 = "/v2/ns/instance";
     private static final String V3 = "/v3/admin/ns/instance";
@@ -34,15 +34,15 @@ record InstanceRoutes(Naming naming) {
             @Nullable Double weight,
             @Nullable Map<String, String> metadata) {}
 
-    List<Route> all() {
-        return Route.all(List.of(
-                Route.of("POST", this::register, V1, V2, V3, V3_CLIENT),
-                Route.of("DELETE", this::deregister, V1, V2, V3, V3_CLIENT),
-                Route.of("PUT", this::update, V1, V2, V3, V3 + "/partial"),
-                Route.of("PATCH", this::update, V1, V2),
-                Route.of("GET", this::describe, V1, V2, V3),
-                Route.of("PUT", this::beat, V1 + "/beat", V2 + "/beat"),
-                Route.of(
+    List<NacosRoute> all() {
+        return NacosRoute.all(List.of(
+                NacosRoute.of("POST", this::register, V1, V2, V3, V3_CLIENT),
+                NacosRoute.of("DELETE", this::deregister, V1, V2, V3, V3_CLIENT),
+                NacosRoute.of("PUT", this::update, V1, V2, V3, V3 + "/partial"),
+                NacosRoute.of("PATCH", this::update, V1, V2),
+                NacosRoute.of("GET", this::describe, V1, V2, V3),
+                NacosRoute.of("PUT", this::beat, V1 + "/beat", V2 + "/beat"),
+                NacosRoute.of(
                         "PUT",
                         this::setHealth,
                         "/v1/ns/health/instance",

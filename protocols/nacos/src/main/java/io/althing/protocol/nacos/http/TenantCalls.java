@@ -14,7 +14,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /// Lists, names and removes Nacos' namespaces. One exists as soon as it has a file or a service.
-record NamespaceRoutes(ConfigCatalog catalog, Naming naming) {
+record TenantCalls(ConfigCatalog catalog, Naming naming) {
     private static final String V1 = "/v1/console/namespaces";
     private static final String V2 = "/v2/console/namespace";
     private static final String V3 = "/v3/admin/core/namespace";
@@ -27,13 +27,13 @@ record NamespaceRoutes(ConfigCatalog catalog, Naming naming) {
 
     private static final int CUSTOM = 2;
 
-    List<Route> all() {
-        return Route.all(List.of(
-                Route.of("GET", this::list, V1, V2 + "/list", V3 + "/list"),
-                Route.of("GET", this::describe, V2, V3),
-                Route.of("POST", this::create, V1, V2, V3),
-                Route.of("PUT", this::rename, V1, V2, V3),
-                Route.of("DELETE", this::remove, V1, V2, V3)));
+    List<NacosRoute> all() {
+        return NacosRoute.all(List.of(
+                NacosRoute.of("GET", this::list, V1, V2 + "/list", V3 + "/list"),
+                NacosRoute.of("GET", this::describe, V2, V3),
+                NacosRoute.of("POST", this::create, V1, V2, V3),
+                NacosRoute.of("PUT", this::rename, V1, V2, V3),
+                NacosRoute.of("DELETE", this::remove, V1, V2, V3)));
     }
 
     private CompletableFuture<SortedMap<String, ConfigCatalog.Tenant>> tenants(Caller caller) {
