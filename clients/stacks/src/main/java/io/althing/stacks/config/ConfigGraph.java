@@ -1,0 +1,222 @@
+package io.althing.stacks.config;
+
+import static java.util.Objects.requireNonNull;
+
+import io.althing.format.hcl.Diagnostics;
+import io.althing.format.hcl.Location;
+import io.althing.format.hcl.syntax.Block;
+import io.althing.format.hcl.syntax.Body;
+import io.althing.format.hcl.syntax.Reference;
+import io.althing.stacks.graph.DependencyGraph;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// What depends on what in a configuration. Building it reports unknown references and cycles.
+///
+/// A node is the name of a block with its module's prefix, such as `module.net.local.cidr`, or a
+/// normalized [ProviderAddress]. A module call has two: one for its `count` or `for_each`, on
+/// which all within it depends, and one that depends on all within it.
+public final class ConfigGraph {
+    private static final String EXPANSION = " (expand)";
+
+    private final DependencyGraph<String> graph = new DependencyGraph<>();
+    private final Map<String, Location> locations = new HashMap<>();
+    private final Map<String, Set<String>> awaited = new HashMap<>();
+    private final Set<String> cyclic = new HashSet<>();
+    private final Set<String> types = new HashSet<>();
+    private final Map<String, ResourceConfig> resources;
+    private final Diagnostics diagnostics;
+
+    public ConfigGraph(Configuration configuration, Diagnostics diagnostics) {
+        this.diagnostics = diagnostics;
+        this.resources = configuration.resources();
+        resources.values().forEach(resource -> types.add(resource.type()));
+        configuration.providers().forEach((address, body) -> {
+            node(address.toString(), body.at());
+            link(address.toString(), configuration.root(), referencesIn(body), Set.of());
+        });
+        add(configuration.root(), Set.of());
+        for (Set<String> cycle : graph.cycles()) {
+            cyclic.addAll(cycle);
+            List<String> names = cycle.stream().sorted().toList();
+            diagnostics.error(requireNonNull(locations.get(names.getFirst())), "these depend on each other in a cycle: "
+                    + names.stream().map(name -> name + " (" + locations.get(name) + ")").collect(Collectors.joining(", ")));
+        }
+    }
+
+    public DependencyGraph<String> graph() {
+        return graph;
+    }
+
+    /// Returns the resources and data sources by block.
+    public Map<String, ResourceConfig> resources() {
+        return resources;
+    }
+
+    public boolean isResourceType(String name) {
+        return types.contains(name);
+    }
+
+    public boolean isCyclic(String node) {
+        return cyclic.contains(node);
+    }
+
+    public static String expansionOf(ModuleConfig module) {
+        return wholeOf(module) + EXPANSION;
+    }
+
+    private static String wholeOf(ModuleConfig module) {
+        return module.prefix().substring(0, module.prefix().length() - 1);
+    }
+
+    /// Returns the resources and data sources that a node depends on, directly or not.
+    public Set<String> resourcesBefore(String node) {
+        Set<String> all = graph.allDependenciesOf(node);
+        all.retainAll(resources.keySet());
+        return all;
+    }
+
+    /// Returns the blocks whose pending changes delay the reading of a data source until apply.
+    public Set<String> awaitedBy(ResourceConfig data) {
+        if (!data.lifecycle().preconditions().isEmpty() || !data.lifecycle().postconditions().isEmpty()) {
+            return resourcesBefore(data.block());
+        }
+        Set<String> blocks = new HashSet<>(graph.dependenciesOf(data.block()));
+        for (String node : awaited.getOrDefault(data.block(), Set.of())) {
+            blocks.addAll(resources.containsKey(node) ? Set.of(node) : resourcesBefore(node));
+        }
+        return blocks;
+    }
+
+    /// Returns the resources and their direct dependencies in Graphviz's language.
+    public String toDot() {
+        StringBuilder dot = new StringBuilder("digraph G {\n  rankdir = \"RL\";\n  node [shape = rect];\n");
+        for (String block : new TreeSet<>(resources.keySet())) {
+            dot.append("  \"").append(block).append("\";\n");
+            new TreeSet<>(graph.nearest(block, resources::containsKey)).forEach(
+                    each -> dot.append("  \"").append(block).append("\" -> \"").append(each).append("\";\n"));
+        }
+        return dot.append("}").toString();
+    }
+
+    private String node(String name, Location at) {
+        graph.add(name);
+        locations.put(name, at);
+        return name;
+    }
+
+    private String member(ModuleConfig module, String name, Location at) {
+        String node = node(module.prefix() + name, at);
+        if (!module.prefix().isEmpty()) {
+            graph.depend(node, expansionOf(module));
+            graph.depend(wholeOf(module), node);
+        }
+        return node;
+    }
+
+    /// @param inherited what the `depends_on` of the calls above names
+    private void add(ModuleConfig module, Set<String> inherited) {
+        module.variables().forEach((name, variable) -> {
+            List<Reference> references = new ArrayList<>(referencesIn(variable.validations()));
+            references.removeIf(each -> each.root().equals("var") && each.names().indexOf(name) == 1);
+            link(member(module, "var." + name, variable.at()), module, references, Set.of());
+            variable.fallback().map(Reference::in).orElse(List.of()).forEach(
+                    each -> diagnostics.error(each.at(), "the default of a variable cannot refer to anything"));
+        });
+        module.locals().forEach((name, local) ->
+                link(member(module, "local." + name, local.at()), module, Reference.in(local.expression()), Set.of()));
+        module.outputs().forEach((name, output) -> {
+            String node = member(module, "output." + name, output.at());
+            link(node, module, Reference.in(output.value()), Set.of());
+            link(node, module, referencesIn(output.preconditions()), Set.of());
+            link(node, module, output.dependsOn(), Set.of());
+        });
+        module.resources().values().forEach(resource -> add(module, resource, inherited));
+        module.calls().values().forEach(call -> {
+            ModuleConfig child = call.module();
+            String expansion = node(expansionOf(child), call.at());
+            graph.depend(member(module, "module." + call.name(), call.at()), expansion);
+            if (!module.prefix().isEmpty()) {
+                graph.depend(expansion, expansionOf(module));
+            }
+            call.repetition().expressions().forEach(each -> link(expansion, module, Reference.in(each), Set.of()));
+            Set<String> explicit = link(expansion, module, call.dependsOn(), Set.of());
+            explicit.addAll(inherited);
+            add(child, explicit);
+            call.arguments().forEach((name, argument) -> link(node(child.prefix() + "var." + name, argument.at()), module,
+                    Reference.in(argument.expression()), call.repetition().symbols()));
+        });
+    }
+
+    private void add(ModuleConfig module, ResourceConfig resource, Set<String> inherited) {
+        String node = member(module, resource.localName(), resource.at());
+        Set<String> symbols = new HashSet<>(resource.repetition().symbols());
+        graph.depend(node, resource.provider().normalized().toString());
+        resource.repetition().expressions().forEach(each -> link(node, module, Reference.in(each), Set.of()));
+        link(node, module, referencesIn(resource.body()), symbols);
+        link(node, module, referencesIn(resource.lifecycle().preconditions()), symbols);
+        resource.lifecycle().replaceTriggers().forEach(each -> link(node, module, Reference.in(each), symbols));
+        symbols.add("self");
+        link(node, module, referencesIn(resource.lifecycle().postconditions()), symbols);
+        Set<String> explicit = link(node, module, resource.dependsOn(), Set.of());
+        explicit.addAll(inherited);
+        awaited.put(node, explicit);
+    }
+
+    private Set<String> link(String node, ModuleConfig module, List<Reference> references, Set<String> symbols) {
+        Set<String> targets = new LinkedHashSet<>();
+        for (Reference reference : references) {
+            if (!symbols.contains(reference.root())) {
+                switch (Referent.of(reference, module)) {
+                    case Referent.Missing(String problem) -> diagnostics.error(reference.at(), problem);
+                    case Referent.Constant _ -> {}
+                    case Referent.OfVariable(String name) -> targets.add(module.prefix() + "var." + name);
+                    case Referent.OfLocal(String name) -> targets.add(module.prefix() + "local." + name);
+                    case Referent.OfResource(ResourceConfig resource) -> targets.add(resource.block());
+                    case Referent.OfModule(ModuleConfig.Call call, Optional<String> output) -> targets.add(
+                            output.map(name -> call.module().prefix() + "output." + name).orElse(wholeOf(call.module())));
+                }
+            }
+        }
+        targets.forEach(target -> graph.depend(node, target));
+        return targets;
+    }
+
+    private static List<Reference> referencesIn(List<CustomCondition> conditions) {
+        return conditions.stream().flatMap(each -> Stream.of(each.condition(), each.message()))
+                .flatMap(each -> Reference.in(each).stream()).toList();
+    }
+
+    private static List<Reference> referencesIn(Body body) {
+        List<Reference> found = new ArrayList<>();
+        body.attributes().forEach(each -> found.addAll(Reference.in(each.expression())));
+        for (Block block : body.blocks()) {
+            if (block.type().equals("dynamic")) {
+                String iterator = iteratorOf(block);
+                block.body().attribute("for_each").ifPresent(each -> found.addAll(Reference.in(each.expression())));
+                block.body().attribute("labels").ifPresent(each -> Reference.in(each.expression()).stream()
+                        .filter(reference -> !reference.root().equals(iterator)).forEach(found::add));
+                block.body().blocks().forEach(content -> referencesIn(content.body()).stream()
+                        .filter(reference -> !reference.root().equals(iterator)).forEach(found::add));
+            } else {
+                found.addAll(referencesIn(block.body()));
+            }
+        }
+        return found;
+    }
+
+    /// Returns the name by which the content of a `dynamic` block refers to its element.
+    public static String iteratorOf(Block dynamic) {
+        return dynamic.body().attribute("iterator").flatMap(each -> Reference.of(each.expression()))
+                .map(Reference::root).orElse(dynamic.labels().isEmpty() ? "" : dynamic.labels().getFirst());
+    }
+}

@@ -1,0 +1,119 @@
+package io.althing.stacks.config;
+
+import io.althing.format.hcl.Diagnostics;
+import io.althing.format.hcl.Location;
+import io.althing.format.hcl.syntax.Attribute;
+import io.althing.format.hcl.syntax.Block;
+import io.althing.format.hcl.syntax.Body;
+import io.althing.format.hcl.syntax.HclParser;
+import io.althing.stacks.StackException;
+import io.althing.stacks.state.ProviderAddress;
+import io.althing.stacks.state.RecoveredState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the files of a stack, and what concerns all its modules.
+final class ConfigLoader {
+    private static final int MODULES_MAX = 1000;
+
+    private final Path folder;
+    private final Diagnostics diagnostics;
+    private final Map<ProviderAddress, Body> providers = new LinkedHashMap<>();
+    private final Map<String, String> versions = new HashMap<>();
+    private final StringBuilder fingerprints = new StringBuilder();
+    private final Deque<Path> callers = new ArrayDeque<>();
+    private Optional<Attribute> backendAddress = Optional.empty();
+    private int modules;
+
+    ConfigLoader(Path folder, Diagnostics diagnostics) {
+        this.folder = folder;
+        this.diagnostics = diagnostics;
+    }
+
+    Configuration load() {
+        ModuleConfig root = module("", Path.of(""), Map.of(), null).orElseThrow(
+                () -> new StackException("there are no .tf files in " + folder + "; name the folder of the stack"));
+        return new Configuration(folder, root, providers, versions,
+                RecoveredState.fingerprintOf(fingerprints.toString()), backendAddress);
+    }
+
+    /// @param inherited the provider configurations of the caller, by the names that they have here
+    /// @param call where the module is called; null for the root
+    Optional<ModuleConfig> module(String prefix, Path relative, Map<String, ProviderAddress> inherited, @Nullable Location call) {
+        if (call != null && (callers.contains(relative) || ++modules > MODULES_MAX)) {
+            diagnostics.error(call, "the module calls itself, or the stack has more than " + MODULES_MAX + " modules");
+            return Optional.empty();
+        }
+        List<Body> files = files(relative);
+        if (files.isEmpty()) {
+            if (call != null) {
+                diagnostics.error(call, "there are no .tf files in " + relative);
+            }
+            return Optional.empty();
+        }
+        Body all = new Body(files.stream().flatMap(file -> file.attributes().stream()).toList(),
+                files.stream().flatMap(file -> file.blocks().stream()).toList(), files.getFirst().at());
+        callers.push(relative);
+        ModuleConfig module = new ModuleReader(this, prefix, relative, all, inherited, diagnostics).read();
+        callers.pop();
+        return Optional.of(module);
+    }
+
+    private List<Body> files(Path relative) {
+        List<Body> bodies = new ArrayList<>();
+        if (!Files.isDirectory(folder.resolve(relative))) {
+            return bodies;
+        }
+        try (Stream<Path> all = Files.list(folder.resolve(relative))) {
+            for (Path file : all.sorted().filter(Files::isRegularFile).toList()) {
+                String name = file.getFileName().toString();
+                String shown = relative.resolve(name).toString();
+                if (name.matches("[^.].*\\.(tf\\.json|tofu|tofu\\.json)|([^.].*_)?override\\.tf")) {
+                    diagnostics.error(new Location(shown, 1, 1),
+                            "JSON, .tofu and override files are not supported; use OpenTofu for this stack");
+                } else if (name.endsWith(".tf") && !name.startsWith(".")) {
+                    String text = Files.readString(file);
+                    fingerprints.append(shown).append(RecoveredState.fingerprintOf(text));
+                    bodies.add(HclParser.parse(shown, text, diagnostics));
+                }
+            }
+        } catch (IOException e) {
+            throw new StackException("cannot read the files in " + folder.resolve(relative) + ": " + e);
+        }
+        return bodies;
+    }
+
+    void addProvider(ProviderAddress address, Body body) {
+        if (providers.putIfAbsent(address.normalized(), body) != null) {
+            diagnostics.error(body.at(), "this provider is configured twice; give one block an alias");
+        }
+    }
+
+    boolean hasProvider(ProviderAddress address) {
+        return providers.containsKey(address.normalized());
+    }
+
+    void requireVersion(String source, String constraint) {
+        versions.merge(new ProviderAddress(source, "").normalized().source(), constraint, (one, other) -> one + ", " + other);
+    }
+
+    void useBackend(Block backend) {
+        if (backend.labels().getFirst().equals("http")) {
+            backendAddress = backend.body().attribute("address");
+        } else {
+            diagnostics.error(backend.at(), "this backend keeps the state elsewhere; change it to Althing's \"http\""
+                    + " backend, and run `tofu init -migrate-state`");
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package io.althing.stacks.config;
+
+import io.althing.format.hcl.syntax.Expr;
+import java.util.List;
+import java.util.Set;
+
+/// How many instances a block has.
+public sealed interface Repetition {
+    record Once() implements Repetition {}
+
+    record ByCount(Expr count) implements Repetition {}
+
+    record ForEach(Expr collection) implements Repetition {}
+
+    default List<Expr> expressions() {
+        return switch (this) {
+            case Once _ -> List.of();
+            case ByCount(Expr count) -> List.of(count);
+            case ForEach(Expr collection) -> List.of(collection);
+        };
+    }
+
+    /// Returns the names that the block's expressions may use because of this repetition.
+    default Set<String> symbols() {
+        return switch (this) {
+            case Once _ -> Set.of();
+            case ByCount _ -> Set.of("count");
+            case ForEach _ -> Set.of("each");
+        };
+    }
+}

@@ -1,0 +1,39 @@
+package io.althing.stacks.config;
+
+import io.althing.format.hcl.Location;
+import io.althing.format.hcl.syntax.Body;
+import io.althing.format.hcl.syntax.Expr;
+import io.althing.format.hcl.syntax.Reference;
+import io.althing.stacks.state.InstanceKey;
+import io.althing.stacks.state.ModulePath;
+import io.althing.stacks.state.ProviderAddress;
+import io.althing.stacks.state.ResourceAddress;
+import java.util.List;
+
+/// A `resource` or `data` block.
+///
+/// @param prefix of its module
+/// @param body without the arguments and blocks that are meant for the engine
+public record ResourceConfig(String prefix, boolean isData, String type, String name, ProviderAddress provider,
+        Repetition repetition, Body body, List<Reference> dependsOn, Lifecycle lifecycle, Location at) {
+    /// A `lifecycle` block.
+    ///
+    /// @param ignored paths of attributes
+    public record Lifecycle(boolean createsBeforeDestroy, boolean preventsDestroy, boolean ignoresAll,
+            List<Reference> ignored, List<Expr> replaceTriggers, List<CustomCondition> preconditions,
+            List<CustomCondition> postconditions) {}
+
+    /// Returns the name within the module, such as `data.local_file.a`.
+    public String localName() {
+        return (isData ? "data." : "") + type + "." + name;
+    }
+
+    /// Returns the name within the stack, as [ResourceAddress#block] does.
+    public String block() {
+        return prefix + localName();
+    }
+
+    public ResourceAddress address(ModulePath module, InstanceKey key) {
+        return new ResourceAddress(module, isData, type, name, key);
+    }
+}

@@ -1,0 +1,184 @@
+package io.althing.stacks.engine;
+
+import static java.util.Objects.requireNonNull;
+
+import io.althing.format.hcl.value.Value;
+import io.althing.stacks.StackException;
+import io.althing.stacks.config.ResourceConfig;
+import io.althing.stacks.plan.PlanOptions;
+import io.althing.stacks.plan.PlannedAction;
+import io.althing.stacks.plan.ResourceChange;
+import io.althing.stacks.provider.Provider.Stored;
+import io.althing.stacks.resource.ResourceDriver;
+import io.althing.stacks.resource.ValuePaths;
+import io.althing.stacks.scope.Evaluation;
+import io.althing.stacks.state.ObjectAddress;
+import io.althing.stacks.state.ProviderAddress;
+import io.althing.stacks.state.ResourceAddress;
+import io.althing.stacks.state.StoredObject;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/// Refreshes single objects and decides what to do with them. Several threads use it.
+final class ObjectPlanner {
+    private final StackContext context;
+    private final PlanOptions options;
+    private final Map<ObjectAddress, StoredObject> objects;
+    private final Set<String> createdFirst;
+    private final Set<ResourceAddress> replacements;
+    private final Evaluation evaluation;
+    private final Map<ObjectAddress, ResourceChange> changes = new ConcurrentHashMap<>();
+    private final Map<ObjectAddress, ResourceChange> drift = new ConcurrentHashMap<>();
+    private final Set<String> changingBlocks = ConcurrentHashMap.newKeySet();
+
+    /// @param objects the state, which this refreshes
+    ObjectPlanner(StackContext context, PlanOptions options, Map<ObjectAddress, StoredObject> objects, Set<String> createdFirst) {
+        this.context = context;
+        this.options = options;
+        this.objects = objects;
+        this.createdFirst = createdFirst;
+        this.replacements = options.replacements().stream().map(ResourceAddress::parse).collect(Collectors.toSet());
+        this.evaluation = context.evaluation(Evaluation.Stage.PLAN, (resource, address) -> {
+            ResourceChange change = changes.get(ObjectAddress.current(address));
+            return change != null && !options.destroys() ? change.after()
+                    : ResourceDriver.peek(objects.get(ObjectAddress.current(address)), context.providers().schema(resource));
+        });
+    }
+
+    Evaluation evaluation() {
+        return evaluation;
+    }
+
+    List<ResourceChange> changes() {
+        return List.copyOf(new TreeMap<>(changes).values());
+    }
+
+    List<ResourceChange> drift() {
+        return List.copyOf(new TreeMap<>(drift).values());
+    }
+
+    void requireReplacements() {
+        for (ResourceAddress address : replacements) {
+            if (address.isData() || !changes.containsKey(ObjectAddress.current(address))) {
+                throw new StackException("--replace " + address + " is no instance of a resource in this plan");
+            }
+        }
+    }
+
+    /// @param dependencies the blocks that the instance depends on
+    void plan(ResourceInstance instance, Set<String> dependencies) {
+        ResourceConfig resource = instance.resource();
+        ResourceDriver driver = context.providers().driver(resource.provider(), instance.address(), evaluation);
+        Value config = instance.decode(driver.schema());
+        context.providers().validate(resource, config);
+        ResourceChange change = resource.isData() ? read(instance, driver, config) : change(instance, driver, config);
+        if (change.action() == PlannedAction.NO_OP && !resource.isData()) {
+            objects.computeIfPresent(instance.current(), (_, object) -> object.withOrder(dependencies, createdFirst.contains(resource.block())));
+        }
+        instance.requireAfter(change.after());
+        if (!options.destroys()) {
+            add(change);
+        }
+    }
+
+    private ResourceChange read(ResourceInstance instance, ResourceDriver driver, Value config) {
+        Value none = driver.absent().value();
+        boolean waits = !options.destroys() && !Collections.disjoint(context.graph().awaitedBy(instance.resource()), changingBlocks);
+        if (waits || !config.isWhollyKnown()) {
+            objects.remove(instance.current());
+            return ResourceChange.of(instance.current(), PlannedAction.READ, none, driver.unreadData(config),
+                    config.isWhollyKnown() ? "depends on a resource with changes pending" : "config refers to values not yet known");
+        }
+        Value value = driver.readData(config);
+        objects.put(instance.current(), driver.store(StoredObject.empty(instance.resource().provider()), new Stored(value)));
+        return ResourceChange.of(instance.current(), PlannedAction.NO_OP, value, value, "");
+    }
+
+    private ResourceChange change(ResourceInstance instance, ResourceDriver driver, Value config) {
+        ObjectAddress address = instance.current();
+        ResourceConfig.Lifecycle lifecycle = instance.resource().lifecycle();
+        Stored prior = refresh(address, instance.resource().provider(), driver);
+        Value before = prior.value();
+        ResourceDriver.Proposal proposal = driver.propose(prior, config, lifecycle);
+        Value after = proposal.planned().value();
+        if (before.isNull()) {
+            return ResourceChange.of(address, PlannedAction.CREATE, before, after, "");
+        }
+        String reason = reasonToReplace(instance);
+        if (!reason.isEmpty() || !proposal.forcing().isEmpty()) {
+            PlannedAction action =
+                    createdFirst.contains(instance.resource().block()) ? PlannedAction.REPLACE_CREATING_FIRST : PlannedAction.REPLACE;
+            Value replacement = driver.propose(driver.absent(), config, lifecycle).planned().value();
+            return new ResourceChange(address, action, before, replacement, proposal.forcing(), reason);
+        }
+        if (!ValuePaths.isSame(before, after)) {
+            return ResourceChange.of(address, PlannedAction.UPDATE, before, after, "");
+        }
+        return ResourceDriver.hasSameMarks(before, after)
+                ? ResourceChange.of(address, PlannedAction.NO_OP, before, before, "")
+                : ResourceChange.of(address, PlannedAction.UPDATE, before, after, "only what is marked as sensitive changes");
+    }
+
+    private String reasonToReplace(ResourceInstance instance) {
+        if (requireNonNull(objects.get(instance.current())).isTainted()) {
+            return "because it is tainted";
+        }
+        if (replacements.contains(instance.address())) {
+            return "as requested";
+        }
+        boolean isTriggered = instance.resource().lifecycle().replaceTriggers().stream()
+                .anyMatch(each -> ReplaceTrigger.of(each, instance).orElseThrow().fires(instance.scope(), changes));
+        return isTriggered ? "due to changes in replace_triggered_by" : "";
+    }
+
+    void planRemoval(ObjectAddress address, ProviderAddress provider) {
+        if (address.resource().isData()) {
+            objects.remove(address);
+            return;
+        }
+        ResourceDriver driver = context.providers().driver(provider, address.resource(), evaluation);
+        Value before = refresh(address, provider, driver).value();
+        if (!before.isNull()) {
+            String reason = options.destroys() ? "" : address.isDeposed() ? "left over from a replacement"
+                    : "because " + address + " is not in the configuration";
+            add(ResourceChange.of(address, PlannedAction.DELETE, before, driver.absent().value(), reason));
+        }
+    }
+
+    private Stored refresh(ObjectAddress address, ProviderAddress provider, ResourceDriver driver) {
+        StoredObject object = objects.get(address);
+        if (object == null) {
+            return driver.absent();
+        }
+        Stored stored = driver.load(object);
+        Stored now = driver.read(stored);
+        if (now.value().isNull()) {
+            objects.remove(address);
+            drift.put(address, ResourceChange.of(address, PlannedAction.DELETE, stored.value(), now.value(), ""));
+            return driver.absent();
+        }
+        boolean isSameProvider = object.provider().normalized().equals(provider.normalized()) && provider.equals(provider.normalized());
+        objects.put(address, driver.store(isSameProvider ? object : object.withProvider(provider), now));
+        if (!ValuePaths.fits(stored.value(), now.value(), true)) {
+            drift.put(address, ResourceChange.of(address, PlannedAction.UPDATE, stored.value(), now.value(), ""));
+        }
+        return now;
+    }
+
+    private void add(ResourceChange change) {
+        ResourceAddress address = change.address().resource();
+        ResourceConfig resource = context.resource(address.block());
+        if (change.action().deletes() && !change.address().isDeposed() && resource != null && resource.lifecycle().preventsDestroy()) {
+            throw Problems.at(resource, address, "the plan would destroy it, but it has prevent_destroy");
+        }
+        changes.put(change.address(), change);
+        if (change.action() != PlannedAction.NO_OP && !address.isData()) {
+            changingBlocks.add(address.block());
+        }
+    }
+}

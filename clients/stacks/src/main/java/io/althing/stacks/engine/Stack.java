@@ -1,0 +1,211 @@
+package io.althing.stacks.engine;
+
+import static java.util.Objects.requireNonNull;
+
+import io.althing.format.hcl.Diagnostics;
+import io.althing.format.hcl.HclException;
+import io.althing.format.hcl.value.Value;
+import io.althing.stacks.StackException;
+import io.althing.stacks.config.ConfigGraph;
+import io.althing.stacks.config.Configuration;
+import io.althing.stacks.config.ResourceConfig;
+import io.althing.stacks.plan.Plan;
+import io.althing.stacks.plan.PlanOptions;
+import io.althing.stacks.plan.SavedPlan;
+import io.althing.stacks.provider.Provider;
+import io.althing.stacks.provider.ProviderException;
+import io.althing.stacks.resource.ProviderPool;
+import io.althing.stacks.resource.ResourceDriver;
+import io.althing.stacks.scope.Evaluation;
+import io.althing.stacks.scope.RootVariables;
+import io.althing.stacks.state.ApplyListener;
+import io.althing.stacks.state.JournalEntry;
+import io.althing.stacks.state.ObjectAddress;
+import io.althing.stacks.state.ProviderAddress;
+import io.althing.stacks.state.RecoveredState;
+import io.althing.stacks.state.ResourceAddress;
+import io.althing.stacks.state.StackBackend;
+import io.althing.stacks.state.StoredObject;
+import io.althing.stacks.state.WorkingState;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/// A folder of `.tf` files with its state: the entry to planning and applying.
+///
+/// One thread uses a stack; only [#stop] may be called from others. The methods throw
+/// [StackException] with all problems that they find, and pass on the exceptions of the backend.
+public final class Stack implements AutoCloseable {
+    /// The lock of a stack, until it is closed.
+    public interface Held extends AutoCloseable {
+        @Override
+        void close();
+    }
+
+    private final StackOptions options;
+    private final StackContext context;
+    private final StackBackend backend;
+    private StackBackend.@Nullable Writer writer;
+
+    private Stack(StackOptions options, StackContext context, StackBackend backend) {
+        this.options = options;
+        this.context = context;
+        this.backend = backend;
+    }
+
+    /// Reads and checks the configuration, and starts the programs of its providers.
+    public static Stack open(StackOptions options, StackBackend backend) {
+        return open(options, backend, (source, versions) -> PLUGIN);
+    }
+
+    /// @param providers makes a provider from its source and its version constraint, or ""
+    public static Stack open(StackOptions options, StackBackend backend, BiFunction<String, String, Provider> providers) {
+        Diagnostics errors = new Diagnostics();
+        Configuration configuration = Configuration.load(options.folder(), errors);
+        ConfigGraph graph = new ConfigGraph(configuration, errors);
+        Map<String, Value> inputs =
+                RootVariables.read(configuration, options.environment(), options.variableFiles(), options.variables(), errors);
+        ProviderPool pool = new ProviderPool(source ->
+                providers.apply(source, configuration.versions().getOrDefault(new ProviderAddress(source, "").normalized().source(), "")));
+        StackContext context = new StackContext(configuration, graph, inputs, pool, options.parallelism(), new AtomicBoolean());
+        try {
+            new ConfigCheck(context, errors).run();
+        } catch (RuntimeException e) {
+            pool.close();
+            throw e;
+        }
+        return new Stack(options, context, backend);
+    }
+
+    public Configuration configuration() {
+        return context.configuration();
+    }
+
+    /// Takes the lock, so that a plan cannot become stale before it is applied.
+    ///
+    /// @param operation what others see as the reason
+    public Held lock(String operation) {
+        if (writer != null) {
+            return () -> {};
+        }
+        StackBackend.Writer taken = backend.lock(operation);
+        writer = taken;
+        return () -> {
+            writer = null;
+            taken.close();
+        };
+    }
+
+    /// Refreshes and plans. This writes nothing and needs no lock.
+    public Plan plan(PlanOptions what) {
+        RecoveredState basis = RecoveredState.of(backend.read());
+        Path local = options.folder().resolve("terraform.tfstate");
+        if (basis.state().serial() == 0 && !basis.hasJournal() && local.toFile().length() > 0) {
+            throw new StackException("the stack has no state in the cluster, but " + local + " has one; upload it with"
+                    + " `ctl state push`, or remove it");
+        }
+        return new Planner(context, what, basis).plan();
+    }
+
+    /// Returns a plan in the form for a file, without sensitive variables.
+    public SavedPlan save(Plan plan) {
+        Map<String, String> variables = new HashMap<>(options.variables());
+        variables.keySet().removeIf(name -> requireNonNull(configuration().root().variables().get(name)).isSensitive());
+        return new SavedPlan(plan.options(), plan.basis().fingerprint(), plan.configuration(), plan.digest(), variables,
+                options.variableFiles().stream().map(file -> file.toAbsolutePath().toString()).toList(), plan.text());
+    }
+
+    /// Plans again what was saved, and refuses if the result is another one.
+    public Plan restore(SavedPlan saved) {
+        if (!saved.configuration().equals(configuration().fingerprint())) {
+            throw stale("the .tf files have changed");
+        }
+        Plan plan = plan(saved.options());
+        if (!saved.state().equals(plan.basis().fingerprint())) {
+            throw stale("the state has changed");
+        }
+        if (!saved.digest().equals(plan.digest())) {
+            throw stale("variables, data sources or the objects themselves have changed");
+        }
+        return plan;
+    }
+
+    /// Applies a plan of this stack under the lock, unless the state has changed since.
+    public ApplyResult apply(Plan plan, ApplyListener listener) {
+        try (Held _ = lock(plan.options().destroys() ? "destroy" : "apply")) {
+            if (!plan.configuration().equals(configuration().fingerprint())) {
+                throw stale("the .tf files have changed");
+            }
+            if (!RecoveredState.of(backend.read()).fingerprint().equals(plan.basis().fingerprint())) {
+                throw stale("the state has changed");
+            }
+            return new Applier(context, plan, requireNonNull(writer), listener).apply();
+        }
+    }
+
+    private static StackException stale(String cause) {
+        return new StackException("the plan is stale: " + cause + " since it was made; plan again");
+    }
+
+    /// Adds an existing object to the state. This also settles a creation with an unknown outcome.
+    ///
+    /// @param id in the form that the provider documents for imports
+    public void importObject(String target, String id) {
+        ResourceAddress address = ResourceAddress.parse(target);
+        ResourceConfig resource = context.resource(address.block());
+        if (resource == null || resource.isData()) {
+            throw new StackException(address.block() + " is no resource in the configuration; write its block first");
+        }
+        try (Held _ = lock("import")) {
+            RecoveredState basis = RecoveredState.of(backend.read());
+            ObjectAddress current = ObjectAddress.current(address);
+            Evaluation evaluation = context.evaluationOf(basis.state().objects()::get);
+            if (basis.state().objects().containsKey(current)) {
+                throw Problems.at(resource, address, "it is in the state already");
+            }
+            if (!ResourceInstance.allOf(resource, evaluation).containsKey(address)) {
+                throw Problems.at(resource, address, "its count or for_each has no such instance");
+            }
+            ResourceDriver driver = context.providers().driver(resource.provider(), address, evaluation);
+            Provider.Stored object = driver.importObject(id);
+            if (object.value().isNull()) {
+                throw Problems.at(resource, address, "the provider finds no object with this id");
+            }
+            WorkingState state = new WorkingState(basis, requireNonNull(writer));
+            state.record(JournalEntry.Kind.CREATED, current, driver.store(StoredObject.empty(resource.provider()), object));
+            state.save(basis.state().outputs());
+        } catch (ProviderException | HclException e) {
+            throw Problems.at(resource, address, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /// Moves what the journal of an interrupted apply has recorded into the state.
+    ///
+    /// @return the creations whose outcome is unknown; the journal stays while there are any
+    public static List<ResourceAddress> recover(StackBackend backend, boolean assumesNotCreated) {
+        try (StackBackend.Writer held = backend.lock("recover")) {
+            RecoveredState basis = RecoveredState.of(backend.read());
+            WorkingState state = new WorkingState(basis, held);
+            if (assumesNotCreated) {
+                state.assumeNotCreated();
+            }
+            state.save(basis.state().outputs());
+            return state.unknownCreations();
+        }
+    }
+
+    /// Lets the running steps finish and starts no others.
+    public void stop() {
+        context.stopped().set(true);
+    }
+
+    /// Ends the programs of the providers.
+    @Override
+    public void close() {
+        context.providers().close();
+    }
+}

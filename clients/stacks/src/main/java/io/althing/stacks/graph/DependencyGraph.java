@@ -1,0 +1,102 @@
+package io.althing.stacks.graph;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/// Nodes, and what each of them depends on. Nothing here is recursive, so chains may be long.
+public final class DependencyGraph<N> {
+    private final Map<N, Set<N>> dependencies = new LinkedHashMap<>();
+
+    public void add(N node) {
+        dependencies.computeIfAbsent(node, _ -> new LinkedHashSet<>());
+    }
+
+    /// Adds both nodes, and lets `node` come after `dependency`.
+    public void depend(N node, N dependency) {
+        dependencies.computeIfAbsent(node, _ -> new LinkedHashSet<>()).add(dependency);
+        add(dependency);
+    }
+
+    public Set<N> nodes() {
+        return Collections.unmodifiableSet(dependencies.keySet());
+    }
+
+    public Set<N> dependenciesOf(N node) {
+        return Collections.unmodifiableSet(dependencies.getOrDefault(node, Set.of()));
+    }
+
+    /// Returns all that `node` depends on, directly or not.
+    public Set<N> allDependenciesOf(N node) {
+        return reach(node, _ -> false);
+    }
+
+    /// Returns the dependencies that are `wanted`, looking through those that are not.
+    public Set<N> nearest(N node, Predicate<N> wanted) {
+        Set<N> found = reach(node, wanted);
+        found.removeIf(wanted.negate());
+        return found;
+    }
+
+    private Set<N> reach(N node, Predicate<N> isEnd) {
+        Set<N> found = new LinkedHashSet<>();
+        Deque<N> open = new ArrayDeque<>(dependenciesOf(node));
+        while (!open.isEmpty()) {
+            N next = open.removeFirst();
+            if (found.add(next) && !isEnd.test(next)) {
+                open.addAll(dependenciesOf(next));
+            }
+        }
+        return found;
+    }
+
+    /// Returns each group of nodes that depend on each other.
+    public List<Set<N>> cycles() {
+        Map<N, List<N>> dependants = dependants();
+        Set<N> left = new LinkedHashSet<>(nodes());
+        Map<N, Integer> missing = new HashMap<>();
+        Deque<N> free = new ArrayDeque<>();
+        dependencies.forEach((node, all) -> {
+            missing.put(node, all.size());
+            if (all.isEmpty()) {
+                free.add(node);
+            }
+        });
+        while (!free.isEmpty()) {
+            N next = free.removeFirst();
+            left.remove(next);
+            for (N dependant : dependants.getOrDefault(next, List.of())) {
+                if (missing.merge(dependant, -1, Integer::sum) == 0) {
+                    free.add(dependant);
+                }
+            }
+        }
+        List<Set<N>> cycles = new ArrayList<>();
+        while (!left.isEmpty()) {
+            N next = left.iterator().next();
+            left.remove(next);
+            Set<N> group = allDependenciesOf(next);
+            if (group.contains(next)) {
+                group.removeIf(other -> !allDependenciesOf(other).contains(next));
+                left.removeAll(group);
+                cycles.add(group);
+            }
+        }
+        return cycles;
+    }
+
+    Map<N, List<N>> dependants() {
+        Map<N, List<N>> dependants = new HashMap<>();
+        dependencies.forEach((node, all) -> all.forEach(
+                each -> dependants.computeIfAbsent(each, _ -> new ArrayList<>()).add(node)));
+        return dependants;
+    }
+}

@@ -1,0 +1,22 @@
+package io.althing.stacks.graph;
+
+import java.util.Map;
+
+/// How many tasks may run at the same time.
+///
+/// @param total at least 1
+/// @param byGroup lower limits for groups of tasks, such as those of one provider; each at least 1
+public record Parallelism(int total, Map<String, Integer> byGroup) {
+    public static final Parallelism DEFAULT = new Parallelism(10, Map.of());
+
+    public Parallelism {
+        byGroup = Map.copyOf(byGroup);
+        if (total < 1 || byGroup.values().stream().anyMatch(limit -> limit < 1)) {
+            throw new IllegalArgumentException("each limit of parallelism must be at least 1");
+        }
+    }
+
+    int of(String group) {
+        return byGroup.getOrDefault(group, total);
+    }
+}

@@ -1,0 +1,64 @@
+package io.althing.stacks.plan;
+
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonObject;
+import io.althing.format.hcl.value.JsonValues;
+import io.althing.format.hcl.value.Value;
+import io.althing.format.hcl.value.ValueException;
+import io.althing.stacks.StackException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// A plan in a file. It holds no values of resources, only their digest: to apply it, the engine
+/// plans again, and refuses if the result differs. So it also notices changes made outside.
+///
+/// @param state the fingerprint of the state
+/// @param variables what was given on the command line, except for sensitive variables
+/// @param variableFiles the paths that were given on the command line
+/// @param text for reviewers
+public record SavedPlan(PlanOptions options, String state, String configuration, String digest,
+        Map<String, String> variables, List<String> variableFiles, String text) {
+    private static final int FORMAT = 1;
+
+    public String toJson() {
+        var gson = new GsonBuilder().disableHtmlEscaping().setPrettyPrinting().create();
+        JsonObject json = new JsonObject();
+        json.addProperty("althing_plan", FORMAT);
+        json.addProperty("destroy", options.destroys());
+        json.add("targets", gson.toJsonTree(options.targets()));
+        json.add("replace", gson.toJsonTree(options.replacements()));
+        json.addProperty("assume_not_created", options.assumesNotCreated());
+        json.addProperty("state", state);
+        json.addProperty("configuration", configuration);
+        json.addProperty("digest", digest);
+        json.add("variables", gson.toJsonTree(new TreeMap<>(variables)));
+        json.add("variable_files", gson.toJsonTree(variableFiles));
+        json.add("text", gson.toJsonTree(text.lines().toList()));
+        return gson.toJson(json) + "\n";
+    }
+
+    /// @throws StackException if the text is not what [#toJson] writes
+    public static SavedPlan parse(String text) {
+        try {
+            Value json = JsonValues.infer(JsonValues.parse(text));
+            if (json.get("althing_plan").asInt() != FORMAT) {
+                throw new StackException("another version of Althing has saved this plan; plan again");
+            }
+            Map<String, String> variables = new HashMap<>();
+            json.get("variables").entries().forEach((name, value) -> variables.put(name, value.asString()));
+            return new SavedPlan(
+                    new PlanOptions(json.get("destroy").asBool(), strings(json.get("targets")), strings(json.get("replace")),
+                            json.get("assume_not_created").asBool()),
+                    json.get("state").asString(), json.get("configuration").asString(), json.get("digest").asString(),
+                    variables, strings(json.get("variable_files")), String.join("\n", strings(json.get("text"))));
+        } catch (ValueException e) {
+            throw new StackException("this file is no plan of `ctl stack plan --out`");
+        }
+    }
+
+    private static List<String> strings(Value list) {
+        return list.elements().stream().map(Value::asString).toList();
+    }
+}

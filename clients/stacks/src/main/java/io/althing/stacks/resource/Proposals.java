@@ -1,0 +1,107 @@
+package io.althing.stacks.resource;
+
+import io.althing.format.hcl.syntax.Reference;
+import io.althing.format.hcl.value.Type;
+import io.althing.format.hcl.value.Value;
+import io.althing.stacks.config.ResourceConfig;
+import io.althing.stacks.provider.BlockSchema;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/// Combines a configuration with the prior value of its object, by Terraform's rules. No value
+/// here has marks.
+final class Proposals {
+    private Proposals() {}
+
+    /// Returns the configuration, with the prior values of the computed attributes that it omits.
+    static Value proposed(BlockSchema schema, Value prior, Value config) {
+        if (!config.isPresent() || !prior.isPresent()) {
+            return config;
+        }
+        Map<String, Value> parts = new HashMap<>(config.entries());
+        schema.attributes().forEach((name, field) -> {
+            BlockSchema.Nested nested = field.nested();
+            if (field.is(BlockSchema.Flag.COMPUTED) && config.get(name).isNull()) {
+                parts.put(name, prior.get(name));
+            } else if (nested != null) {
+                parts.put(name, proposed(nested, prior.get(name), config.get(name)));
+            }
+        });
+        schema.blocks().forEach((name, nested) -> parts.put(name, proposed(nested, prior.get(name), config.get(name))));
+        return Value.object(parts);
+    }
+
+    private static Value proposed(BlockSchema.Nested nested, Value prior, Value config) {
+        if (!config.isPresent() || !prior.isPresent()) {
+            return config;
+        }
+        BlockSchema schema = nested.block();
+        List<Value> unused = new ArrayList<>(prior.parts());
+        return switch (nested.nesting()) {
+            case SINGLE, GROUP -> proposed(schema, prior, config);
+            case LIST -> config.mapParts(each -> unused.isEmpty() ? each : proposed(schema, unused.removeFirst(), each));
+            case MAP -> {
+                Map<String, Value> entries = new HashMap<>(config.entries());
+                entries.replaceAll((key, each) -> proposed(schema, prior.get(key), each));
+                yield config.withEntries(entries);
+            }
+            // An element of a set is the same one if it differs only in computed attributes.
+            case SET -> config.mapParts(each -> {
+                Optional<Value> same = unused.stream().filter(old -> proposed(schema, old, each).equals(old)).findFirst();
+                same.ifPresent(unused::remove);
+                return same.orElse(each);
+            });
+        };
+    }
+
+    /// Returns the configuration as if the attributes of `ignore_changes` had not changed.
+    static Value ignoring(ResourceConfig.Lifecycle lifecycle, BlockSchema schema, Value prior, Value config) {
+        if (lifecycle.ignoresAll()) {
+            return computed(schema, prior, value -> Value.nullOf(value.type()));
+        }
+        Value result = config;
+        for (Reference ignored : lifecycle.ignored()) {
+            BlockSchema.Field field = schema.attributes().get(ignored.root());
+            if (field != null && !field.is(BlockSchema.Flag.OPTIONAL) && !field.is(BlockSchema.Flag.REQUIRED)) {
+                continue;
+            }
+            List<Value> path = Stream.concat(Stream.of(Value.of(ignored.root())), ignored.steps().stream()).toList();
+            Value old = ValuePaths.get(prior, path);
+            if (!old.isNull()) {
+                // A key is kept even if the configuration has no map at all.
+                result = ValuePaths.change(result, path.subList(0, path.size() - 1), around ->
+                        around.isNull() && around.type() instanceof Type.MapOf map ? Value.map(map.element(), Map.of()) : around);
+            }
+            result = ValuePaths.change(result, path, _ -> old);
+        }
+        return result;
+    }
+
+    /// Changes each computed attribute at any depth.
+    static Value computed(BlockSchema schema, Value object, UnaryOperator<Value> change) {
+        if (!object.isPresent()) {
+            return object;
+        }
+        Map<String, Value> parts = new HashMap<>(object.entries());
+        schema.attributes().forEach((name, field) -> {
+            BlockSchema.Nested nested = field.nested();
+            Value part = nested == null ? object.get(name) : eachObject(object.get(name), nested, each -> computed(nested.block(), each, change));
+            parts.put(name, field.is(BlockSchema.Flag.COMPUTED) ? change.apply(part) : part);
+        });
+        schema.blocks().forEach((name, nested) ->
+                parts.put(name, eachObject(object.get(name), nested, each -> computed(nested.block(), each, change))));
+        return Value.object(parts);
+    }
+
+    static Value eachObject(Value holder, BlockSchema.Nested nested, UnaryOperator<Value> change) {
+        return switch (nested.nesting()) {
+            case SINGLE, GROUP -> change.apply(holder);
+            case LIST, SET, MAP -> holder.mapParts(change);
+        };
+    }
+}

@@ -1,0 +1,112 @@
+package io.althing.stacks.resource;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.gson.JsonArray;
+import io.althing.format.hcl.value.Value;
+import io.althing.stacks.config.ResourceConfig;
+import io.althing.stacks.provider.BlockSchema;
+import io.althing.stacks.provider.Provider;
+import io.althing.stacks.provider.ProviderException;
+import io.althing.stacks.provider.ProviderSchema;
+import io.althing.stacks.scope.Evaluation;
+import io.althing.stacks.state.ProviderAddress;
+import io.althing.stacks.state.ResourceAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/// The providers of a stack. Each is started when it is first needed, and again for each further
+/// configuration, because a provider can be configured only once.
+public final class ProviderPool implements AutoCloseable {
+    private record Configured(ProviderAddress address, Value config) {}
+
+    private record Validated(String source, boolean isData, String type, Value config) {}
+
+    private final Function<String, Provider> starter;
+    private final Set<Validated> validated = ConcurrentHashMap.newKeySet();
+    // The monitor guards all fields below.
+    private final Map<String, Provider> first = new HashMap<>();
+    private final Map<Configured, Provider> configured = new HashMap<>();
+    private final Map<Configured, String> refused = new HashMap<>();
+    private final Set<String> used = new HashSet<>();
+    private final List<Provider> started = new ArrayList<>();
+
+    /// @param starter starts the provider with a source
+    public ProviderPool(Function<String, Provider> starter) {
+        this.starter = starter;
+    }
+
+    private synchronized Provider any(ProviderAddress address) {
+        return first.computeIfAbsent(address.normalized().source(), _ -> start(address));
+    }
+
+    private Provider start(ProviderAddress address) {
+        Provider provider = address.source().equals(ProviderAddress.BUILT_IN) ? new TerraformData() : starter.apply(address.source());
+        started.add(provider);
+        return provider;
+    }
+
+    public ProviderSchema schema(ProviderAddress address) {
+        return any(address).schema();
+    }
+
+    public BlockSchema schema(ResourceConfig resource) {
+        return schema(resource.provider(), resource.isData(), resource.type());
+    }
+
+    private BlockSchema schema(ProviderAddress address, boolean isData, String type) {
+        return isData ? schema(address).dataSource(type) : schema(address).resource(type);
+    }
+
+    /// Lets the provider check a configuration, unless it has accepted an equal one.
+    public void validate(ResourceConfig resource, Value config) {
+        Validated key = new Validated(resource.provider().source(), resource.isData(), resource.type(), config);
+        if (!validated.contains(key)) {
+            Provider provider = any(resource.provider());
+            new ResourceDriver(provider, Value.NULL, resource.type(), schema(resource)).call(() -> {
+                if (resource.isData()) {
+                    provider.validateDataSource(resource.type(), config);
+                } else {
+                    provider.validateResource(resource.type(), config);
+                }
+                return validated.add(key);
+            }, config);
+        }
+    }
+
+    /// @param evaluation gives the configuration of the provider
+    public ResourceDriver driver(ProviderAddress address, ResourceAddress resource, Evaluation evaluation) {
+        BlockSchema own = schema(address).provider();
+        Value config = SensitiveMarks.mark(evaluation.provider(address, own), new JsonArray(), own);
+        return new ResourceDriver(configure(new Configured(address.normalized(), config), address), config, resource.type(),
+                schema(address, resource.isData(), resource.type()));
+    }
+
+    private synchronized Provider configure(Configured key, ProviderAddress address) {
+        if (!configured.containsKey(key) && !refused.containsKey(key)) {
+            Provider provider = used.add(key.address().source()) ? any(address) : start(address);
+            try {
+                provider.configure(key.config());
+                configured.put(key, provider);
+            } catch (ProviderException e) {
+                refused.put(key, SensitiveMarks.scrub(address + ": " + e.getMessage(), List.of(key.config())));
+            }
+        }
+        Provider provider = configured.get(key);
+        if (provider == null) {
+            throw new ProviderException(requireNonNull(refused.get(key)));
+        }
+        return provider;
+    }
+
+    @Override
+    public synchronized void close() {
+        started.forEach(Provider::close);
+    }
+}

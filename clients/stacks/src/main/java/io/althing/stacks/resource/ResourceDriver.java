@@ -1,0 +1,160 @@
+package io.althing.stacks.resource;
+
+import com.google.gson.JsonArray;
+import com.google.protobuf.ByteString;
+import io.althing.format.hcl.value.JsonValues;
+import io.althing.format.hcl.value.Value;
+import io.althing.stacks.config.ResourceConfig;
+import io.althing.stacks.provider.BlockSchema;
+import io.althing.stacks.provider.Provider;
+import io.althing.stacks.provider.Provider.Stored;
+import io.althing.stacks.provider.ProviderException;
+import io.althing.stacks.state.StoredObject;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// One type of resource or data source of a configured provider. Unlike [Provider], it keeps the
+/// marks of sensitive values, and keeps those values out of errors.
+public final class ResourceDriver {
+    /// What a provider plans for an object.
+    ///
+    /// @param config what the provider was given as configuration
+    /// @param forcing the changed attributes that need a new object
+    public record Proposal(Stored planned, Value config, Set<List<Value>> forcing) {}
+
+    private final Provider provider;
+    private final Value providerConfig;
+    private final String type;
+    private final BlockSchema schema;
+
+    ResourceDriver(Provider provider, Value providerConfig, String type, BlockSchema schema) {
+        this.provider = provider;
+        this.providerConfig = providerConfig;
+        this.type = type;
+        this.schema = schema;
+    }
+
+    public BlockSchema schema() {
+        return schema;
+    }
+
+    /// Returns the value of an object that does not exist.
+    public Stored absent() {
+        return new Stored(Value.nullOf(schema.type()));
+    }
+
+    /// Returns a stored value without asking the provider; unknown if it needs an upgrade.
+    public static Value peek(@Nullable StoredObject object, BlockSchema schema) {
+        return object == null || object.schemaVersion() != schema.version()
+                ? Value.unknown(schema.type())
+                : SensitiveMarks.mark(JsonValues.decode(object.attributes(), schema.type()), object.sensitivePaths(), schema);
+    }
+
+    /// Returns a stored object in the provider's current schema.
+    public Stored load(StoredObject object) {
+        if (object.schemaVersion() > schema.version()) {
+            throw new ProviderException("a newer version of the provider has written this object; use that version");
+        }
+        Value value = call(() -> provider.upgradeState(type, object.schemaVersion(), object.attributes().toString()));
+        return new Stored(SensitiveMarks.mark(value, object.sensitivePaths(), schema), ByteString.copyFrom(object.privateData()));
+    }
+
+    /// Returns `base` with another value. Unknown parts, which a failed apply leaves, become null.
+    public StoredObject store(StoredObject base, Stored object) {
+        Value value = known(object.value());
+        return base.withValue(schema.version(), JsonValues.encode(value, schema.type()), SensitiveMarks.of(value),
+                object.privateData().toByteArray());
+    }
+
+    private static Value known(Value value) {
+        return value.isWhollyKnown() ? value
+                : value.isKnown() ? value.mapParts(ResourceDriver::known) : Value.nullOf(value.type()).sensitiveIf(value.isSensitive());
+    }
+
+    public Stored read(Stored current) {
+        return marked(call(() -> provider.read(type, current), current.value()), current.value());
+    }
+
+    public Stored importObject(String id) {
+        return read(marked(call(() -> provider.importResource(type, id)), Value.NULL));
+    }
+
+    public Value readData(Value config) {
+        return marked(new Stored(call(() -> provider.readDataSource(type, config), config)), config).value();
+    }
+
+    /// Returns what is known of a data source that cannot be read yet.
+    public Value unreadData(Value config) {
+        Value value = Proposals.computed(schema, config.unmarked(), part -> part.isNull() ? Value.unknown(part.type()) : part);
+        return marked(new Stored(value), config).value();
+    }
+
+    /// Plans a creation if `prior` is [#absent], and else an update.
+    public Proposal propose(Stored prior, Value config, ResourceConfig.Lifecycle lifecycle) {
+        Value before = prior.value().unmarked();
+        Value given = before.isNull() ? config.unmarked() : Proposals.ignoring(lifecycle, schema, before, config.unmarked());
+        Provider.Planned answer =
+                call(() -> provider.plan(type, prior, Proposals.proposed(schema, before, given), given), prior.value(), config);
+        Value after = answer.state().value();
+        if (!after.isPresent()) {
+            throw new ProviderException("the provider has planned no object; this is a fault of the provider");
+        }
+        if (answer.legacyTypeSystem() && !before.isNull()) {
+            after = lifecycle.ignoresAll() ? before : Proposals.ignoring(lifecycle, schema, before, after);
+        }
+        Set<List<Value>> forcing = new HashSet<>();
+        for (List<Value> path : answer.requiresReplace()) {
+            if (!before.isNull() && !ValuePaths.isSame(ValuePaths.get(before, path), ValuePaths.get(after, path))) {
+                forcing.add(path);
+            }
+        }
+        return new Proposal(marked(new Stored(after, answer.state().privateData()), config), given, forcing);
+    }
+
+    /// Whether a change of the marks is all that could differ, and they are equal too.
+    public static boolean hasSameMarks(Value one, Value other) {
+        return SensitiveMarks.of(one).equals(SensitiveMarks.of(other));
+    }
+
+    /// Creates or updates. After an exception the outcome is unknown.
+    public Provider.Applied apply(Stored prior, Proposal proposal) {
+        Value planned = proposal.planned().value();
+        Provider.Applied applied =
+                call(() -> provider.apply(type, prior.value(), proposal.planned(), proposal.config()), prior.value(), planned);
+        Stored result = marked(applied.state(), planned);
+        List<String> errors = new ArrayList<>();
+        applied.errors().forEach(error -> errors.add(scrub(error, prior.value(), planned, result.value())));
+        if (errors.isEmpty() && (result.value().isNull() != planned.isNull() || !result.value().isWhollyKnown()
+                || (!applied.legacyTypeSystem() && !ValuePaths.fits(planned, result.value(), false)))) {
+            errors.add("the result differs from what the provider had planned; this is a fault of the provider");
+        }
+        return new Provider.Applied(result, errors, applied.legacyTypeSystem());
+    }
+
+    public Provider.Applied delete(Stored prior) {
+        Value none = absent().value();
+        return apply(prior, new Proposal(new Stored(none, prior.privateData()), none, Set.of()));
+    }
+
+    private Stored marked(Stored object, Value like) {
+        return new Stored(SensitiveMarks.mark(object.value(), SensitiveMarks.of(like), schema), object.privateData());
+    }
+
+    <T> T call(Supplier<T> call, Value... values) {
+        try {
+            return call.get();
+        } catch (ProviderException e) {
+            throw new ProviderException(scrub(String.valueOf(e.getMessage()), values));
+        }
+    }
+
+    private String scrub(String message, Value... values) {
+        Stream<Value> marked = Stream.of(values).map(value -> SensitiveMarks.mark(value, new JsonArray(), schema));
+        return SensitiveMarks.scrub(message, Stream.concat(marked, Stream.of(providerConfig)).toList());
+    }
+}

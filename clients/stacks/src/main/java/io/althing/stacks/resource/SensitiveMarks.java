@@ -1,0 +1,114 @@
+package io.althing.stacks.resource;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import io.althing.format.hcl.value.JsonValues;
+import io.althing.format.hcl.value.Type;
+import io.althing.format.hcl.value.Value;
+import io.althing.stacks.provider.BlockSchema;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Carries the marks of sensitive values past providers and state files, which drop them.
+final class SensitiveMarks {
+    private static final int SECRET_CHARS_MIN = 3;
+
+    private SensitiveMarks() {}
+
+    /// Returns the paths of the marked parts, as `sensitive_attributes` has them.
+    static JsonArray of(Value value) {
+        JsonArray paths = new JsonArray();
+        collect(value, new JsonArray(), paths);
+        return paths;
+    }
+
+    private static void collect(Value value, JsonArray path, JsonArray paths) {
+        if (value.isSensitive()) {
+            paths.add(path);
+        }
+        if (!value.withoutOwnMark().containsSensitive()) {
+            return;
+        }
+        if (value.type().isMapping()) {
+            boolean isObject = value.type() instanceof Type.ObjectOf;
+            value.entries().forEach((name, part) -> collect(part, then(path, isObject, Value.of(name)), paths));
+        } else {
+            for (int i = 0; i < value.elements().size(); i++) {
+                collect(value.elements().get(i), then(path, false, Value.of(i)), paths);
+            }
+        }
+    }
+
+    private static JsonArray then(JsonArray path, boolean isAttribute, Value key) {
+        JsonObject step = new JsonObject();
+        step.addProperty("type", isAttribute ? "get_attr" : "index");
+        step.add("value", JsonValues.encode(key, isAttribute ? Type.STRING : Type.DYNAMIC));
+        JsonArray longer = new JsonArray();
+        longer.addAll(path);
+        longer.add(step);
+        return longer;
+    }
+
+    /// Marks the parts with these paths, and those that the schema calls sensitive.
+    static Value mark(Value value, JsonArray paths, BlockSchema schema) {
+        Value marked = value;
+        for (JsonElement path : paths) {
+            List<Value> steps = new ArrayList<>();
+            for (JsonElement step : path.getAsJsonArray()) {
+                JsonElement key = step.getAsJsonObject().get("value");
+                steps.add(JsonValues.decode(key, key.isJsonObject() ? Type.DYNAMIC : Type.STRING));
+            }
+            // A path into a set ends at the set.
+            for (int length = 1; length < steps.size(); length++) {
+                if (ValuePaths.get(marked, steps.subList(0, length)).type() instanceof Type.SetOf) {
+                    steps = steps.subList(0, length);
+                }
+            }
+            marked = ValuePaths.change(marked, steps, Value::asSensitive);
+        }
+        return bySchema(marked, schema);
+    }
+
+    private static Value bySchema(Value object, BlockSchema schema) {
+        if (!object.isPresent()) {
+            return object;
+        }
+        Map<String, Value> parts = new HashMap<>(object.entries());
+        schema.attributes().forEach((name, field) -> parts.computeIfPresent(name, (_, part) -> {
+            BlockSchema.Nested nested = field.nested();
+            return field.is(BlockSchema.Flag.SENSITIVE) ? part.asSensitive()
+                    : nested == null ? part : Proposals.eachObject(part, nested, each -> bySchema(each, nested.block()));
+        }));
+        schema.blocks().forEach((name, nested) -> parts.computeIfPresent(name,
+                (_, part) -> Proposals.eachObject(part, nested, each -> bySchema(each, nested.block()))));
+        return object.withEntries(parts);
+    }
+
+    /// Removes the sensitive strings of the values from a provider's message, which may quote them.
+    static String scrub(String message, List<Value> values) {
+        List<String> secrets = new ArrayList<>();
+        values.forEach(value -> secrets(value, false, secrets));
+        secrets.sort(Comparator.comparing(String::length).reversed());
+        String text = message;
+        for (String secret : secrets) {
+            text = secret.length() < SECRET_CHARS_MIN ? text : text.replace(secret, "(sensitive value)");
+        }
+        return text;
+    }
+
+    private static void secrets(Value value, boolean isInside, List<String> secrets) {
+        boolean isSecret = isInside || value.isSensitive();
+        if (isSecret && value.isPresent() && value.type().equals(Type.STRING)) {
+            String quoted = JsonValues.quote(value.asString());
+            secrets.add(value.asString());
+            secrets.add(quoted.substring(1, quoted.length() - 1));
+        } else if (isSecret && value.isPresent() && value.type().equals(Type.NUMBER)) {
+            secrets.add(value.asNumber().toPlainString());
+        }
+        value.parts().forEach(part -> secrets(part, isSecret, secrets));
+    }
+}

@@ -1,0 +1,42 @@
+package io.althing.stacks.state;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// One instance of a module, such as `module.zone["a"].module.net`.
+public record ModulePath(List<Call> calls) {
+    public static final ModulePath ROOT = new ModulePath(List.of());
+
+    /// One level of the path.
+    public record Call(String name, InstanceKey key) {}
+
+    public ModulePath {
+        calls = List.copyOf(calls);
+    }
+
+    public boolean isRoot() {
+        return calls.isEmpty();
+    }
+
+    public ModulePath child(String name, InstanceKey key) {
+        List<Call> longer = new ArrayList<>(calls);
+        longer.add(new Call(name, key));
+        return new ModulePath(longer);
+    }
+
+    /// Returns the path without keys, as the beginning of a block's name: `module.zone.`.
+    public String blockPrefix() {
+        return calls.stream().map(call -> "module." + call.name() + ".").collect(Collectors.joining());
+    }
+
+    /// Returns the path as the beginning of an address.
+    public String prefix() {
+        return isRoot() ? "" : this + ".";
+    }
+
+    @Override
+    public String toString() {
+        return calls.stream().map(call -> "module." + call.name() + call.key()).collect(Collectors.joining("."));
+    }
+}

@@ -1,0 +1,113 @@
+package io.althing.stacks.state;
+
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import io.althing.stacks.StackException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// One instance of a resource or data source, such as `module.net.local_file.hosts[0]`.
+public record ResourceAddress(ModulePath module, boolean isData, String type, String name, InstanceKey key)
+        implements Comparable<ResourceAddress> {
+    private static final Pattern PART =
+            Pattern.compile("([\\p{L}_][\\p{L}\\p{N}_-]*+)(?:\\[(?:(\\d{1,9})|(\"(?:[^\"\\\\]|\\\\.)*+\"))])?(\\.|$)");
+    private static final Comparator<ResourceAddress> ORDER = Comparator.<ResourceAddress, String>comparing(
+                    address -> address.module().toString())
+            .thenComparing(address -> !address.isData())
+            .thenComparing(ResourceAddress::type)
+            .thenComparing(ResourceAddress::name)
+            .thenComparing(ResourceAddress::key, InstanceKey.ORDER);
+
+    /// @throws StackException if the text is no address of a resource
+    public static ResourceAddress parse(String text) {
+        List<ModulePath.Call> parts = parts(text);
+        ModulePath module = ModulePath.ROOT;
+        while (parts.size() > 2 && isWord(parts.getFirst(), "module")) {
+            module = module.child(parts.get(1).name(), parts.get(1).key());
+            parts = parts.subList(2, parts.size());
+        }
+        boolean isData = parts.size() == 3 && isWord(parts.getFirst(), "data");
+        parts = parts.subList(isData ? 1 : 0, parts.size());
+        if (parts.size() != 2
+                || !parts.getFirst().key().equals(InstanceKey.NONE)
+                || isWord(parts.getFirst(), "module")) {
+            throw invalid(text);
+        }
+        return new ResourceAddress(
+                module, isData, parts.get(0).name(), parts.get(1).name(), parts.get(1).key());
+    }
+
+    /// Splits an address of a resource or module at its dots.
+    public static List<ModulePath.Call> parts(String text) {
+        List<ModulePath.Call> parts = new ArrayList<>();
+        Matcher part = PART.matcher(text);
+        for (int at = 0; at < text.length() || parts.isEmpty(); at = part.end()) {
+            if (!part.region(at, text.length()).lookingAt() || text.endsWith(".")) {
+                throw invalid(text);
+            }
+            InstanceKey key = InstanceKey.NONE;
+            if (part.group(2) != null) {
+                key = new InstanceKey.Index(Integer.parseInt(part.group(2)));
+            } else if (part.group(3) != null) {
+                key = new InstanceKey.Name(unquote(part.group(3), text));
+            }
+            parts.add(new ModulePath.Call(part.group(1), key));
+        }
+        return parts;
+    }
+
+    private static String unquote(String quoted, String text) {
+        try {
+            return JsonParser.parseString(quoted).getAsString().replace("$${", "${").replace("%%{", "%{");
+        } catch (JsonParseException e) {
+            throw invalid(text);
+        }
+    }
+
+    private static boolean isWord(ModulePath.Call part, String word) {
+        return part.equals(new ModulePath.Call(word, InstanceKey.NONE));
+    }
+
+    private static StackException invalid(String text) {
+        return new StackException("'" + text + "' is no address; write it like local_file.a, local_file.a[0] or"
+                + " module.m.local_file.a[\"key\"]");
+    }
+
+    public ResourceAddress withKey(InstanceKey other) {
+        return new ResourceAddress(module, isData, type, name, other);
+    }
+
+    /// Returns the address without any keys, which names the block in the configuration.
+    public String block() {
+        return module.blockPrefix() + local();
+    }
+
+    /// Whether this address is `target`, or lies within that resource or module.
+    public boolean isWithin(List<ModulePath.Call> target) {
+        List<ModulePath.Call> own = parts(toString());
+        for (int i = 0; i < target.size(); i++) {
+            ModulePath.Call part = target.get(i);
+            if (i >= own.size() || !(part.equals(own.get(i)) || isWord(part, own.get(i).name()))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private String local() {
+        return (isData ? "data." : "") + type + "." + name;
+    }
+
+    @Override
+    public int compareTo(ResourceAddress other) {
+        return ORDER.compare(this, other);
+    }
+
+    @Override
+    public String toString() {
+        return module.prefix() + local() + key;
+    }
+}

@@ -1,0 +1,96 @@
+package io.althing.stacks.state;
+
+import com.google.gson.JsonObject;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The state while it is changed under the lock. Each change is also written to the journal, so
+/// that [RecoveredState] arrives at the same objects after a crash.
+public final class WorkingState {
+    private final StackBackend.Writer writer;
+    // The monitor guards all fields below.
+    private final SortedMap<ObjectAddress, StoredObject> objects;
+    private final SortedSet<ResourceAddress> unknownCreations;
+    private StateFile written;
+    private boolean hasJournal;
+
+    public WorkingState(RecoveredState start, StackBackend.Writer writer) {
+        this.writer = writer;
+        this.written = start.state();
+        this.objects = new TreeMap<>(written.objects());
+        this.unknownCreations = new TreeSet<>(start.unknownCreations());
+        this.hasJournal = start.hasJournal();
+    }
+
+    /// Replaces all objects in memory; [#save] makes that durable.
+    public synchronized void reset(Map<ObjectAddress, StoredObject> refreshed) {
+        objects.clear();
+        objects.putAll(refreshed);
+    }
+
+    /// Stores an object in memory only, for a change that can be repeated.
+    public synchronized void put(ObjectAddress address, StoredObject object) {
+        objects.put(address, object);
+    }
+
+    public synchronized @Nullable StoredObject get(ObjectAddress address) {
+        return objects.get(address);
+    }
+
+    public synchronized List<ResourceAddress> unknownCreations() {
+        return List.copyOf(unknownCreations);
+    }
+
+    /// Forgets the unknown creations, so that [#save] empties the journal.
+    public synchronized void assumeNotCreated() {
+        unknownCreations.clear();
+    }
+
+    public synchronized void dropDataSources() {
+        objects.keySet().removeIf(address -> address.resource().isData());
+    }
+
+    /// Records what is about to be done. If this throws, it must not be done.
+    public void intend(JournalEntry.Kind kind, ObjectAddress address) {
+        JournalEntry entry = entry(kind, address, null);
+        writer.append(entry.toBytes());
+        remember(entry);
+    }
+
+    /// Records an outcome. It stays in memory even if this throws, so that [#save] can store it.
+    public void record(JournalEntry.Kind kind, ObjectAddress address, @Nullable StoredObject object) {
+        JournalEntry entry = entry(kind, address, object);
+        remember(entry);
+        writer.append(entry.toBytes());
+    }
+
+    private synchronized JournalEntry entry(JournalEntry.Kind kind, ObjectAddress address, @Nullable StoredObject object) {
+        hasJournal = true;
+        return new JournalEntry(written.serial(), kind, address, object);
+    }
+
+    private synchronized void remember(JournalEntry entry) {
+        entry.track(unknownCreations);
+        entry.change(objects);
+    }
+
+    /// Returns the state that [#save] would write.
+    public synchronized StateFile next(SortedMap<String, JsonObject> outputs) {
+        return new StateFile(written.lineage(), written.serial() + 1, outputs, objects);
+    }
+
+    /// Writes the state if it has changed. The journal is kept while it names unknown creations.
+    public synchronized void save(SortedMap<String, JsonObject> outputs) {
+        if (hasJournal || !objects.equals(written.objects()) || !outputs.equals(written.outputs())) {
+            StateFile next = next(outputs);
+            writer.write(next.toBytes(), unknownCreations.isEmpty());
+            written = next;
+            hasJournal = false;
+        }
+    }
+}
